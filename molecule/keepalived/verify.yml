@@ -51,7 +51,11 @@
         systemd-run --quiet --wait --collect chrt --rr 10 true && echo allowed || echo refused
         speaker=$(pgrep --parent "$(systemctl show --property MainPID --value keepalived)")
         ps -o class=,rtprio= -p "$speaker"
-        for _ in $(seq 400); do ps -o class=,nice=,comm= --ppid "$speaker"; done | awk '/vrrp-check/ {print $1, $2}' | sort -u
+        # A check is over within milliseconds, so hundreds of looks may see none.
+        until checks=$(ps -o class=,nice=,comm= --ppid "$speaker" | grep vrrp-check); do
+          [ "$SECONDS" -lt 120 ] || { echo "no check was seen within 120 s"; exit 1; }
+        done
+        awk '{print $1, $2}' <<<"$checks" | sort -u
       args:
         executable: /bin/bash
       register: __verify_keepalived_classes

@@ -23,6 +23,9 @@ MARKS = pathlib.Path("/run/ha-mail-labs")
 PATIENCE, LEAST, IDLE = 5, 1800, 4500
 PASSED, FAILED, LEFT = "passed", "FAILED", "no time"
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
+# What Ansible says of a command before it comes to what that has printed.
+TEXT = r'"(?:[^"\\]|\\.)*"'
+NOISE = re.compile(rf'"(?:cmd|delta|start|end|stderr_lines)": (?:{TEXT}|\[(?:{TEXT}(?:, )?)*\]), ')
 
 
 @dataclasses.dataclass
@@ -198,5 +201,5 @@ def tail(log: pathlib.Path, lines: int) -> str:
 def causes(log: pathlib.Path) -> list[str]:
     """The lines of a log that say why it ended: the first and the last ones, for a test may go on, and provoke errors on purpose."""
     text = log.read_text(encoding="utf-8", errors="replace") if log.exists() else ""
-    found = [re.sub(r'"cmd": (\[[^]]*\]|"[^"]*"), ', "", line)[:400] for line in text.splitlines() if CAUSES.search(line)]
+    found = [NOISE.sub("", line)[:400] for line in text.splitlines() if CAUSES.search(line)]
     return found if len(found) <= 12 else found[:6] + found[-6:]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import pathlib
 import subprocess
 import time
@@ -237,3 +238,10 @@ def test_mistakes_in_the_list_of_parts_are_named(checkout, capsys, old, new, wor
     file.write_text(file.read_text().replace(old, new))
     assert checkout()[0] == 2
     assert words in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("command", ['ps -p "$speaker"\n' * 40, ["python3", "-c", 'print(["a"][0])\n' * 40]], ids=["shell", "argv"])
+def test_the_cause_of_a_failure_is_what_the_command_printed(tmp_path, command):
+    result = json.dumps({"cmd": command, "delta": "0:00:02", "rc": 0, "stdout": "RR 10"})
+    (tmp_path / "log").write_text(f"ok: [mail2]\nfatal: [mail1]: FAILED! => {result}\n", encoding="utf-8")
+    assert running.causes(tmp_path / "log") == ['fatal: [mail1]: FAILED! => {"rc": 0, "stdout": "RR 10"}']
