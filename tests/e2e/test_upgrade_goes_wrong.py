@@ -82,6 +82,7 @@ def test_a_package_that_breaks_its_daemon():
     said = upgrade("lb2", code=2)
     assert "The upgrade stopped at lb2" in said and "haproxy ran on lb2 before the upgrade, expected the same now" in said
     assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
+    assert "haproxy ran on lb2 before the upgrade" in upgrade("lb2", code=2), "called again without a repair, it says the same"
     publish("lb2", "--remove")
     # The command of roles/upgrade/README.md.
     command, = (line.strip() for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines() if line.startswith("    xargs "))

@@ -27,6 +27,30 @@
   ansible.builtin.service_facts:
   register: __upgrade_services_before
 
+- name: Read which ones ran before an unfinished upgrade
+  ansible.builtin.command: cat /etc/ha-mail/services-before-upgrade
+  register: __upgrade_ran_then
+  changed_when: false
+  failed_when: false
+
+# Not one that somebody has disabled or removed since.
+- name: Note which have to run afterwards
+  ansible.builtin.set_fact:
+    __upgrade_ran: >-
+      {{ (__upgrade_enabled | selectattr('state', 'equalto', 'running') | list
+          + __upgrade_enabled | selectattr('name', 'in', __upgrade_ran_then.stdout_lines | map('regex_replace', '$', '.service') | list) | list)
+         | map(attribute='name') | map('regex_replace', '[.]service$', '') | unique | sort }}
+  vars:
+    __upgrade_enabled: >-
+      {{ __upgrade_services_before.ansible_facts.services.values() | selectattr('status', 'defined') | selectattr('status', 'equalto', 'enabled') | list }}
+
+- name: Save them for the next run, should this one stop
+  ansible.builtin.copy:
+    content: "{{ __upgrade_ran | join('\n') }}\n"
+    dest: /etc/ha-mail/services-before-upgrade
+    mode: '0644'
+  when: __upgrade_found.packages | length > 0
+
 - name: Upgrade the packages
   ansible.builtin.apt:
     name: "{{ __upgrade_found.packages | map(attribute='name') | list }}"
@@ -57,9 +81,6 @@
 # Sooner than the checks of the cluster, which leave copies the time that they need.
 - name: Restart what runs files that were replaced, and check that all services run again
   vars:
-    __upgrade_ran: >-
-      {{ __upgrade_services_before.ansible_facts.services.values() | selectattr('status', 'defined') | selectattr('status', 'equalto', 'enabled')
-         | selectattr('state', 'equalto', 'running') | map(attribute='name') | map('regex_replace', '[.]service$', '') | list }}
     __upgrade_runs: >-
       {{ __upgrade_services_after.ansible_facts.services.values() | selectattr('state', 'equalto', 'running') | map(attribute='name')
          | map('regex_replace', '[.]service$', '') | list }}
@@ -94,5 +115,6 @@
 
 - name: Note that the upgrade of this node is finished
   ansible.builtin.file:
-    path: /etc/ha-mail/upgrade-unfinished
+    path: /etc/ha-mail/{{ item }}
     state: absent
+  loop: [services-before-upgrade, upgrade-unfinished]
