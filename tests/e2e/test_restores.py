@@ -45,11 +45,11 @@ def leader():
     return next(member["Member"] for member in json.loads(on("mail1", "patronictl", "list", "--format", "json")) if member["Role"] == "Leader")
 
 
-def put(user, folder, *subjects):
+def put(user, folder, *subjects, lines=1):
     """Messages in a mailbox, as if they had been there."""
     on("mail1", "doveadm", "mailbox", "create", "-u", user, folder, check=False)
     for subject in subjects:
-        on("mail1", "doveadm", "save", "-u", user, "-m", folder, input=f"From: somebody@foreign.test\nSubject: {subject}\n\nHello\n")
+        on("mail1", "doveadm", "save", "-u", user, "-m", folder, input=f"From: somebody@foreign.test\nSubject: {subject}\n\n" + "Hello\n" * lines)
 
 
 def seen(user, *query):
@@ -152,6 +152,8 @@ def damaged(command, again):
      "cannot be read"),
 ], ids=["flipped bytes", "a missing piece of the log", "a wrong key", "half a mailbox"])
 def test_a_damaged_backup_is_no_proof(command, again, sentence):
+    # In a new lab the largest mailbox may be one with nothing but folders.
+    put(ANNA, "Test/Large", "one", "two", lines=100_000)
     on("ops1", *PROGRAM, "run")
     # An idle directory needs days to fill a piece of its log.
     for _piece in range(3):
