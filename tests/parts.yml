@@ -32,7 +32,7 @@ areas:
                   'tests/e2e/*firewall*']
   directory: ['*/plugins/*/mail_account.py', '*/plugins/*/mail_alias.py', '*/plugins/*/mail_domain.py', '*/plugins/*/mail_directory*',
               '*/plugins/*/directory*', '*/plugins/*/schema.py', '*/plugins/*/passwords.py', '*/plugins/*/dovecot_password*', playbooks/accounts.yml]
-  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.*', tests/e2e/test_second_copies.py]
+  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.*', 'tests/e2e/test_*_copies.py']
   mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills]
   cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
@@ -240,6 +240,7 @@ parts:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_encrypted_secrets.py
     covers: [certificates, '*/plugins/lookup/*', '*/plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
     lab: cluster
+  further-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_further_copies.py, covers: [replicator], lab: cluster}
   # Ends with a new machine in the place of one that burnt.
   second-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py, covers: [replicator], lab: cluster}
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, bare: true}

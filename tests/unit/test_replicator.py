@@ -15,7 +15,7 @@ import unittest.mock
 
 import pytest
 from ha_mail import Problem
-from ha_mail_replicator import answers, mailboxes, moving, seats, status, whole
+from ha_mail_replicator import answers, further, mailboxes, moving, seats, status, whole
 from ha_mail_replicator.accounts import Accounts
 from ha_mail_replicator.dovecot import GREETING, Dovecot, Failure
 from ha_mail_replicator.memory import Memory
@@ -252,6 +252,67 @@ def test_copies_that_stay_different_are_named(site):
         until(lambda: bool(replicator.different), "noticed")
         assert replicator.different == {ANNA: ["Lost"]} and weight(site, "seat02") == seats.NEW
         assert f"{ANNA}: the copies differ in Lost" in status.of_node(replicator.state())
+
+
+@pytest.mark.parametrize(("pause", "doubt", "compared"), [(5, False, [BEN]), (500, False, [ANNA, BEN, BEN]), (5, True, [ANNA, BEN])])
+def test_only_what_failed_is_compared_again_while_the_rest_is_fresh(site, monkeypatch, pause, doubt, compared):
+    now, asked, failing = [0.0], [], {BEN}
+
+    def make_same(_here, _there, _destination, user):
+        asked.append(user)
+        now[0] += 10
+        if user in failing:
+            raise Failure("locked", 75)
+        return "known", []
+
+    monkeypatch.setattr(mailboxes, "make_same", make_same)
+    monkeypatch.setattr("ha_mail_replicator.service.time", unittest.mock.Mock(monotonic=lambda: now[0], time=lambda: 1.8e9))
+    replicator = Replicator(site.settings, people(anna="seat02", ben="seat02"), Memory(site.settings.memory))
+    peer, seat = replicator.peers["mail2"], replicator.seats["seat02"]
+    peer.ask()
+    assert not replicator.compare(peer, "seat02") and (seat.done, seat.of, seat.good) == (1, 2, False)
+    assert "last compared" not in status.of_node(replicator.state())
+    now[0] += pause
+    asked.clear()
+    failing.clear()
+    if doubt:
+        replicator.doubt(seat)
+    assert replicator.compare(peer, "seat02") and sorted(asked) == compared
+    assert "seat02: a copy, the same; last compared 2027-01-1" in status.of_node(replicator.state())
+    assert 'ha_mail_replicator_compared_timestamp_seconds{seat="seat02"} 1800000000.0' in answers.metrics(replicator.state())
+
+
+def test_a_further_copy_follows_only_who_serves_with_a_good_copy(site):
+    """What Dovecot makes of it: tests/e2e/test_further_copies.py."""
+    site.settings.further.update(seat01=["mail3"], seat02=["mail3"])
+    Mailserver(site.path / "mail3-http")
+    replicator = Replicator(site.settings, people(anna="seat01", ben="seat02"), Memory(site.settings.memory))
+    replicator.accounts.refresh()
+    third = replicator.further["mail3"]
+    third.peer.ask()
+
+    def copied(*changed):
+        site.here.asked.clear()
+        replicator.look()
+        for user in changed:
+            replicator.changed(user)
+        for _turn in range(3):
+            third.work(0)
+        return [(command, asked["user"]) for command, asked in site.here.asked if "destination" in asked]
+
+    assert copied(ANNA, BEN) == []
+    serve(site, "seat01")
+    assert copied() == [("backup", ANNA)], "all of a seat that it begins to serve"
+    assert copied() == []
+    assert copied(ANNA, BEN) == [("backup", ANNA)]
+    replicator.changed(ANNA)
+    replicator.cut_off = True
+    assert copied() == []
+    replicator.cut_off = False
+    assert copied() == [("backup", ANNA)]
+    assert "mail3, further copies: there, 0 mailboxes wait" in status.of_node(replicator.state())
+    with pytest.raises(Problem, match="expected a seat of which mail1 has a further copy: it has none"):
+        further.give_back(site.settings, replicator.accounts, "seat01")
 
 
 def test_who_serves_a_seat_has_the_good_copy_unless_it_was_cut_off():

@@ -43,6 +43,10 @@ argument_specs:
             elements: str
             required: true
             description: Inventory names. The first one is preferred.
+          further_copies:
+            type: list
+            elements: str
+            description: Inventory names of other mailservers that have a copy too, and never serve it.
       replicator_witnesses:
         type: list
         elements: str

@@ -8,8 +8,12 @@ __replicator_settings:
   witnesses: "{{ replicator_witnesses | product([replicator_witness_port]) }}"
   mark: "{{ replicator_mail_path }}/.copy"
   shared: "{{ replicator_shared_path }}"
+  further: "{{ replicator_seats | selectattr('further_copies', 'defined') | items2dict(key_name='name', value_name='further_copies') }}"
 # As this node was set up last; nothing on a new one.
-__replicator_held: "{{ (__replicator_present.content | default('e30=') | b64decode | from_json).seats | default({}) }}"
-__replicator_moves: "{{ __replicator_held != {} and __replicator_held != __replicator_settings.seats }}"
+__replicator_before: "{{ __replicator_present.content | default('e30=') | b64decode | from_json }}"
+__replicator_held: "{{ __replicator_before.seats | default({}) }}"
+__replicator_moves: >-
+  {{ __replicator_held != {}
+     and (__replicator_held != __replicator_settings.seats or __replicator_before.further | default({}) != __replicator_settings.further) }}
 # Seconds without progress.
 __replicator_patience: 300

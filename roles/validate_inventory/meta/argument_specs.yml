@@ -397,6 +397,11 @@ argument_specs:
             type: list
             elements: str
             description: Mailservers that may hold it, in order of preference. By default calculated from the order in the inventory.
+          further_copies:
+            type: list
+            elements: str
+            description: >-
+              Mailservers that have a copy of its mailboxes beside the two holders, with the strategy replicated. One that is a holder anyway is passed over.
       mail_nameservers:
         type: list
         elements: str

@@ -14,8 +14,9 @@ __nodes: "{{ groups['all'] | mail.ha.members(hostvars, mail_internal_domain) }}"
 # distributed over all the others, so that the load of a dead node is too.
 # Where each mailbox lies on two mailservers, no others may hold its seat.
 __seats: >-
-  {{ mail_seats | mail.ha.seat_pairs(__seat_mailservers, __seat_mailservers | map('extract', hostvars) | map(attribute='mail_rack', default='') | list)
-     if __replicated else mail_seats | mail.ha.seat_holders(__seat_mailservers) }}
+  {{ (__seat_pairs if __replicated else mail_seats | mail.ha.seat_holders(__seat_mailservers)) | mail.ha.only_keys('name', 'address', 'vrid', 'holders') }}
+__seat_pairs: >-
+  {{ mail_seats | mail.ha.seat_pairs(__seat_mailservers, __seat_mailservers | map('extract', hostvars) | map(attribute='mail_rack', default='') | list) }}
 # remove-node.yml gives the seats of a node that leaves to others while it is still in the inventory.
 __seat_mailservers: "{{ groups['mailservers'] | default([]) | reject('in', remove_node_leaving | default([])) | list }}"
 __replicated: "{{ mail_store_strategy | default('shared') == 'replicated' or __moving }}"

@@ -22,15 +22,18 @@ def metrics(state: dict[str, object]) -> str:
         lines.extend([f"# HELP ha_mail_replicator_{name} {words}", f"# TYPE ha_mail_replicator_{name} gauge"])
         lines.extend(f"ha_mail_replicator_{name}{labels} {float(value)}" for labels, value in values.items())  # type: ignore[arg-type]
 
-    peers, seats = state["peers"], state["seats"]
-    assert isinstance(peers, dict) and isinstance(seats, dict) and isinstance(state["different"], dict)
+    peers, further, seats = state["peers"], state["further"], state["seats"]
+    assert isinstance(peers, dict) and isinstance(further, dict) and isinstance(seats, dict) and isinstance(state["different"], dict)
     for key, words in {"there": "Whether the peer answers.", "waiting": "Mailboxes that wait to be copied.", "oldest": "Seconds that the oldest of them waits.",
                        "copied": "Changes that were copied.", "failed": "Copies that failed."}.items():
         family(f"peer_{key}", words, {f'{{peer="{name}"}}': peer[key] for name, peer in peers.items()})
+        family(f"further_{key}", f"Of further copies. {words}", {f'{{peer="{name}"}}': peer[key] for name, peer in further.items()})
     family("peer_copied_within", "Changes that were copied within so many seconds after they were made.",
            {f'{{peer="{name}",seconds="{bound}"}}': count for name, peer in peers.items() for bound, count in peer["within"].items()})
     family("copy_good", "Whether this node may take the seat from the other holder.",
            {f'{{seat="{name}"}}': seat["copy"] == "the same" for name, seat in seats.items()})
+    family("compared_timestamp_seconds", "When all mailboxes of the seat were last found the same on both holders; 0 if not since the service started.",
+           {f'{{seat="{name}"}}': seat["compared"] for name, seat in seats.items()})
     family("different", "Accounts whose copies differ whatever is done.", {"": len(state["different"])})
     return "\n".join(lines) + "\n"
 

@@ -25,17 +25,33 @@ class Place(NamedTuple):
     active: bool = True  # whether somebody may log in
 
 
-def copy(here: Dovecot, destination: str, user: str, state: str) -> str:
+def copy(here: Dovecot, destination: str, user: str, state: str, one_way: bool = False) -> str:
     """Have Dovecot exchange what has changed -> what it knows of the other copy by now.
 
     :param state: what it knew before. Without it everything is compared (``fullSync``). It must never be an empty one: after both sides were written to,
         such a copy ends well and changes nothing, for ever (Dovecot 2.4.1)
+    :param one_way: what only the other copy has is removed there
     :raises Failure: it did not work
     """
     known = {"state": state} if state else {"state": "", "fullSync": True}
-    answer = here.ask("sync", SHORT if state else LONG, user=user, destination=[destination], lockTimeout=LOCK, timeout=SHORT if state else LONG, **known)
+    patience = SHORT if state else LONG
+    answer = here.ask("backup" if one_way else "sync", patience, user=user, destination=[destination], lockTimeout=LOCK, timeout=patience, **known)
     # Without one everything is compared the next time.
     return answer[0].get("state", "") if answer else ""
+
+
+def _folders(dovecot: Dovecot, user: str) -> list[dict[str, str]]:
+    return dovecot.ask("mailboxStatus", SHORT, user=user, field=["guid", "messages"], mailboxMask=["*"])
+
+
+def unrelated(here: Dovecot, there: Dovecot, user: str) -> bool:
+    """Whether the other copy has mail, and no folder in common with this one, which was thus begun anew.
+
+    :raises Failure: one cannot be read
+    """
+    theirs = _folders(there, user)
+    return any(folder["messages"] != "0" for folder in theirs) and {folder["guid"] for folder in theirs}.isdisjoint(
+        folder["guid"] for folder in _folders(here, user))
 
 
 def contents(dovecot: Dovecot, user: str) -> dict[str, Folder]:
@@ -43,11 +59,10 @@ def contents(dovecot: Dovecot, user: str) -> dict[str, Folder]:
 
     :raises Failure: it cannot be read
     """
-    folders = dovecot.ask("mailboxStatus", SHORT, user=user, field=["guid", "messages"], mailboxMask=["*"])
     return {
         folder["mailbox"]: (folder["guid"], folder["messages"], "" if folder["messages"] == "0" else
                             dovecot.digest("fetch", LONG, user=user, field=["uid", "guid"], query=["mailbox", folder["mailbox"], "all"]))
-        for folder in folders}
+        for folder in _folders(dovecot, user)}
 
 
 def differences(here: dict[str, Folder], there: dict[str, Folder]) -> list[str]:

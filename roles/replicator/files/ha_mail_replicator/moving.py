@@ -65,7 +65,7 @@ def leave(settings: Settings, store: str, disturbed: Iterable[Account]) -> list[
     left = []
     for account in disturbed:
         place = os.path.join(store, account["mailbox"])
-        if account["seat"] and settings.node not in settings.seats[account["seat"]] and os.path.isdir(place):
+        if account["seat"] and not settings.keeps(account["seat"]) and os.path.isdir(place):
             shutil.rmtree(place)
             left.append(account["mailbox"])
     return left
@@ -86,10 +86,10 @@ def tidy(settings: Settings, store: str, places: Iterable[mailboxes.Place]) -> l
     :param places: all mailboxes
     :raises Problem: one cannot be brought to them. It stays
     """
-    held, here, left = settings.peers(), Dovecot(settings.dovecot), []
+    here, left = Dovecot(settings.dovecot), []
     for place in sorted(places):
         path = os.path.join(store, place.mailbox)
-        if place.seat not in settings.seats or place.seat in held or not os.path.isdir(path):
+        if place.seat not in settings.seats or settings.keeps(place.seat) or not os.path.isdir(path):
             continue
         for holder in settings.seats[place.seat] if time.time() - _changed(path) < LATELY else ():
             try:

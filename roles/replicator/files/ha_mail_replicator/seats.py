@@ -18,6 +18,26 @@ SETTLED = 3.0
 
 
 @dataclasses.dataclass
+class Progress:
+    """How far the comparison of a seat is: where one of thousands of mailboxes fails, only that one is tried again."""
+
+    same: set[str] = dataclasses.field(default_factory=set)
+    began: float = 0.0
+    worked: float = 0.0  # seconds
+
+    def add(self, same: list[str], began: float, ended: float) -> None:
+        """Take note of the accounts that one try has found the same."""
+        if same:
+            self.began = self.began if self.same else began
+            self.same.update(same)
+            self.worked += ended - began
+
+    def old(self, now: float) -> bool:
+        """Whether it was held up for longer than it takes. What held it up may have kept changes from the first mailboxes too."""
+        return bool(self.same) and now - self.began > 2 * self.worked
+
+
+@dataclasses.dataclass
 class Seat:
     """One that this node may hold."""
 
@@ -31,6 +51,8 @@ class Seat:
     losses: int = 0  # how often the other holder has taken over
     done: int = 0  # how many of its mailboxes are compared
     of: int = 0
+    progress: Progress = dataclasses.field(default_factory=Progress)
+    compared: float = 0.0  # when all were last found the same; 0 if not since the service started
 
     def weight(self) -> int:
         """How good this copy is."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import itertools
 import math
 import os
 import queue
@@ -14,37 +15,24 @@ import traceback
 
 from ha_mail import Problem, files, sockets
 
-from ha_mail_replicator import dovecot, mailboxes, seats
+from ha_mail_replicator import mailboxes, seats
 from ha_mail_replicator.accounts import Accounts
 from ha_mail_replicator.dovecot import NO_USER, Dovecot, Failure
+from ha_mail_replicator.further import Further
 from ha_mail_replicator.memory import Memory
-from ha_mail_replicator.seats import Seat
+from ha_mail_replicator.peer import Peer
+from ha_mail_replicator.seats import Progress, Seat
 from ha_mail_replicator.settings import Settings
-from ha_mail_replicator.waiting import Change, Waiting
+from ha_mail_replicator.waiting import Change
 
-# Seconds between two looks at keepalived, and between two questions whether a peer is there; and for which it may take its time with the answer.
-LOOK, ASK, ANSWER = 0.3, 1.0, 3.0
+# Seconds between two looks at keepalived, and between two questions whether a peer is there.
+LOOK, ASK = 0.3, 1.0
 # Mailboxes that are compared at a time, for each peer; and seconds before what failed is tried again.
 COMPARED, LATER = 2, 5.0
 # Seconds after which a loop without work looks whether the service ends.
 TURN = 1.0
 # Hours after which a copy that nobody had reason to doubt is compared again.
 AGAIN = 24
-
-
-class Peer:
-    """Another mailserver that has a copy of some of this node's seats."""
-
-    def __init__(self, name: str, settings: Settings) -> None:
-        self.name = name
-        self.socket = f"{settings.tunnels}/{name}"
-        self.destination = f"tcp:{self.socket}"
-        self.dovecot = Dovecot(f"{settings.tunnels}/{name}-http")
-        self.waiting = Waiting()
-        self.waiting.away = True  # until it has answered
-        self.compare: queue.Queue[str] = queue.Queue()
-        self.copied = self.failed = 0
-        self.since = time.time()  # there, or away
 
 
 class Replicator:
@@ -59,6 +47,8 @@ class Replicator:
                           "Where it is a new one, run site.yml with --tags mail_store.")
         self.seats = {name: Seat(name, peer, filled=memory.filled(name, self.copy) or not peer, good=not peer) for name, peer in settings.peers().items()}
         self.peers = {name: Peer(name, settings) for name in sorted(set(settings.peers().values()) - {""})}
+        self.further = {name: Further(name, settings, self.seats, accounts, memory)
+                        for name in sorted({name for seat in self.seats for name in settings.further.get(seat, [])})}
         self.lock = threading.Lock()
         self.different: dict[str, list[str]] = {}  # accounts whose copies differ whatever is done, and in which folders
         self.cut_off = False
@@ -76,9 +66,11 @@ class Replicator:
         elif not seat and name and seats.served(self.settings.vrrp, name)[0]:
             # Others are to have this seat, and keepalived has not heard of it yet: both need what is stored here until then.
             for holder in self.settings.seats.get(name, []):
-                self._further(holder).waiting.changed(user, full)
+                self._peer(holder).waiting.changed(user, full)
+        for further in self.further.values():
+            further.changed(user, full)
 
-    def _further(self, name: str) -> Peer:
+    def _peer(self, name: str) -> Peer:
         """A peer, also one with which this node shares no seat."""
         with self.lock:
             if name not in self.peers:
@@ -89,52 +81,44 @@ class Replicator:
                     thread.start()
             return self.peers[name]
 
-    def bring(self, peer: Peer, change: Change) -> None:
-        """Bring one change to a peer."""
-        started = time.monotonic()
-        try:
-            state = "" if change.full else self.memory.state(change.user, peer.name)
-            self.memory.copied(change.user, peer.name, mailboxes.copy(self.here, peer.destination, change.user, state))
-        except Failure as failure:
-            if failure.code == NO_USER:
-                peer.waiting.dropped(change)
-                return
-            peer.failed += 1
-            peer.waiting.failed(change)
-            if change.tries in (3, 10):
-                print(f"<4>{change.user} could not be copied to {peer.name} {change.tries} times: {failure}", flush=True)
-            return
-        peer.copied += 1
-        peer.waiting.copied(change, started)
-
     def bring_all(self, peer: Peer) -> None:
         """Bring what comes."""
+        def copy(change: Change) -> None:
+            state = "" if change.full else self.memory.state(change.user, peer.name)
+            self.memory.copied(change.user, peer.name, mailboxes.copy(self.here, peer.destination, change.user, state))
+
         while not self.ending.is_set():
             change = peer.waiting.take(TURN)
             if change:
-                self.bring(peer, change)
+                peer.bring(change, copy)
 
     def ask(self, peer: Peer) -> None:
-        """Ask a peer once a second whether it is there: one that is frozen or gone would hold up all that is brought to it."""
+        """Ask a peer once a second whether it is there."""
         while not self.ending.wait(ASK):
-            there = dovecot.there(peer.socket, ANSWER)
-            if there != peer.waiting.away:
-                continue
-            print(f"<5>{peer.name} is {'there' if there else 'away'}", flush=True)
-            peer.since = time.time()
-            peer.waiting.reachable(there)
-            if there:
+            if peer.ask():
                 self.doubt_copies(peer.name)
+
+    def bring_further(self, further: Further) -> None:
+        """Keep further copies up to date."""
+        while not self.ending.is_set():
+            further.work(TURN)
+
+    def ask_further(self, further: Further) -> None:
+        """Who comes back may have a new disk."""
+        while not self.ending.wait(ASK):
+            if further.peer.ask():
+                further.doubt()
 
     # ---- whole seats
 
     def compare(self, peer: Peer, name: str) -> bool:
         """Make all mailboxes of a seat the same on both nodes -> whether they are now, and nobody else has served it meanwhile."""
         seat = self.seats[name]
-        losses = seat.losses
+        losses, progress, began = seat.losses, seat.progress, time.monotonic()
         self.accounts.refresh(0)
         users = self.accounts.by_seat()[name]
-        seat.done, seat.of = 0, len(users)
+        left = [user for user in users if user not in progress.same]
+        seat.done, seat.of = len(users) - len(left), len(users)
         for gone in self.different.keys() - self.accounts.seats.keys():
             self.different.pop(gone, None)
         if not self.accounts.read or (peer.waiting.away and users):
@@ -153,14 +137,20 @@ class Replicator:
                 print(f"<3>the copies of {user} on {self.settings.node} and {peer.name} differ in {', '.join(different)}", flush=True)
             else:
                 self.different.pop(user, None)
-            seat.done += 1
+                seat.done += 1
             return not different
 
         with concurrent.futures.ThreadPoolExecutor(COMPARED) as pool:
-            good = all(list(pool.map(one, users)))
-        if not good or seat.losses != losses:
+            same = list(itertools.compress(left, pool.map(one, left)))
+        ended = time.monotonic()
+        progress.add(same, began, ended)
+        if same != left or seat.losses != losses:
             return False
+        seat.progress = Progress()
+        if progress.old(ended):
+            return self.compare(peer, name)
         self.memory.fill(name, self.copy)
+        seat.compared = time.time()
         seat.filled = seat.good = True
         return True
 
@@ -178,7 +168,8 @@ class Replicator:
                 peer.compare.put(name)
 
     def doubt(self, seat: Seat) -> None:
-        """Have a seat compared, unless that is on its way."""
+        """Have all of a seat compared."""
+        seat.progress = Progress()
         if seat.peer and seat.name not in self.peers[seat.peer].compare.queue:
             self.peers[seat.peer].compare.put(seat.name)
 
@@ -200,6 +191,8 @@ class Replicator:
             if seat.follow(serving, since, time.time(), self.cut_off):
                 self.doubt(seat)
             seats.tell(self.settings.copies, seat.name, seat.weight())
+        for further in self.further.values():
+            further.look()
 
     def look_always(self) -> None:
         """Look three times a second, and have everything compared at the start, for changes may have gone unheard, and once a day."""
@@ -210,6 +203,8 @@ class Replicator:
                 compared = time.monotonic()
                 for seat in self.seats.values():
                     self.doubt(seat)
+                for further in self.further.values():
+                    further.doubt()
             self.ending.wait(LOOK)
 
     def alone(self) -> bool:
@@ -248,15 +243,17 @@ class Replicator:
         """For people, checks and metrics."""
         return {
             "node": self.settings.node, "cut_off": self.cut_off, "different": self.different,
-            "peers": {name: {"there": not peer.waiting.away, "since": peer.since, "waiting": len(peer.waiting.changes), "oldest": round(peer.waiting.age(), 3),
-                             "copied": peer.copied, "failed": peer.failed, "within": peer.waiting.within} for name, peer in self.peers.items()},
+            "peers": {name: peer.state() for name, peer in self.peers.items()},
+            "further": {name: further.state() for name, further in self.further.items()},
             "seats": {seat.name: {"peer": seat.peer, "serving": seat.serving, "copy": seats.WORDS[seat.weight()],
-                                  "done": seat.done, "of": seat.of} for seat in self.seats.values()},
+                                  "done": seat.done, "of": seat.of, "compared": seat.compared} for seat in self.seats.values()},
         }
 
     def loops(self) -> list[threading.Thread]:
         """What has to run side by side."""
         found = [threading.Thread(target=self.look_always), threading.Thread(target=self.watch), threading.Thread(target=self.read_accounts)]
+        found += [threading.Thread(target=loop, args=(further,)) for further in self.further.values()
+                  for loop in [self.ask_further] + [self.bring_further] * COMPARED]
         return found + [thread for peer in self.peers.values() for thread in self._threads(peer)]
 
     def _threads(self, peer: Peer) -> list[threading.Thread]:

@@ -32,6 +32,12 @@ class Settings:
     mark: str = "/srv/mail/.copy"
     # Where the mailboxes lie that have not moved here yet (migrate-store.yml); nothing where none does.
     shared: str = ""
+    # {seat: mailservers that have a copy of its mailboxes too, and never serve them}
+    further: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+
+    def keeps(self, seat: str) -> bool:
+        """Whether the mailboxes of a seat belong on this node."""
+        return self.node in self.seats[seat] + self.further.get(seat, [])
 
     def peers(self) -> dict[str, str]:
         """{seat that this node may hold: the other holder, or nothing where there is none}."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from typing import Any
 
 from ha_mail import Problem
@@ -11,15 +12,22 @@ from ha_mail_replicator.memory import Memory
 from ha_mail_replicator.settings import Settings
 
 
+def _of_peer(peer: dict[str, Any]) -> str:
+    return (("there" if peer["there"] else "AWAY") + f", {peer['waiting']} mailboxes wait"
+            + (f", the oldest change for {peer['oldest']:.1f} s" if peer["waiting"] else "") + f"; {peer['copied']} changes copied")
+
+
 def of_node(state: dict[str, Any]) -> str:
     """What a node copies, to whom, and how far it is."""
     lines = ["no other node answers: this one is cut off"] if state["cut_off"] else []
-    for name, peer in state["peers"].items():
-        lines.append(f"{name}: " + ("there" if peer["there"] else "AWAY") + f", {peer['waiting']} mailboxes wait"
-                     + (f", the oldest change for {peer['oldest']:.1f} s" if peer["waiting"] else "") + f"; {peer['copied']} changes copied")
+    lines += [f"{name}: {_of_peer(peer)}" for name, peer in state["peers"].items()]
+    for name, peer in state["further"].items():
+        lines.append(f"{name}, further copies: {_of_peer(peer)}; {peer['unchecked']} mailboxes are still to be compared")
+        lines += [f"{seat}: {name} has mail that the holders have lost; its copy is left alone" for seat in peer["last"]]
     for name, seat in state["seats"].items():
         comparing = "" if seat["copy"] == "the same" else f", {seat['done']} of {seat['of']} mailboxes compared with {seat['peer']}"
-        lines.append(f"{name}: {'served here' if seat['serving'] else 'a copy'}, {seat['copy']}{comparing}")
+        compared = time.strftime("; last compared %F %T", time.localtime(seat["compared"])) if seat["compared"] else ""
+        lines.append(f"{name}: {'served here' if seat['serving'] else 'a copy'}, {seat['copy']}{comparing}{compared}")
     lines += [f"{user}: the copies differ in {', '.join(folders)}" for user, folders in state["different"].items()]
     return "\n".join(lines)
 

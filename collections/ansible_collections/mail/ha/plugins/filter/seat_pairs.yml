@@ -8,7 +8,7 @@ DOCUMENTATION:
   positional: mailservers, racks
   options:
     _input:
-      description: Seats with C(name), C(address), C(vrid); C(holders) overrides the computed order.
+      description: Seats with C(name), C(address), C(vrid); C(holders) overrides the computed order. Those after the second count as C(further_copies).
       type: list
       elements: dict
       required: true
@@ -24,10 +24,10 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  dovecot_seats: "{{ mail_seats | mail.ha.seat_pairs(['mail1', 'mail2'], ['rack1', 'rack2']) }}"
+  seats: "{{ mail_seats | mail.ha.seat_pairs(['mail1', 'mail2'], ['rack1', 'rack2']) }}"
 
 RETURN:
   _value:
-    description: The seats, each with C(holders), the first of which is preferred.
+    description: The seats, each with C(holders), the first of which is preferred, and with C(further_copies) where others are to have one.
     type: list
     elements: dict

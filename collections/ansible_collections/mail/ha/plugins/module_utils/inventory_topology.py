@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible_collections.mail.ha.plugins.module_utils.inventory_finding import ERROR, WARNING, enumerate_names, finding, nearest, show
 
 NEEDED_GROUPS = ('loadbalancers', 'mailservers', 'databases')
@@ -152,9 +154,21 @@ def check_seats(groups, values, single_points):
         if len(seat['holders']) == 1:
             result.append(finding(place, f"{seat['holders'][0]} is its only holder", 'at least two, so that one can fail',
                                   'name a second mailserver', severity=severity))
-        for holder in seat['holders']:
-            if holder not in mailservers:
-                close = nearest(holder, mailservers)
-                result.append(finding(place, f'its holder {show(holder)} is no mailserver', f'hosts out of {enumerate_names(mailservers)}',
-                                      f'write {close}' if close else 'name one of them'))
+        result += _no_mailservers(place, 'its holder', seat['holders'], mailservers)
     return result
+
+
+def check_further_copies(groups: dict[str, list[str]], values: dict[str, Any], replicated: bool) -> list[dict[str, Any]]:
+    """Check the ``further_copies`` of the seats."""
+    seats = [seat for seat in values.get('mail_seats') or [] if seat.get('further_copies')]
+    if seats and not replicated:
+        return [finding('mail_seats', f"further_copies of {enumerate_names([seat['name'] for seat in seats])}, but the mailservers share one store",
+                        'them with mail_store_strategy: replicated only', 'leave them out')]
+    return [found for seat in seats
+            for found in _no_mailservers(f"mail_seats ({seat['name']})", 'its further copy', seat['further_copies'], groups.get('mailservers', []))]
+
+
+def _no_mailservers(place: str, what: str, names: list[str], mailservers: list[str]) -> list[dict[str, Any]]:
+    close = {name: nearest(name, mailservers) for name in names if mailservers and name not in mailservers}
+    return [finding(place, f'{what} {show(name)} is no mailserver', f'hosts out of {enumerate_names(mailservers)}',
+                    f'write {meant}' if meant else 'name one of them') for name, meant in close.items()]

@@ -28,6 +28,16 @@ def problems(state: State) -> list[str]:
         told.append(f'its copies of {", ".join(name for name, _seat in behind)} are behind or new; {done} of {of} mailboxes are compared so far.')
     told += [f'the copies of {user} differ in {", ".join(folders)}, whatever is done; see roles/replicator/README.md.'
              for user, folders in state['different'].items()]
+    # A node that waits for its upgrade says nothing of them.
+    for name, peer in state.get('further', {}).items():
+        if peer['last']:
+            told.append(f'the further copy of {", ".join(peer["last"])} on {name} has mail that both holders have lost; '
+                        'bring it back as roles/replicator/README.md says.')
+        elif not peer['there']:
+            told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes wait for their further copy.')
+        elif peer['oldest'] > LATE:
+            told.append(f'{peer["waiting"]} mailboxes wait for their further copy on {name}, the oldest for {peer["oldest"]:.0f} s, '
+                        f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".')
     return told
 
 

@@ -17,13 +17,20 @@ def seat_pairs(seats: Sequence[Mapping[str, t.Any]], mailservers: Sequence[str],
     Each node serves as many seats as any other. When one is gone, all others serve equal shares of its seats (chained declustering; Hsiao and DeWitt, ICDE
     1990). When a site grows by one mailserver, no more mailboxes are copied than that one is to have, and one of the two old copies stays each time.
 
-    :param seats: ``{name, address, vrid}``; ``holders`` (two host names) overrides what is calculated.
+    :param seats: ``{name, address, vrid}``; ``holders`` overrides what is calculated. Those after the second count as ``further_copies``.
     :param mailservers: host names in the order of the inventory. A new one belongs to the end.
     :param racks: the rack of each, or ''. Two in one rack share no seat, as long as there are others.
-    :returns: the seats, each with ``holders``.
+    :returns: the seats, each with ``holders``, and with ``further_copies`` where other mailservers are to have one.
     """
     pairs = _pairs(len(seats), tuple(map(str, racks)))
-    return [dict(seat, holders=list(seat.get("holders") or [mailservers[node] for node in pairs[number]])) for number, seat in enumerate(seats)]
+    found = []
+    for seat, pair in zip(map(dict, seats), pairs, strict=True):
+        named = list(seat.get("holders") or [mailservers[node] for node in pair])
+        seat["holders"], wanted = named[:2], named[2:] + list(seat.pop("further_copies", None) or [])
+        if further := [name for name in dict.fromkeys(wanted) if name in mailservers and name not in seat["holders"]]:
+            seat["further_copies"] = further
+        found.append(seat)
+    return found
 
 
 @functools.cache

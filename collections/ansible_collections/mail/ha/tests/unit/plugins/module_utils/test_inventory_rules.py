@@ -17,7 +17,8 @@ VIP_OPTIONS = {
     'vrid': {'type': 'int', 'required': True, 'description': ['The VRRP number. More words.']},
     'prefers': {'type': 'str', 'required': True},
 }
-SEAT_OPTIONS = {**{name: VIP_OPTIONS[name] for name in ('name', 'address', 'vrid')}, 'holders': {'type': 'list', 'elements': 'str'}}
+SEAT_OPTIONS = {**{name: VIP_OPTIONS[name] for name in ('name', 'address', 'vrid')}, 'holders': {'type': 'list', 'elements': 'str'},
+                'further_copies': {'type': 'list', 'elements': 'str'}}
 NETWORK_OPTIONS = {'name': {'type': 'str', 'required': True}, 'cidr': {'type': 'str', 'required': True}}
 SITE_OPTIONS = {
     'mail_service_name': {'type': 'str', 'required': True, 'description': 'Name of the service, as in mail.example.org.'},
@@ -213,7 +214,7 @@ ERRORS = [
     ('entry written as a text', change('values.mail_seats.0', 'seat01'),
      "mail_seats[0]: found 'seat01', expected a mapping with name, address and vrid; write a mapping with name, address and vrid."),
     ('misspelt key', change('values.mail_seats.0.vird', 101),
-     "mail_seats[0] (seat01): unknown key 'vird', expected only name, address, vrid and holders; rename it to 'vrid', or remove it."),
+     "mail_seats[0] (seat01): unknown key 'vird', expected only name, address, vrid, holders and further_copies; rename it to 'vrid', or remove it."),
     ('missing key', change('values.mail_service_vips.0.vrid', 'del'),
      "mail_service_vips[0] (vip1): key 'vrid' is missing, expected a whole number; add 'vrid': The VRRP number."),
     ('key of a wrong type', change('values.mail_seats.0.vrid', 'many'),
@@ -364,6 +365,8 @@ ERRORS = [
      "mail_seats (seat01): its holder 'mial2' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail2."),
     ('holder of a seat is no mailserver', change('values.mail_seats.0.holders', ['mail1', 'lb1']),
      "mail_seats (seat01): its holder 'lb1' is no mailserver, expected hosts out of mail1, mail2 and mail3; name one of them."),
+    ('further copies of a shared store', change('values.mail_seats.0.further_copies', ['mail3']),
+     'mail_seats: further_copies of seat01, but the mailservers share one store, expected them with mail_store_strategy: replicated only; leave them out.'),
     ('seat without holders', change('values.mail_seats.0.holders', []),
      "mail_seats (seat01): it has no holder, expected at least two mailservers; name them, or leave 'holders' out."),
     ('seat with one holder', change('values.mail_seats.0.holders', ['mail1']),
@@ -588,3 +591,11 @@ def test_enumerate_names():
     assert enumerate_names(['a', 'b', 'c']) == 'a, b and c'
     assert enumerate_names('abcdefgh') == 'a, b, c, d, e, f and 2 more'
     assert enumerate_names([]) == ''
+
+
+def test_a_further_copy_is_on_a_mailserver():
+    data = good()
+    data['role_values'].append({'variable': 'mail_store_strategy', 'value': 'replicated', 'host': None})
+    change('values.mail_seats.0.further_copies', ['mail1', 'mial3'])(data)
+    assert [sentence for sentence in sentences(data, ERROR) if 'further' in sentence] == [
+        "mail_seats (seat01): its further copy 'mial3' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail3."]

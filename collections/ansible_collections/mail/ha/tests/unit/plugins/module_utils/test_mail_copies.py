@@ -49,3 +49,13 @@ def test_a_node_is_not_spared_while_it_has_something_alone():
     other['seats']['seat01']['copy'] = 'behind'
     assert mail_copies.only_here('mail1', {'mail1': GOOD, 'mail2': other}) == ['the other copies of seat01 are behind or new.']
     assert mail_copies.only_here('mail2', {'mail1': GOOD, 'mail2': other}) == [], 'what mail2 lacks, mail1 has'
+
+
+def test_further_copies_are_watched_and_keep_no_node_from_going():
+    def with_third(**how):
+        return {**GOOD, 'further': {'mail3': {'there': True, 'waiting': 2, 'oldest': 5, 'last': [], **how}}}
+
+    assert mail_copies.problems(with_third()) == mail_copies.only_here('mail1', {'mail1': with_third()}) == []
+    assert mail_copies.problems(with_third(there=False)) == ['mail3 does not answer, and 2 mailboxes wait for their further copy.']
+    assert 'on mail3, the oldest for 31 s' in mail_copies.problems(with_third(oldest=31))[0]
+    assert 'seat01 on mail3 has mail that both holders have lost' in mail_copies.problems(with_third(last=['seat01']))[0]

@@ -63,3 +63,13 @@ def test_few_mailservers():
 
 def test_holders_given_by_the_inventory_win():
     assert seat_pairs([{"name": "seat01", "holders": ["b", "a"]}], ["a", "b"], ["", ""])[0]["holders"] == ["b", "a"]
+
+
+@pytest.mark.parametrize(("given", "further"), [
+    ({"holders": ["b", "a", "c"]}, ["c"]),
+    ({"holders": ["b", "a"], "further_copies": ["a", "c", "c", "leaving"]}, ["c"]),
+    ({"holders": ["b", "a"], "further_copies": ["a"]}, None),
+])
+def test_further_copies_are_on_other_mailservers(given, further):
+    [seat] = seat_pairs([{"name": "seat01", **given}], ["a", "b", "c"], [""] * 3)
+    assert (seat["holders"], seat.get("further_copies")) == (["b", "a"], further)
