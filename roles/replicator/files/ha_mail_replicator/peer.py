@@ -39,6 +39,11 @@ class Peer:
         self.waiting.reachable(there)
         return there
 
+    def to_compare(self, seat: str) -> None:
+        """Have a seat compared, unless it waits for that already."""
+        if seat not in self.compare.queue:
+            self.compare.put(seat)
+
     def bring(self, change: Change, copy: Callable[[Change], None]) -> None:
         """Have one change copied; where that raises Failure, it waits for another try."""
         started = time.monotonic()

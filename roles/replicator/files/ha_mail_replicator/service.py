@@ -165,13 +165,13 @@ class Replicator:
             if self.compare(peer, name):
                 print(f"<5>{name}: {self.seats[name].of} mailboxes are the same here and on {peer.name}, after {time.monotonic() - started:.1f} s", flush=True)
             elif not self.ending.wait(TURN if peer.waiting.away else LATER):
-                peer.compare.put(name)
+                peer.to_compare(name)
 
     def doubt(self, seat: Seat) -> None:
         """Have all of a seat compared."""
         seat.progress = Progress()
-        if seat.peer and seat.name not in self.peers[seat.peer].compare.queue:
-            self.peers[seat.peer].compare.put(seat.name)
+        if seat.peer:
+            self.peers[seat.peer].to_compare(seat.name)
 
     def doubt_copies(self, *peers: str) -> None:
         """What these could not bring while they or this node were away is missing here."""
