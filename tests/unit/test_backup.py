@@ -6,6 +6,7 @@ import datetime
 import pathlib
 import random
 import subprocess
+import sys
 from collections import Counter
 
 import pytest
@@ -144,3 +145,11 @@ def test_the_report():
     assert "! mail_backups.key_kept is 012345678901, which is another key" in report.text({**known, "key": {"given": "012345678901", "right": False}})
     assert report.text({"archive": {"times": [], "bytes": 0}, "key": {"given": "012345678901", "right": True}}) == "no backup yet"
     assert "ha_mail_backup_saved_timestamp_seconds 1772362800\n" in report.prometheus(known)
+
+
+def test_a_mailbox_with_more_errors_than_a_pipe_holds(monkeypatch):
+    monkeypatch.setattr(mailboxes, "told", lambda *_words: [["mailbox"], ["INBOX"]])
+    script = "import signal, sys; signal.alarm(10); sys.exit('a message is missing\\n' * 50_000 + 'the last one too')"
+    monkeypatch.setattr(mailboxes, "_command", lambda *_words: [sys.executable, "-c", script])
+    with pytest.raises(Problem, match=r"INBOX cannot be read: .* the last one too$"):
+        mailboxes.digests("anna@example.org", "/nowhere")

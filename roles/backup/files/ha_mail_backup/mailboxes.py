@@ -176,12 +176,15 @@ def digests(address: str, place: str) -> dict[str, str]:
     found = {}
     for (folder,) in told(address, place, "mailbox list")[1:]:
         command = _command(place, "fetch", "guid uid flags date.received text", "mailbox", folder)
-        with subprocess.Popen(command, env=_environment(address, place), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as reader:
-            assert reader.stdout and reader.stderr
-            whole = hashlib.sha256()
-            while piece := reader.stdout.read(1 << 20):
-                whole.update(piece)
-            said = reader.stderr.read().decode(errors="replace")
+        # Not a second pipe: doveadm has a line for each damaged message, and would wait for good when nobody reads them.
+        with tempfile.TemporaryFile() as errors:
+            with subprocess.Popen(command, env=_environment(address, place), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as reader:
+                assert reader.stdout
+                whole = hashlib.sha256()
+                while piece := reader.stdout.read(1 << 20):
+                    whole.update(piece)
+            errors.seek(0)
+            said = errors.read().decode(errors="replace")
         if reader.returncode:
             raise Problem(f"{address}: {folder} cannot be read: {' '.join(said.split())[-300:]}")
         found[folder] = whole.hexdigest()
