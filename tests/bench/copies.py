@@ -1,7 +1,7 @@
 """How long a new disk takes to be filled, and a seat to be compared: lab/enter python tests/bench/copies.py ACCOUNTS [MEGABYTES]
 
-For a lab (LAB) that is up and otherwise idle. The accounts get one seat and a message each; the megabytes are messages of 100 kB in ten of them. All are removed
-at the end.
+For a lab (LAB) that is up and otherwise idle. The accounts get one seat and a message each; the megabytes are messages of 100 kB in ten of them.
+All are removed at the end.
 """
 
 import json

@@ -121,7 +121,8 @@ def test_a_new_disk_is_filled_before_it_serves():
     first, second = holders(ANNA)
     power_off(first)
     run("podman", "start", f"{LAB}-{first}")
-    on(first, "sh", "-c", "systemctl stop keepalived dovecot ha-mail-replicator; rm -rf /srv/mail/*.test /srv/mail/.copy")
+    until(lambda: on(first, "systemctl", "is-system-running", check=False).strip() in ("running", "degraded"), 120, f"{first} has started")
+    on(first, "sh", "-c", "systemctl stop keepalived dovecot ha-mail-replicator && rm -rf /srv/mail/*.test /srv/mail/.copy")
     assert "is the disk of the mailboxes mounted" in run("podman", "exec", f"{LAB}-{first}", "/usr/local/lib/ha-mail/mail-store-probe", check=False).stdout
     run("ansible-playbook", "playbooks/site.yml", "--tags", "mail_store,dovecot,replicator,keepalived", "--limit", first, timeout=600)
     until(all_same, 120, "filled")
