@@ -11,6 +11,7 @@ import os
 import pathlib
 import random
 import socket
+import socketserver
 import struct
 import sys
 import threading
@@ -23,7 +24,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 from ha_mail import Problem
-from ha_mail_journal import answers, links, milter, queue_file, replay, tending
+from ha_mail_journal import answers, links, milter, queue_file, replay, storing, tending
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Full, Kept
 from ha_mail_journal.peers import Away, Copies, Peer, Refused
@@ -409,3 +410,49 @@ def test_who_reaches_no_other_node_is_cut_off():
         closed.close()
         for witnesses, expected in (((gone,), True), ((gone, there), False), ((), False)):
             assert tending.cut_off(types.SimpleNamespace(witnesses=witnesses)) is expected
+
+
+@pytest.mark.parametrize(("step", "seconds", "tries", "neighbour"), [(b"rcpt", 3, 4, False), (b".", 15, 1, True), (b"rcpt", 0.5, 50, True)],
+                         ids=["nobody serves the seat", "one mailbox hangs", "one account is paused"])
+def test_who_does_not_answer_holds_up_a_replay_for_seconds(tmp_path, step, seconds, tries, neighbour):
+    now = [0.0]
+
+    class Dovecot(socketserver.StreamRequestHandler):
+        def handle(self):
+            self.wfile.write(b"220 here\r\n")
+            troubled = False
+            for line in self.rfile:
+                word, troubled = line.split()[0].lower(), troubled or b"<anna@" in line
+                if troubled and word == step:
+                    now[0] += seconds
+                    self.wfile.write(b"451 not now\r\n")
+                elif not word.endswith(b":"):
+                    self.wfile.write({b"data": b"354", b"quit": b"221"}.get(word, b"250") + b" yes\r\n")
+
+    def stored(address, sender="a@c.test"):
+        message = queue_file.parse(written(sender, [(address, "")], [b"Subject: x"]))
+        try:
+            return store("4dAAAAAA", message, message.recipients[0])
+        except Problem:
+            return None
+
+    with socketserver.UnixStreamServer(str(tmp_path / "lmtp"), Dovecot) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        store = storing.Storing(server.server_address, seat=lambda address: address.partition("@")[2], clock=lambda: now[0])
+        assert [stored("anna@one.test") for _message in range(50)] == [None] * 50
+        assert now[0] == tries * seconds
+        assert bool(stored("ben@one.test")) == neighbour
+        assert stored("carl@two.test")
+        assert stored("carl@two.test", sender="j\u00f6rg@c.test") is False, "Postfix gets it, and the replay goes on"
+        server.shutdown()
+
+
+def test_a_long_queue_is_replayed_without_reading_each_outcome_again(tmp_path, monkeypatch):
+    kept, read = Kept(str(tmp_path), 0), []
+    kept.heard(QUEUE)
+    data = written("a@c.test", [("b@a.test", "")], [b"Subject: x"])
+    for number in range(30):
+        kept.take(QUEUE, f"4dAAAA{number}", io.BytesIO(data), len(data))
+    monkeypatch.setattr(json, "load", lambda file: read.append(file.name) or json.loads(file.read()))
+    done, _problems = replay.replay(kept, QUEUE, lambda *_: replay.STORED, set())
+    assert len(done) == 30 and len(read) <= 30

@@ -187,15 +187,15 @@ class Kept:
                 with contextlib.suppress(FileNotFoundError):
                     yield os.stat(f"{folder}/{name}").st_mtime, f"{folder}/{name}"
 
+    def outcome(self, queue: str, name: str) -> dict[str, str]:
+        """``{recipient: what became of it}``, of those that somebody has delivered in place of its node."""
+        with contextlib.suppress(FileNotFoundError), open(f"{self._place(queue, 'replayed')}/{name}", encoding="utf-8") as file:
+            return dict(json.load(file))
+        return {}
+
     def replayed(self, queue: str) -> dict[str, dict[str, str]]:
-        """``{message: {recipient: what became of it}}``."""
-        found = {}
-        with contextlib.suppress(FileNotFoundError):
-            for name in os.listdir(self._place(queue, "replayed")):
-                if ID.fullmatch(name):
-                    with open(f"{self._place(queue, 'replayed')}/{name}", encoding="utf-8") as file:
-                        found[name] = json.load(file)
-        return found
+        """The outcome of each message."""
+        return {name: self.outcome(queue, name) for name in self.names(queue, "replayed")}
 
     def note(self, queue: str, name: str, outcome: dict[str, str]) -> None:
         """Somebody delivers this message in place of its node: so it must not do it again."""

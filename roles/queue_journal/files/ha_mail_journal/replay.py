@@ -1,13 +1,13 @@
 """Delivers what a lost mailserver still had in its queue, from the copies, once.
 
-Mail for the service's own mailboxes goes to Dovecot with the mark of a repeated delivery, so that Dovecot looks whether the message is stored already
-(once.sieve of role dovecot). What goes to other servers is sent again: nobody can know whether they had it.
+Mail for the service's own mailboxes goes to Dovecot, which knows what it has.
+What goes to other servers is sent again: nobody can know whether they had it.
 """
 
 from __future__ import annotations
 
+import functools
 import json
-import smtplib
 import subprocess
 import time
 from collections.abc import Callable
@@ -18,12 +18,13 @@ from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.queue_file import Message, Recipient, Torn, parse
 from ha_mail_journal.settings import Settings
+from ha_mail_journal.storing import Storing
 
 # Why the others may deliver what a mailserver had, besides a long silence.
 ANEW = "its machine was set up anew"
 # What became of a recipient: it is in the mailbox; this node's Postfix has the message in its queue.
 STORED, QUEUED = "stored", "queued"
-# Seconds for Dovecot: it may have to look for an earlier delivery.
+# Seconds for Postfix.
 PATIENCE = 60
 
 Deliver = Callable[[str, Message, Recipient], str]
@@ -40,33 +41,12 @@ def ours(domain: str) -> bool:
     return not done.returncode
 
 
-def stored(settings: Settings, name: str, message: Message, recipient: Recipient) -> bool:
-    """Hand a message to Dovecot, unless it has it -> whether it takes it.
-
-    :raises Problem: that is not known yet
-    """
-    marks = f"X-HA-Mail-Repeated: {name}\r\n" + (f"X-Original-To: {recipient.original}\r\n" if recipient.original else "")
-    try:
-        with smtplib.LMTP(settings.dovecot, timeout=PATIENCE) as dovecot:
-            dovecot.ehlo_or_helo_if_needed()
-            for code, said in (dovecot.mail(message.sender, ["BODY=8BITMIME"]), dovecot.rcpt(recipient.address)):
-                if code >= 500:
-                    return False
-                if code >= 300:
-                    raise Problem(f"Dovecot says {code} {said.decode(errors='replace')}")
-            code, said = dovecot.data(marks.encode("utf-8", "surrogateescape") + message.content)
-    except (OSError, smtplib.SMTPException) as error:
-        raise Problem(f"Dovecot does not answer: {error}") from error
-    if 300 <= code < 500:
-        raise Problem(f"Dovecot says {code} {said.decode(errors='replace')}")
-    return code < 300
-
-
 def delivery(settings: Settings) -> Deliver:
     """Delivers to one recipient -> what became of it; raises Problem where that is not known yet."""
+    store, is_ours = Storing(settings.dovecot), functools.cache(ours)
 
     def deliver(name: str, message: Message, recipient: Recipient) -> str:
-        if ours(recipient.address.rpartition("@")[2]) and stored(settings, name, message, recipient):
+        if is_ours(recipient.address.rpartition("@")[2]) and store(name, message, recipient):
             return STORED
         # Postfix sends it to other servers, and tells the sender what Dovecot refuses.
         try:
@@ -103,7 +83,7 @@ def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str]) -> tuple[d
             print(f"<5>{name} of {queue}: {torn}, so nobody was told that it was accepted", flush=True)
             kept.drop(queue, [name])
             continue
-        outcome = kept.replayed(queue).get(name, {})
+        outcome = kept.outcome(queue, name)
         for recipient in message.recipients:
             if recipient.address in outcome:
                 continue

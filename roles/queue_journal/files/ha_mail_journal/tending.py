@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
-import functools
 import json
 import os
 import pathlib
@@ -19,6 +18,7 @@ from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.queue_file import Torn, parse
 from ha_mail_journal.settings import CONFIGURATION, Settings
+from ha_mail_journal.storing import Storing
 
 # Seconds for which another node may take to answer.
 WITNESS = 0.5
@@ -80,8 +80,7 @@ def _refill(settings: Settings, peers: list[Peer], queue: str) -> list[str]:
 
     kept, node = Kept.of(settings), queue.rpartition(".")[0]
     messages = refill.chosen(kept, settings, peers, node, kept.last_heard(queue) + SLACK)
-    count, problems = refill.refill(kept, messages, refill.held_by(node), functools.partial(replay.stored, settings),
-                                    set(queue_file.waiting(settings.postfix)))
+    count, problems = refill.refill(kept, messages, refill.held_by(node), Storing(settings.dovecot), set(queue_file.waiting(settings.postfix)))
     print(f"<5>{count} deliveries of the time before {node} was lost were handed to Dovecot again, which stores those that were on its disk alone", flush=True)
     if not problems:
         kept.note_refilled(queue)
