@@ -11,6 +11,7 @@ import socket
 import socketserver
 import threading
 import time
+import tracemalloc
 import unittest.mock
 
 import pytest
@@ -350,25 +351,25 @@ def test_each_account_is_copied_by_one_at_a_time_and_no_change_is_forgotten():
                 missing.add(user)
             elif copying and choice.random() < 0.7:
                 user = choice.choice(sorted(copying))
-                change, started = copying.pop(user)
+                change = copying.pop(user)
                 if choice.random() < 0.3:
                     waiting.failed(change)
                     missing.add(user)
                 else:
-                    waiting.copied(change, started)
+                    waiting.copied(change)
             else:
                 change = waiting.take(0)
                 if change:
                     assert change.user not in copying
-                    copying[change.user] = change, now[0]
+                    copying[change.user] = change
                     missing.discard(change.user)
             assert missing <= set(waiting.changes) and len(waiting.changes) <= 4 and len(waiting.order) <= 4
-        for change, started in copying.values():
-            waiting.copied(change, started)
+        for change in copying.values():
+            waiting.copied(change)
         now[0] += LONGEST_PAUSE
         while change := waiting.take(0):
             missing.discard(change.user)
-            waiting.copied(change, now[0])
+            waiting.copied(change)
         assert not missing and not waiting.changes and not waiting.order
 
 
@@ -379,7 +380,7 @@ def test_how_long_changes_took_is_counted():
         waiting.changed("a")
         change = waiting.take(0)
         now[0] += seconds
-        waiting.copied(change, now[0])
+        waiting.copied(change)
     assert [waiting.within[bound] for bound in (0.05, 0.1, 0.2, 0.5, 30.0)] == [0, 1, 1, 3, 3]
 
 
@@ -417,6 +418,8 @@ def test_events_and_questions_over_http(site):
         assert 'ha_mail_replicator_peer_waiting{peer="mail2"} 0.0' in ask("GET", "/metrics")[1]
         assert 'ha_mail_replicator_peer_copied_within{peer="mail2",seconds="0.1"} 0.0' in ask("GET", "/metrics")[1]
         assert ask("GET", "/nothing")[0] == 404
+        with pytest.raises(Problem, match="Does the service run already"):
+            answers.server(replicator, server.server_address[1])
         server.shutdown()
 
 
@@ -515,3 +518,69 @@ def test_who_reaches_no_other_node_is_alone():
             assert Replicator.alone(node) is expected
         node.settings.witnesses[:] = [gone, there]
         assert not Replicator.alone(node) and node.settings.witnesses == [there, gone], "who answers is asked first the next time"
+
+
+def test_the_first_mail_of_a_new_account_is_copied(site):
+    """It comes a moment after the list was read, and no database answers at first."""
+    ask = unittest.mock.Mock(side_effect=[{}, Problem("no database answers"), {ANNA: "seat01", BEN: "seat01"}])
+    replicator = Replicator(site.settings, Accounts(ask), Memory(site.settings.memory))
+    replicator.accounts.refresh()
+    for user in (ANNA, "nobody@example.org"):
+        replicator.changed(user)
+    assert ask.call_count == 1, "changes of others wait behind this one"
+    for _turn in range(3):
+        replicator.accounts.at -= 5
+        replicator.ending.wait = unittest.mock.Mock(side_effect=[False, True])
+        replicator.read_accounts()
+    assert list(replicator.peers["mail2"].waiting.changes) == [ANNA]
+
+
+def test_a_doubt_that_comes_during_a_copy_is_kept():
+    now = [0.0]
+    waiting = Waiting(lambda: now[0])
+    waiting.changed(ANNA)
+    change = waiting.take(0)
+    now[0] = 7
+    waiting.changed(ANNA, full=True)
+    waiting.changed(ANNA)
+    waiting.copied(change)
+    change = waiting.take(0)
+    assert change.full and change.since == 7
+
+
+def test_a_clock_that_is_set_back_holds_up_no_takeover(site, monkeypatch):
+    replicator = Replicator(site.settings, people(), Memory(site.settings.memory))
+    monkeypatch.setattr(seats, "SETTLED", 0.01)
+    serve(site, "seat02")
+    replicator.look()
+    monkeypatch.setattr("ha_mail_replicator.service.time", unittest.mock.Mock(monotonic=time.monotonic, time=lambda: time.time() - 3600))
+    time.sleep(0.02)
+    replicator.look()
+    assert replicator.seats["seat02"].good
+
+
+def test_with_a_full_disk_no_state_is_trusted(tmp_path):
+    memory = Memory(str(tmp_path / "memory"))
+    memory.copied(ANNA, "mail2", "old")
+    memory.save()
+    memory.link.execute("PRAGMA max_page_count = 1")
+    memory.forget([ANNA])
+    memory.copied(BEN, "mail2", "long" * 10_000)
+    assert memory.state(ANNA, "mail2") == "", "SQLite has taken back that it was forgotten"
+    memory.link.execute("PRAGMA max_page_count = 1000")
+    memory.save()
+    memory.copied(BEN, "mail2", "new")
+    assert [memory.state(user, "mail2") for user in (ANNA, BEN)] == ["", "new"]
+
+
+def test_a_seat_of_a_site_with_100000_accounts_is_compared_in_little_memory(site, monkeypatch):
+    """What Dovecot needs for it: tests/bench/copies.py."""
+    monkeypatch.setattr(mailboxes, "make_same", lambda *_: ("known", []))
+    replicator = Replicator(site.settings, people(**{f"u{number}": "seat02" for number in range(10_000)}), Memory(site.settings.memory))
+    replicator.peers["mail2"].ask()
+    tracemalloc.start()
+    try:
+        assert replicator.compare(replicator.peers["mail2"], "seat02") and replicator.seats["seat02"].done == 10_000
+        assert tracemalloc.get_traced_memory()[1] < 8e6
+    finally:
+        tracemalloc.stop()

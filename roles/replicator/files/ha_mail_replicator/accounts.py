@@ -13,6 +13,8 @@ from ha_mail import Problem
 FRESH, AGAIN = 20, 1
 # Where others than those in the list have mailboxes too, each of their changes has it read anew: no more than this part of the time.
 PART = 0.05
+# Unknown names that are kept until the list is read again.
+STRANGERS = 10_000
 
 
 class Accounts:
@@ -27,6 +29,7 @@ class Accounts:
         self.lock = threading.Lock()
         self.seats: dict[str, str] = {}
         self.moved: set[str] = set()  # who got another seat, or has arrived; for the caller to empty
+        self.strangers: set[str] = set()  # whose mailbox has changed, and who is not in the list
         self.took = 0.0
         self.read = self.silent = False
         self.at = -float(FRESH)
@@ -35,12 +38,15 @@ class Accounts:
         """Read the list, unless that was done a moment ago."""
         with self.lock:
             began = time.monotonic()
-            if began - self.at < after:
+            strangers = self.strangers.copy()
+            if began - self.at < (min(after, max(AGAIN, self.took / PART)) if strangers else after):
                 return
             try:
                 seats = self.ask()
                 self.moved |= {user for user, seat in seats.items() if self.seats.get(user, "" if self.arriving and self.read else seat) != seat}
                 self.seats = seats
+                self.moved |= strangers & seats.keys()
+                self.strangers -= strangers
                 self.read, self.silent = True, False
             except Problem as problem:
                 if not self.silent:
@@ -48,6 +54,14 @@ class Accounts:
                 self.silent = True
             self.at = time.monotonic()
             self.took = self.at - began
+
+    def known(self, user: str) -> bool:
+        """Whether somebody is in the list, without waiting for a database. If he is in the next one, he counts as moved."""
+        if user in self.seats:
+            return True
+        if len(self.strangers) < STRANGERS:
+            self.strangers.add(user)
+        return False
 
     def seat_of(self, user: str) -> str:
         """Somebody's seat, or nothing where he has no account."""

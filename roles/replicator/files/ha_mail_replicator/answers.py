@@ -7,6 +7,8 @@ import json
 import socketserver
 from typing import TYPE_CHECKING
 
+from ha_mail import Problem
+
 if TYPE_CHECKING:
     from ha_mail_replicator.service import Replicator
 
@@ -39,12 +41,16 @@ def metrics(state: dict[str, object]) -> str:
 
 
 def server(replicator: Replicator, port: int) -> socketserver.TCPServer:
-    """A server on the loopback interface that is ready to run."""
+    """A server on the loopback interface that is ready to run.
+
+    :raises Problem: the port is taken, which also keeps a second service from starting
+    """
 
     class Handler(http.server.BaseHTTPRequestHandler):
-        """HTTP/1.0: whoever asks has a connection, and a thread, for as long as the answer takes."""
+        """One connection, which Dovecot keeps for the next change."""
 
-        timeout = 5
+        protocol_version = "HTTP/1.1"
+        timeout = 10
 
         def _answer(self, code: int, kind: str = "text/plain", text: str = "") -> None:
             self.send_response(code)
@@ -59,10 +65,12 @@ def server(replicator: Replicator, port: int) -> socketserver.TCPServer:
                 length = int(self.headers.get("Content-Length", ""))
                 user = json.loads(self.rfile.read(length if 0 <= length <= LONGEST else 0))["fields"]["user"]
             except (ValueError, KeyError, TypeError):
+                self.close_connection = True
                 self._answer(400, text="expected an event of Dovecot, with a user\n")
                 return
-            self._answer(200)
+            # First, for Dovecot may have hung up.
             replicator.changed(str(user))
+            self._answer(200)
 
         def do_GET(self) -> None:
             """The state."""
@@ -82,4 +90,7 @@ def server(replicator: Replicator, port: int) -> socketserver.TCPServer:
         request_queue_size = 1024
         daemon_threads = True
 
-    return Server(("127.0.0.1", port), Handler)
+    try:
+        return Server(("127.0.0.1", port), Handler)
+    except OSError as error:
+        raise Problem(f'port {port}: {error.strerror}, expected it to be free. Does the service run already? "replicator status" tells.') from None

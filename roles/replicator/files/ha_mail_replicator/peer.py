@@ -46,7 +46,6 @@ class Peer:
 
     def bring(self, change: Change, copy: Callable[[Change], None]) -> None:
         """Have one change copied; where that raises Failure, it waits for another try."""
-        started = time.monotonic()
         try:
             copy(change)
         except Failure as failure:
@@ -59,7 +58,7 @@ class Peer:
                 print(f"<4>{change.user} could not be copied to {self.name} {change.tries} times: {failure}", flush=True)
             return
         self.copied += 1
-        self.waiting.copied(change, started)
+        self.waiting.copied(change)
 
     def state(self) -> dict[str, object]:
         """For people, checks and metrics."""

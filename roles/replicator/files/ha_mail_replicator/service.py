@@ -29,6 +29,8 @@ from ha_mail_replicator.waiting import Change
 LOOK, ASK = 0.3, 1.0
 # Mailboxes that are compared at a time, for each peer; and seconds before what failed is tried again.
 COMPARED, LATER = 2, 5.0
+# Mailboxes that are lined up for that at once: each takes 2 kB while it waits.
+BATCH = 1000
 # Seconds after which a loop without work looks whether the service ends.
 TURN = 1.0
 # Hours after which a copy that nobody had reason to doubt is compared again.
@@ -59,6 +61,8 @@ class Replicator:
 
     def changed(self, user: str, full: bool = False) -> None:
         """Dovecot tells that a mailbox has changed."""
+        if not self.accounts.known(user):
+            return
         name = self.accounts.seat_of(user)
         seat = self.seats.get(name)
         if seat and seat.peer:
@@ -141,7 +145,8 @@ class Replicator:
             return not different
 
         with concurrent.futures.ThreadPoolExecutor(COMPARED) as pool:
-            same = list(itertools.compress(left, pool.map(one, left)))
+            batches = (left[start:start + BATCH] for start in range(0, len(left), BATCH))
+            same = [user for batch in batches for user in itertools.compress(batch, pool.map(one, batch))]
         ended = time.monotonic()
         progress.add(same, began, ended)
         if same != left or seat.losses != losses:
@@ -188,7 +193,7 @@ class Replicator:
                 if serving and not seat.good and since > self.started:
                     print(f"<4>{seat.name} is served here by a copy that was behind; {seat.peer} has the rest", flush=True)
                 self.memory.forget(self.accounts.by_seat()[seat.name])
-            if seat.follow(serving, since, time.time(), self.cut_off):
+            if seat.follow(serving, since, time.monotonic(), self.cut_off):
                 self.doubt(seat)
             seats.tell(self.settings.copies, seat.name, seat.weight())
         for further in self.further.values():

@@ -25,7 +25,7 @@ class Change:
     full: bool  # compare everything: what is known of the peer's copy may be wrong
     tries: int = 0
     copying: bool = False
-    again: bool = False  # changed once more while it was being copied
+    again: Change | None = None  # what has changed while it was being copied
 
 
 class Waiting:
@@ -51,8 +51,10 @@ class Waiting:
             if change is None:
                 change = self.changes[user] = Change(user, self.clock(), full)
                 self._put(change, change.since)
+            elif change.copying:
+                change.again = change.again or Change(user, self.clock(), full)
+                change = change.again
             change.full = change.full or full
-            change.again = change.copying
 
     def take(self, patience: float) -> Change | None:
         """The next one that is due, or None where there is none for some seconds."""
@@ -62,22 +64,21 @@ class Waiting:
                 now = self.clock()
                 if self.order and not self.away and self.order[0][0] <= now:
                     change = self.changes[heapq.heappop(self.order)[2]]
-                    change.copying, change.again = True, False
+                    change.copying, change.again = True, None
                     return change
                 if now >= until:
                     return None
                 due = self.order[0][0] if self.order and not self.away else until
                 self.news.wait(max(0.0, min(due, until) - now))
 
-    def copied(self, change: Change, started: float) -> None:
-        """It is done; what has changed since then stays."""
+    def copied(self, change: Change) -> None:
+        """It is done; what has changed meanwhile stays."""
         with self.news:
-            change.copying, change.tries, change.full = False, 0, False
             for bound in WITHIN:
                 self.within[bound] += self.clock() - change.since <= bound
             if change.again:
-                change.since = started
-                self._put(change, self.clock())
+                self.changes[change.user] = change.again
+                self._put(change.again, self.clock())
             else:
                 del self.changes[change.user]
 
