@@ -297,7 +297,7 @@ def test_what_only_a_lost_disk_had_is_delivered_again(tmp_path, monkeypatch):
         given.append((name, recipient.address))
         return True
 
-    count, problems = refill.refill(kept, messages, lambda _address: True, store, {"4dWAITS"})
+    count, problems = refill.refill(kept, messages, lambda _name, _address: True, store, {"4dWAITS"})
     assert count == 2 and problems == ["4dBBBBBB to c@a.test: not now"]
     assert given == [("4dAAAAAA", "b@a.test"), ("4dBBBBBB", "b@a.test")], "also who had it: his mailbox may have burnt"
 
@@ -306,6 +306,30 @@ def test_what_only_a_lost_disk_had_is_delivered_again(tmp_path, monkeypatch):
     assert kept.refilled(QUEUE)
     os.utime(tmp_path / "copies" / QUEUE / ".refilled", (1, 1))
     assert not kept.refilled(QUEUE), "it was there again"
+
+
+def test_the_other_holder_is_asked_once_what_it_has(monkeypatch):
+    monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
+    refill, asked = importlib.import_module("ha_mail_journal.refill"), []
+    lmtp = "from mail2.test\n\tby mail.test with LMTP\n\tid KfL8:T36\n"
+
+    def ask(dovecot, _command, _patience, user, **_rest):
+        asked.append(user)
+        if dovecot.path.endswith("mail3-http"):
+            raise refill.Failure("no answer")
+        return [{"hdr.received": f"{lmtp}by mail1.test (Postfix, from userid 0)\n\tid 4dLOCAL; Fri", "hdr.delivered-to": "Anna+x@a.test"},
+                {"hdr.received": f"{lmtp}from by x (Postfix) id 4dEHLO (unknown)\n\tby mail2.test (Postfix) with ESMTP id 4dSMTP\nby x (Postfix) id 4dFORGED",
+                 "hdr.delivered-to": "anna@a.test\nanna+x@a.test"}, {"hdr.received": "", "hdr.delivered-to": ""}]
+
+    held = {"one": ["mail2", "mail1"], "two": ["mail1", "mail3"], "three": ["mail2", "mail3"]}
+    monkeypatch.setattr(refill.Dovecot, "ask", ask)
+    monkeypatch.setattr(refill.directory, "seats", lambda: {"anna@a.test": "one", "ben@a.test": "two", "carl@a.test": "three", "dora@a.test": "three"})
+    monkeypatch.setattr(refill.replicator, "read", lambda: refill.replicator.Settings("mail1", held, 0, 1, []))
+    missing = refill.missing_without("mail2", 0)
+    assert not any([missing("4dLOCAL", "anna+x@a.test"), missing("4dSMTP", "ANNA@a.test"), missing("4dSMTP", "ben@a.test")])
+    assert all(missing(name, "anna@a.test") for name in ("4dLOCAL", "4dEHLO", "4dFORGED", "4dOTHER"))
+    assert all(missing("4dSMTP", f"{name}@a.test") for name in ("anna+x", "carl", "dora", "unknown"))
+    assert asked == ["anna@a.test", "carl@a.test"], "and one that is silent is not asked for others"
 
 
 def test_a_machine_that_was_set_up_anew_gets_its_mail_again_once(tmp_path, monkeypatch):

@@ -80,7 +80,8 @@ def _refill(settings: Settings, peers: list[Peer], queue: str) -> list[str]:
 
     kept, node = Kept.of(settings), queue.rpartition(".")[0]
     messages = refill.chosen(kept, settings, peers, node, kept.last_heard(queue) + SLACK)
-    count, problems = refill.refill(kept, messages, refill.held_by(node), Storing(settings.dovecot), set(queue_file.waiting(settings.postfix)))
+    missing = refill.missing_without(node, kept.last_heard(queue) - 2 * settings.keep)
+    count, problems = refill.refill(kept, messages, missing, Storing(settings.dovecot), set(queue_file.waiting(settings.postfix)))
     print(f"<5>{count} deliveries of the time before {node} was lost were handed to Dovecot again, which stores those that were on its disk alone", flush=True)
     if not problems:
         kept.note_refilled(queue)
