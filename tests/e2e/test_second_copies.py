@@ -64,6 +64,19 @@ def fixture_whole():
     until(all_same, 120, "all copies the same")
 
 
+def test_long_answers_come_whole_through_the_tunnel():
+    """As long as the list of a folder with some thousand messages, by which copies are compared."""
+    first, second = holders(ANNA)
+    subject = f"long-{time.time_ns()}"
+    on(first, "sh", "-c", f"(printf 'Subject: {subject}\\n\\n'; seq 20000) | /usr/lib/dovecot/dovecot-lda -d {ANNA}")
+    asking = f"""
+from ha_mail_replicator.dovecot import Dovecot
+other = Dovecot("/run/ha-mail-replicator-tunnel/{first}-http")
+for _turn in range(30):
+    print(other.ask("fetch", 10, user="{ANNA}", field=["body"], query=["subject", "{subject}"])[0]["body"].split()[-1])"""
+    assert on(second, "env", "-C", "/usr/local/lib/ha-mail", "python3", "-B", "-c", asking).split() == ["20000"] * 30
+
+
 def test_one_holder_after_the_other_is_lost():
     outside("deliver", "before.json")
     for node in MAILSERVERS:

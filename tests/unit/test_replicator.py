@@ -429,6 +429,13 @@ def test_dovecot_that_does_not_answer(tmp_path):
     assert raised.value.code == 0
 
 
+def test_half_an_answer_is_no_answer(site, monkeypatch):
+    send = http.server.BaseHTTPRequestHandler.send_header
+    monkeypatch.setattr(http.server.BaseHTTPRequestHandler, "send_header", lambda self, name, value: send(self, name, "999" if "Length" in name else value))
+    with pytest.raises(Failure, match="more expected"):
+        Dovecot(site.settings.dovecot).digest("fetch", 1, user=ANNA, query=["mailbox", "INBOX"])
+
+
 def test_an_account_that_gets_another_seat_is_copied_to_its_new_peer(site):
     """The list of accounts is older than that for a moment."""
     now = {ANNA: "seat03"}

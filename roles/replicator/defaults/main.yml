@@ -1,3 +1,3 @@
 replicator_shared_path: ''
-replicator_packages: [stunnel4, python3-psycopg2]
+replicator_packages: [stunnel4, socat, python3-psycopg2]
 replicator_workers: 4

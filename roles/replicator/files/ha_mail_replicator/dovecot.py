@@ -94,6 +94,8 @@ class Dovecot:
                 while piece := response.read(1 << 16):
                     begins = begins or piece[:len(ANSWER)]
                     checksum.update(piece)
+                if response.length:
+                    raise http.client.IncompleteRead(b"", response.length)
         except (OSError, http.client.HTTPException) as error:
             raise Failure(f"{command}: no answer from {self.path} ({error or type(error).__name__})") from error
         if begins != ANSWER:
