@@ -241,7 +241,11 @@ parts:
     covers: [certificates, '*/plugins/lookup/*', '*/plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
     lab: cluster
   further-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_further_copies.py, covers: [replicator], lab: cluster}
-  # Ends with a new machine in the place of one that burnt.
+  # Each of these two ends with a new machine in the place of one that burnt.
+  copies-under-load:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_copies_under_load.py
+    covers: [replicator, queue_journal]
+    lab: cluster
   second-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py, covers: [replicator], lab: cluster}
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, bare: true}
 

@@ -46,7 +46,7 @@ def ledger(name):
         playbook("ledger-stop", *words)
     playbook("ledger-report", *words)
     report = json.loads((ROOT / f".cache/ledger/{name}/report.json").read_text(encoding="utf-8"))
-    print(f"\n{name}: {json.dumps(report['verdict'])}")
+    print(f"\n{name}: {report['messages']['sent']} messages, {json.dumps(report['verdict'])}")
     assert report["verdict"]["ok"] and report["messages"]["sent"] > 30
 
 

@@ -1,0 +1,132 @@
+"""What is hardest for two copies of a mailbox, while the loss ledger sends mail: nothing is lost or doubled, and both copies are the same at the end.
+
+Runs on the control host of a lab (LAB) that is up, with accounts. RUNS says how often each thing happens, to one mailserver after the other.
+"""
+
+import contextlib
+import os
+import time
+
+import pytest
+from test_node_loss import LAB, power_off, run
+from test_nodes_come_and_go import empty_machine, ledger, playbook
+from test_second_copies import MAILSERVERS, all_same, holders, mails, on, states, until
+
+RUNS = int(os.environ.get("RUNS") or 1)
+REPLICATOR, TUNNEL = "ha-mail-replicator", "ha-mail-replicator-tunnel"
+# Seconds for which a fault lasts.
+LASTS = 8
+
+
+def caught_up():
+    """Whether all copies follow within a moment: some change is always on its way."""
+    found = states()
+    return len(found) == len(MAILSERVERS) and all(
+        all(seat["copy"] == "the same" and seat["compared"] for seat in state["seats"].values())
+        and all(peer["there"] and peer["oldest"] < 2 for peer in state["peers"].values()) for state in found)
+
+
+def serves(node):
+    return any(seat["serving"] for state in states() if state["node"] == node for seat in state["seats"].values())
+
+
+def after(node):
+    return MAILSERVERS[(MAILSERVERS.index(node) + 1) % len(MAILSERVERS)]
+
+
+@contextlib.contextmanager
+def frozen(node, unit):
+    on(node, "systemctl", "kill", "--signal=STOP", unit)
+    try:
+        yield
+    finally:
+        on(node, "systemctl", "kill", "--signal=CONT", unit, check=False)
+
+
+def lose(node):
+    """The others take mail for its mailboxes, and then it is back."""
+    power_off(node)
+    time.sleep(LASTS)
+    run("podman", "start", f"{LAB}-{node}")
+
+
+def replicator_killed(node):
+    on(node, "systemctl", "kill", "--signal=KILL", REPLICATOR)
+    time.sleep(LASTS)
+
+
+def replicator_frozen(node):
+    with frozen(node, REPLICATOR):
+        time.sleep(LASTS)
+
+
+def peer_frozen(node):
+    """For the others it takes connections and says nothing, also in the middle of a copy."""
+    with frozen(node, TUNNEL):
+        time.sleep(LASTS)
+
+
+def cut_with_mail_on_both_sides(node):
+    """It goes on delivering from its queue, while the others serve the same mailboxes."""
+    on(node, "pkill", "-STOP", "-x", "qmgr")
+    time.sleep(LASTS)
+    on(node, "nft", "table netdev cut { " + "".join(
+        f"chain {way}_all {{ type filter hook {way} device dmz0 priority 0; policy drop; }}; " for way in ("ingress", "egress")) + "}")
+    on(node, "pkill", "-CONT", "-x", "qmgr")
+    time.sleep(LASTS)
+    on(node, "nft", "delete table netdev cut")
+
+
+def lost_while_comparing(node):
+    """It has mail that the other holders lack, and they take more before it is back."""
+    on(node, "systemctl", "stop", REPLICATOR)
+    time.sleep(LASTS)
+    # At the first connection by which it asks another one what he has.
+    on(node, "timeout", "30", "bash", "-c", f"systemctl start --no-block {REPLICATOR}; "
+       f"until grep -q ' 03 .*{TUNNEL}/.*-http' /proc/net/unix; do :; done; ip link set dmz0 down")
+    lose(node)
+
+
+def one_holder_after_the_other(node):
+    lose(node)
+    until(lambda: caught_up() and serves(node), 240, f"{node} has all that came meanwhile")
+    lose(after(node))
+
+
+def lost_for_good(node):
+    """With mail that is in its mailboxes alone, mail in its queue, and mail that is just coming."""
+    on(node, "systemctl", "stop", REPLICATOR)
+    time.sleep(LASTS)
+    on(node, "pkill", "-STOP", "-x", "qmgr")
+    until(lambda: len(on(node, "ls", "/var/spool/postfix/incoming").split()) >= 3, 60, "mail waits in its queue")
+    power_off(node)
+    time.sleep(21)  # until then it may be back
+    playbook("replay-journal", "-e", f"node={node}", "-e", "gone=true")
+    # The others replay once more when they meet the new machine.
+    empty_machine(node)
+    playbook("rebuild-node", "-e", f"node={node}")
+
+
+@pytest.fixture(autouse=True)
+def fixture_without_old_copies():
+    """A ledger ends by deleting its mail without a trace, so the next replay would store all of it again, for minutes."""
+    yield
+    for node in MAILSERVERS:
+        on(node, "find", "/var/lib/ha-mail-queue-journal/delivered", "-type", "f", "-delete", check=False)
+
+
+@pytest.mark.parametrize("faults", [(peer_frozen, replicator_killed, replicator_frozen), (cut_with_mail_on_both_sides, lost_while_comparing),
+                                    (one_holder_after_the_other,), (lost_for_good,)], ids=["copying", "behind", "both", "burnt"])
+def test_each_message_is_stored_once_on_both(faults):
+    with ledger("copies"):
+        for fault in faults:
+            for number in range(RUNS):
+                node, began = MAILSERVERS[-1 - number % len(MAILSERVERS)], time.monotonic()
+                until(lambda node=node: caught_up() and serves(node), 240, f"{node} serves mailboxes")
+                fault(node)
+                until(caught_up, 240, f"caught up after {fault.__name__} of {node}")
+                print(f"{fault.__name__}, {node}: {time.monotonic() - began:.0f} s", flush=True)
+    until(all_same, 120, "nothing waits")
+    for user in on("mail1", "doveadm", "user", "*").split():
+        first, second = holders(user)
+        assert mails(first, user) == mails(second, user), user
