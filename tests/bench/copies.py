@@ -5,10 +5,10 @@ All are removed at the end.
 """
 
 import json
-import os
-import subprocess
 import sys
 import time
+
+from nodes import bring_clients, load, on
 
 SEAT, DOMAIN = "seat01", "copies.test"
 MAILSERVERS = ("mail1", "mail2", "mail3")
@@ -19,24 +19,41 @@ FILL = f"""for ((n = 0; n < $1; n++)); do
 done"""
 
 
-def on(node, *command):
-    return subprocess.run(["podman", "exec", f"{os.environ['LAB']}-{node}", *command], check=True, stdout=subprocess.PIPE, text=True).stdout
-
-
 def sql(statements):
     leader = next(member["Member"] for member in json.loads(on("mail1", "patronictl", "list", "--format", "json")) if member["Role"] == "Leader")
     on(leader, "runuser", "-u", "postgres", "--", "psql", "-h", "/run/postgresql", "mail", "-c", statements)
+
+
+def state(node):
+    return json.loads(on(node, "/usr/local/lib/ha-mail/replicator", "status", "--json"))["seats"][SEAT]
 
 
 def compared(node, patience):
     """Start a node's replicator anew -> seconds until it has compared the seat, and its memory at most, in MB."""
     began = time.time()
     on(node, "systemctl", "restart", UNIT)
-    while not (ended := json.loads(on(node, "/usr/local/lib/ha-mail/replicator", "status", "--json"))["seats"][SEAT]["compared"]):
+    while not (ended := state(node)["compared"]):
         if time.time() - began > patience:
             sys.exit(f"{SEAT} was not compared within {patience} s")
         time.sleep(5)
     return ended - began, int(on(node, "sh", "-c", f"grep VmHWM /proc/$(systemctl show -P MainPID {UNIT})/status").split()[1]) // 1024
+
+
+def beside_mail(first, second):
+    """Fill a holder once more, while as much mail is sent as the lab takes."""
+    def rate():
+        return load("deliver", 10, 300)["delivered_per_second"]
+
+    bring_clients()
+    compared(first, 3600)
+    usual = rate()
+    on(second, "sh", "-c", f"systemctl stop {UNIT} && rm -r /srv/mail/{DOMAIN} && systemctl start {UNIT}")
+    beside = rate()
+    if state(second)["compared"]:
+        print("It was filled before the mail was through; give more megabytes to see what that does to mail.")
+        return
+    compared(second, 3600)
+    print(f"messages a second: {usual} before, {beside} while a holder is filled, {rate()} afterwards", flush=True)
 
 
 def main(accounts, megabytes=0):
@@ -54,6 +71,7 @@ def main(accounts, megabytes=0):
             seconds, memory = compared(second, 120 + accounts + megabytes)
             print(f"{what} in {seconds:.0f} s: {accounts / seconds:.1f} mailboxes and {megabytes / seconds:.1f} MB a second, memory {memory} MB", flush=True)
         assert len(on(second, "find", f"/srv/mail/{DOMAIN}", "-name", "u.*").splitlines()) == accounts + 10 * megabytes
+        beside_mail(first, second)
     finally:
         sql(f"DELETE FROM mail.accounts WHERE domain = '{DOMAIN}'; DELETE FROM mail.mailboxes WHERE name LIKE '{DOMAIN}/%'; "
             f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'")

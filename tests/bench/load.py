@@ -1,14 +1,18 @@
 """Load from `outside`: deliver messages by SMTP over a number of connections, wait until all are in their mailboxes; log in.
 
-    load.py deliver ADDRESS CONNECTIONS MESSAGES   accepted and delivered messages per second through port 25 of ADDRESS
-    load.py login ADDRESS CONNECTIONS LOGINS       IMAP logins per second
+    load.py deliver ADDRESS CONNECTIONS MESSAGES [RATE]   accepted and delivered messages per second through port 25 of ADDRESS; at most RATE
+    load.py login ADDRESS CONNECTIONS LOGINS              IMAP logins per second
+    load.py closed ADDRESS SECONDS                        the longest time in which the first account could not open its inbox
 
 E2E_SITE names the file that describes the site: service_name, ca_file and passwords of the accounts. Prints JSON.
 """
 
 import concurrent.futures
+import contextlib
 import imaplib
+import itertools
 import json
+import math
 import os
 import pathlib
 import sys
@@ -18,15 +22,16 @@ import mail_clients
 
 SITE = json.loads(pathlib.Path(os.environ["E2E_SITE"]).read_text())
 CONTEXT = mail_clients.tls_context(SITE["ca_file"])
-USERS = [user for user in sorted(SITE["passwords"]) if not user.startswith("tiny")]
+# Without who has no room, and whose mail is stored for somebody else too.
+USERS = [user for user in sorted(SITE["passwords"]) if not user.startswith(("tiny@", "eve@"))]
 TIMEOUT = 60
 # 4 kB, about the median of real mail without attachments.
 BODY = ("x" * 76 + "\r\n") * 52
 
 
-def imap(address, user):
+def imap(address, user, timeout=TIMEOUT):
     """A logged-in IMAP session."""
-    client = mail_clients.IMAPS(address, 993, SITE["service_name"], TIMEOUT, CONTEXT)
+    client = mail_clients.IMAPS(address, 993, SITE["service_name"], timeout, CONTEXT)
     client.login(user, SITE["passwords"][user])
     return client
 
@@ -54,23 +59,25 @@ class Mailbox:
             return 0
 
 
-def send(address, connection, connections, messages):
+def send(address, connection, connections, messages, rate=math.inf):
     """Send this connection's share, one session for all of it."""
+    started = time.monotonic()
     client = mail_clients.SMTP(address, 25, SITE["service_name"], TIMEOUT)
     with client:
         for number in range(connection, messages, connections):
+            time.sleep(max(0, started + number / rate - time.monotonic()))
             user = USERS[number % len(USERS)]
             client.sendmail("bench@foreign.test", [user], f"From: bench@foreign.test\r\nTo: {user}\r\nSubject: {number}\r\n\r\n{BODY}")
 
 
-def deliver(address, connections, messages):
+def deliver(address, connections, messages, rate=math.inf):
     """Return accepted and delivered messages per second."""
     send(address, 0, 1, 1)  # so that the greeting test of a first contact is not part of the figure
     time.sleep(2)
     mailboxes = [Mailbox(address, user) for user in USERS]
     started = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(connections) as pool:
-        for future in [pool.submit(send, address, number, connections, messages) for number in range(connections)]:
+        for future in [pool.submit(send, address, number, connections, messages, rate) for number in range(connections)]:
             future.result()
     accepted = time.monotonic()
     while sum(mailbox.arrived() for mailbox in mailboxes) < messages:
@@ -90,5 +97,24 @@ def login(address, connections, logins):
     return {"logins_per_second": round(logins / (time.monotonic() - started), 1)}
 
 
+def closed(address, seconds):
+    """Ten new sessions a second, none of which waits for another."""
+    opened = [time.monotonic()]
+
+    def visit():
+        with contextlib.suppress(OSError, imaplib.IMAP4.error):
+            session = imap(address, USERS[0], 3)
+            if session.select("INBOX")[0] == "OK":
+                opened.append(time.monotonic())
+            session.logout()
+
+    with concurrent.futures.ThreadPoolExecutor(100) as pool:
+        for _visit in range(10 * seconds):
+            pool.submit(visit)
+            time.sleep(0.1)
+        opened.append(time.monotonic())
+    return {"closed_seconds": round(max(later - earlier for earlier, later in itertools.pairwise(sorted(opened))), 2)}
+
+
 if __name__ == "__main__":
-    print(json.dumps({"deliver": deliver, "login": login}[sys.argv[1]](sys.argv[2], int(sys.argv[3]), int(sys.argv[4]))))
+    print(json.dumps({"deliver": deliver, "login": login, "closed": closed}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))))

@@ -22,7 +22,6 @@ mail_home = /srv/mail/%{user | domain}/%{user | username}
 mail_path = ~/mail
 mail_uid = vmail
 mail_gid = vmail
-mail_fsync = always
 passdb passwd-file {
   passwd_file_path = /etc/plain/users
 }
