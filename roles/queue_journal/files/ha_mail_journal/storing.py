@@ -31,7 +31,7 @@ def _taken(code: int, said: bytes) -> bool:
 
 
 class Storing:
-    """For one replay. Each try at a seat that nobody serves takes seconds, and all others would wait for thousands of them: so it is left for the next replay."""
+    """For one replay. Each try at a seat that nobody serves takes seconds, and all others would wait for thousands: so it is left for the next replay."""
 
     def __init__(self, dovecot: str, seat: Callable[[str], str] = seat_of, clock: Callable[[], float] = time.monotonic) -> None:
         self.dovecot, self.seat, self.clock = dovecot, functools.cache(seat), clock
