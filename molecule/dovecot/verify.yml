@@ -96,7 +96,7 @@
           - __verify_sockets.results | map(attribute='stat.gr_name') | unique == ['postfix']
         fail_msg: "Dovecot is not as it should be: {{ __verify_settings.stdout_lines }}, {{ __wrong_ports }}"
       vars:
-        __syncing: "{{ ['optimized', 'no'] if mail_store_strategy | default('shared') == 'replicated' else ['always', 'yes'] }}"
+        __syncing: "{{ ['always', 'no'] if mail_store_strategy | default('shared') == 'replicated' else ['always', 'yes'] }}"
         # open but not in the catalogue (143, 110 ...), or the other way round
         __wrong_ports: >-
           {{ __verify_listeners.stdout_lines | select('search', '"dovecot"') | map('split') | map(attribute=3)
