@@ -1,0 +1,137 @@
+"""The accounts of a run, and the processes of their users on the node `outside`."""
+
+import dataclasses
+import ipaddress
+import json
+import random
+import secrets
+import subprocess
+import time
+
+from .exceptions import Record
+from .lab import NODE_ENVIRONMENT, Lab, LabError, Node, wait_until
+
+PARENT_DOMAIN = "torture.test"
+USERS = 6
+
+
+@dataclasses.dataclass
+class Account:
+    """One person's mailbox. `owner` stays the same when the address changes."""
+
+    owner: str
+    address: str
+    seat: str
+    password: str = dataclasses.field(default_factory=lambda: secrets.token_hex(12))
+    mailbox: str = ""
+    former_seats: list[str] = dataclasses.field(default_factory=list)
+    removed: bool = False
+    process: subprocess.Popen[str] | None = None
+
+
+def sql(node: Node, statement: str, check: bool = True) -> str:
+    """Ask a node's database."""
+    return node.run("runuser", "-u", "postgres", "--", "psql", "-XAt", "-v", "ON_ERROR_STOP=1", "-d", "mail", "-c", statement,
+                    check=check, timeout=60).strip()
+
+
+def database_leader(lab: Lab) -> Node:
+    """The node whose database takes writes."""
+    leaders: list[Node] = []
+
+    def found() -> bool:
+        leaders[:] = [node for node in lab.having("patroni") if node.pid and sql(node, "SELECT pg_is_in_recovery()", False) == "f"]
+        return len(leaders) == 1
+
+    wait_until(found, 120, "the database has one leader")
+    return leaders[0]
+
+
+def remove_from_directory(lab: Lab) -> None:
+    """Remove the accounts of all runs, also of an interrupted one."""
+    ours = f"LIKE '%.{PARENT_DOMAIN}'"
+    sql(database_leader(lab), f"""DELETE FROM mail.aliases WHERE domain {ours}; DELETE FROM mail.accounts WHERE domain {ours};
+        DELETE FROM mail.mailboxes WHERE address {ours}; DELETE FROM mail.domains WHERE name {ours}""")
+
+
+def queued(node: Node, suffix: str = f".{PARENT_DOMAIN}") -> list[Record]:
+    """The messages in a node's queue with a recipient that ends so."""
+    entries = map(json.loads, node.run("postqueue", "-j").splitlines())
+    return [entry for entry in entries if any(recipient["address"].endswith(suffix) for recipient in entry["recipients"])]
+
+
+class Accounts:
+    """Accounts in a domain of their own, spread over all pairs of mailservers."""
+
+    def __init__(self, lab: Lab, seed: int) -> None:
+        self.lab, self.seed, self.domain = lab, seed, f"run{int(time.time())}.{PARENT_DOMAIN}"
+        seats = random.Random(seed).sample(sorted(lab.seats), len(lab.seats))
+        spread = list({tuple(lab.seats[seat]): seat for seat in seats}.values())
+        self.all = [Account(f"user{number}", f"user{number}@{self.domain}", spread[number % len(spread)])
+                    for number in range(1, USERS + 1)]
+        mailserver = lab.mailservers[0]
+        name = mailserver.run("doveconf", "-h", "hostname").strip()
+        vips = sorted({line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()})
+        network = ipaddress.ip_network(mailserver.run("ip", "-4", "-brief", "address", "show", "dmz0").split()[2], False)
+        if not all(ipaddress.ip_address(vip) in network for vip in vips):
+            raise LabError(f"{name} resolves to {vips} on `outside`, expected addresses in the lab's network {network}")
+        self.service = {"name": name, "vips": vips, "ca": mailserver.run("cat", "/etc/ha-mail/tls/ca.crt")}
+
+    @property
+    def current(self) -> list[Account]:
+        """The accounts that can log in."""
+        return [account for account in self.all if not account.removed]
+
+    def create(self) -> None:
+        """Write the accounts into the directory, and wait until all mailservers know them."""
+        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in self.all)
+        sql(database_leader(self.lab), f"INSERT INTO mail.domains (name) VALUES ('{self.domain}'); "
+                                       f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}")
+        for account in self.all:
+            account.mailbox = account.address.split("@")[1] + "/" + account.owner
+        wait_until(lambda: not any(node.failure_of("doveadm", "user", self.all[-1].address)
+                                   for node in self.lab.mailservers), 60, "all mailservers know the new accounts")
+
+    def change(self, **entry: str) -> subprocess.Popen[bytes]:
+        """Start accounts.yml for one entry."""
+        return self.lab.playbook("accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[entry])
+
+    def settings(self, account: Account) -> str:
+        """The line that tells a program on `outside` how to log in."""
+        return json.dumps(self.service | {"owner": account.owner, "address": account.address,
+                                          "password": account.password, "seed": self.seed}) + "\n"
+
+    def start_user(self, account: Account) -> None:
+        """Let the user work; the history goes to a file of the run."""
+        outside = self.lab.outside
+        with open(self.lab.output / f"history-{account.owner}.jsonl", "a", encoding="utf-8") as history:
+            account.process = subprocess.Popen([*outside.enter(), *outside.program("user")], stdin=subprocess.PIPE, text=True,
+                                               stdout=history, start_new_session=True, env=NODE_ENVIRONMENT)
+        self.tell(account, self.settings(account))
+
+    @staticmethod
+    def tell(account: Account, line: str) -> None:
+        """Write to the standard input of a user's process."""
+        if account.process and account.process.stdin:
+            account.process.stdin.write(line)
+            account.process.stdin.flush()
+
+    @staticmethod
+    def stop_user(account: Account) -> None:
+        """Let the user finish the current command and stop."""
+        process, account.process = account.process, None
+        if process:
+            process.communicate(timeout=180)
+            if process.returncode:
+                raise LabError(f"the process of {account.owner} ended with exit code {process.returncode}, expected 0")
+
+    def drain_queues(self, seconds: float, suffix: str = f".{PARENT_DOMAIN}") -> None:
+        """Flush the queues until they have no mail for these recipients."""
+        def drained() -> bool:
+            waiting = [node for node in self.lab.mailservers if queued(node, suffix)]
+            for node in waiting:
+                node.run("postqueue", "-f", check=False)
+            time.sleep(1.5 if waiting else 0)
+            return not waiting
+
+        wait_until(drained, seconds, f"the Postfix queues have no mail for *{suffix}")

@@ -1,0 +1,83 @@
+"""Which operations the faults of a run excuse, and from what. README.md states the same rules in words."""
+
+import dataclasses
+import math
+from typing import Any
+
+Record = dict[str, Any]
+
+# Flags, subscriptions and Sieve scripts are replicated after their OK, within a fraction of this time.
+ASYNC_SECONDS = 5
+PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
+# The node stops at once, so it acknowledges nothing that its peer lacks.
+ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
+DISK_DESTROYED = frozenset({"empty-disk", "rollback"})
+
+
+@dataclasses.dataclass
+class Window:
+    """The time from a fault until the store is confirmed to be fully redundant again."""
+
+    start: float
+    end: float = math.inf
+    faults: list[Record] = dataclasses.field(default_factory=list)
+    # The store was degraded before the first fault, for instance by a timeout on a busy machine.
+    began_degraded: bool = False
+
+    def overlaps(self, operation: Record, margin: float = 0) -> bool:
+        """Whether an operation ran in this window, or within `margin` seconds before it."""
+        return bool(operation["end"] >= self.start - margin and operation["begin"] <= self.end)
+
+    @property
+    def unplanned(self) -> bool:
+        """Whether a replica may have been promoted without a handover."""
+        return any(fault["kind"] not in PLANNED for fault in self.faults)
+
+    @property
+    def may_diverge(self) -> bool:
+        """Whether a copy may have served that lacked an acknowledged change."""
+        one_abrupt_fault = len(self.faults) == 1 and self.faults[0]["kind"] in ABRUPT and not self.began_degraded
+        return self.unplanned and not one_abrupt_fault
+
+
+class Exceptions:
+    """Answers from the run's events: `fault` (kind, time, done, owners, tokens, degraded) and `redundant` (time)."""
+
+    def __init__(self, events: list[Record]) -> None:
+        self.windows: list[Window] = []
+        confirmed = 0.0
+        for event in events:
+            is_open = bool(self.windows) and self.windows[-1].end == math.inf
+            if event["event"] == "fault":
+                if not is_open:
+                    degraded = event.get("degraded", False)
+                    self.windows.append(Window(confirmed if degraded else event["time"], began_degraded=degraded))
+                self.windows[-1].faults.append(event)
+            elif event["event"] == "redundant":
+                confirmed = event["time"]
+                if is_open:
+                    self.windows[-1].end = confirmed
+
+    def is_calm(self, operation: Record) -> bool:
+        """Whether a read has to show exactly what the model has."""
+        return not any(window.unplanned and window.overlaps(operation) for window in self.windows)
+
+    def diverged(self, operation: Record) -> Window | None:
+        """The window in which this operation may have run on one of two copies that differed."""
+        return next((window for window in self.windows if window.may_diverge and window.overlaps(operation)), None)
+
+    def unreplicated(self, operation: Record) -> bool:
+        """Whether an asynchronous change may have stayed behind on a former primary."""
+        return any(window.unplanned and window.overlaps(operation, ASYNC_SECONDS) for window in self.windows)
+
+    def disk_destroyed(self, operation: Record) -> bool:
+        """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""
+        return any(fault["kind"] in DISK_DESTROYED and (position > 0 or window.began_degraded)
+                   and operation["owner"] in fault["owners"] and operation["begin"] <= fault["done"]
+                   for window in self.windows if window.overlaps(operation)
+                   for position, fault in enumerate(window.faults))
+
+    def file_removed(self, operation: Record, token: str) -> bool:
+        """Whether a file of this message was removed in the window of this operation."""
+        return any(token in fault.get("tokens", ()) for window in self.windows if window.overlaps(operation)
+                   for fault in window.faults)

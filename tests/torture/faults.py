@@ -1,0 +1,304 @@
+"""How each kind of fault is injected and healed."""
+
+import os
+import random
+import signal
+import subprocess
+import threading
+
+from . import disks, messages
+from .accounts import Account, Accounts, database_leader, sql
+from .exceptions import Record
+from .lab import Lab, LabError, Node, in_parallel
+from .schedule import DAEMON_KINDS, UNITS, Fault
+
+PLAYBOOK_SECONDS = 600
+
+
+class Injector:
+    """One fault of the schedule."""
+
+    def __init__(self, fault: Fault, lab: Lab, accounts: Accounts) -> None:
+        self.fault, self.lab, self.accounts, self.rng = fault, lab, accounts, random.Random(fault.choice)
+        # Goes into the event: `text` for the reader, `tokens` for the verdict.
+        self.details: Record = {}
+
+    @property
+    def node(self) -> Node:
+        """The node that the schedule names."""
+        return self.lab.nodes[self.fault.node]
+
+    def prepare_early(self) -> None:
+        """Runs a round ahead, on a healthy cluster."""
+
+    def prepare(self) -> None:
+        """Runs before the fault's round, on a healthy cluster."""
+
+    def inject(self) -> None:
+        """Break it."""
+
+    def heal(self) -> None:
+        """Remove the cause; the recovery is the product's task."""
+
+    def abort(self) -> None:
+        """End whatever runs on the control host, when the run is interrupted."""
+
+
+class Daemon(Injector):
+    """All processes of a service get SIGKILL, after which systemd restarts it, or SIGSTOP."""
+
+    def inject(self) -> None:
+        daemon, _, how = self.fault.kind.rpartition("-")
+        self.unit = f"{UNITS[daemon]}.service"
+        # The other fault of the round may have stopped the service already.
+        self.details["text"] = self.node.failure_of("systemctl", "kill", "--signal", "KILL" if how == "killed" else "STOP",
+                                                    self.unit)
+
+    def heal(self) -> None:
+        self.node.run("systemctl", "kill", "--signal", "CONT", self.unit, check=False)
+
+
+class PacketFilter(Injector):
+    """Frames are dropped on the service network, ARP included. Each kind has a table of its own."""
+
+    def drop(self, node: Node, match: str, hooks: tuple[str, ...] = ("ingress",)) -> None:
+        """Drop what matches, if the node is on."""
+        chains = "".join(f"chain {hook}_filter {{ type filter hook {hook} device dmz0 priority -400; {match} drop; }}\n"
+                         for hook in hooks)
+        if node.pid:
+            node.run("nft", "-f", "-", stdin=f"table netdev torture-{self.fault.kind} {{\n{chains}}}\n")
+
+    def heal(self) -> None:
+        for node in self.lab.nodes.values():
+            if node.pid:
+                remove_filter(node, self.fault.kind)
+
+
+def remove_filter(node: Node, kind: str) -> None:
+    """Remove the table of a PacketFilter, if it is there."""
+    node.run("nft", "delete", "table", "netdev", f"torture-{kind}", check=False)
+
+
+class LinkCut(PacketFilter):
+    """Two mailservers lose each other, and reach all other nodes."""
+
+    def prepare(self) -> None:
+        self.peer = self.rng.choice([node for node in self.lab.mailservers if node is not self.node])
+        self.mac = {node.name: node.run("cat", "/sys/class/net/dmz0/address").strip() for node in (self.node, self.peer)}
+        self.details["text"] = f"to {self.peer.name}"
+
+    def inject(self) -> None:
+        self.drop(self.node, f"ether saddr {self.mac[self.peer.name]}")
+        self.drop(self.peer, f"ether saddr {self.mac[self.node.name]}")
+
+
+class Isolated(PacketFilter):
+    """A mailserver reaches no other node."""
+
+    def inject(self) -> None:
+        self.drop(self.node, "", ("ingress", "egress"))
+
+
+class DatabaseLag(PacketFilter):
+    """A replica of the directory gets no changes, and keeps answering."""
+
+    def prepare(self) -> None:
+        leader = database_leader(self.lab)
+        self.replica = self.rng.choice([node for node in self.lab.having("patroni") if node is not leader])
+        self.port = int(sql(leader, "SHOW port"))
+        self.details["text"] = self.replica.name
+
+    def inject(self) -> None:
+        self.drop(self.replica, f"tcp sport {self.port}")
+
+
+class Frozen(Injector):
+    """No process of a node runs, while its kernel still answers."""
+
+    def inject(self) -> None:
+        self.node.freeze(True)
+
+    def heal(self) -> None:
+        self.node.freeze(False)
+
+
+class PowerCut(Injector):
+    """One mailserver, or all, lose power and with it the page cache of the mail and queue disks."""
+
+    def inject(self) -> None:
+        self.nodes = [self.node] if self.fault.node else self.lab.mailservers
+        in_parallel(lambda node: node.freeze(True), self.nodes)
+        in_parallel(self.cut, self.nodes)
+
+    def cut(self, node: Node) -> None:
+        """Cut the power of a frozen node."""
+        disks.drop_unflushed(node)
+        self.lab.save_log(node)
+        node.kill()
+        disks.check(node)
+
+    def heal(self) -> None:
+        in_parallel(Node.start, self.nodes)
+
+
+class EmptyDisk(PowerCut):
+    """The mail disk fails, and the node comes back with a new one."""
+
+    def heal(self) -> None:
+        disks.replace_mail_disk(self.node)
+        super().heal()
+        disks.mark_mail_disk(self.node)
+
+
+class Rollback(PowerCut):
+    """The node comes back with the mail and queue disks of a snapshot."""
+
+    def prepare_early(self) -> None:
+        disks.snapshot(self.node, self.fault.choice)
+
+    def heal(self) -> None:
+        disks.roll_back(self.node, self.fault.choice)
+        super().heal()
+
+
+class FilesRemoved(Injector):
+    """Message files of this run's accounts vanish from one copy."""
+
+    def inject(self) -> None:
+        # A file of the last seconds may be part of a command in progress, which the verdict could not attribute.
+        paths = self.node.run("find", f"/srv/mail/{self.accounts.domain}", "-path", "*/mail/mailboxes/*/dbox-Mails/u.*",
+                              "-type", "f", "-cmin", "+0.05", "-print0", check=False).split("\0")[:-1]
+        tokens = self.details["tokens"] = []
+        for path in self.rng.sample(sorted(paths), min(len(paths), 8)):
+            header = self.node.run("sh", "-c", 'head -c 4000 "$0" && rm "$0"', path, check=False)
+            tokens += filter(None, [messages.token_in(header.encode())])
+        self.details["text"] = " ".join(tokens)
+
+
+class DiskFull(Injector):
+    """The mail disk, or less often the queue disk, has no free block."""
+
+    def inject(self) -> None:
+        self.details["text"] = self.rng.choice(["mail", "mail", "queue"])
+        disks.fill(self.node, self.details["text"])
+
+    def heal(self) -> None:
+        disks.free(self.node)
+
+
+class Playbook(Injector):
+    """An operator's task. It runs in the background, where the round's other fault may hit it or make it refuse;
+    once that fault is healed, repeating the task has to complete it."""
+
+    process: subprocess.Popen[bytes] | None = None
+    aborted = False
+
+    def succeeds(self, process: subprocess.Popen[bytes]) -> bool:
+        """Wait for a playbook."""
+        self.process = process
+        try:
+            return process.wait(0 if self.aborted else PLAYBOOK_SECONDS) == 0
+        except subprocess.TimeoutExpired:
+            os.killpg(process.pid, signal.SIGKILL)
+            return False
+
+    def attempt(self) -> bool:
+        """Run the task, or what remains of it."""
+        raise NotImplementedError
+
+    def inject(self) -> None:
+        self.results: list[bool] = []
+        self.thread = threading.Thread(target=lambda: self.results.append(self.attempt()), daemon=True)
+        self.thread.start()
+
+    def heal(self) -> None:
+        self.thread.join()
+        if not any(self.results) and not any(self.attempt() for _try in range(4)):
+            raise LabError(f"{self.fault} failed five times; see {self.lab.output}/playbooks.log")
+
+    def abort(self) -> None:
+        self.aborted = True
+        if self.process and self.process.poll() is None:
+            os.killpg(self.process.pid, signal.SIGKILL)
+
+
+class Maintenance(Playbook):
+    """A mailserver is taken out of service and put back."""
+
+    def attempt(self) -> bool:
+        return self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="enter"))
+
+    def heal(self) -> None:
+        # The gate is right to refuse `enter` while another fault lasts, so only `exit` has to succeed.
+        self.thread.join()
+        self.details["text"] = "" if any(self.results) else "(enter had failed or was refused)"
+        if not any(self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="exit")) for _try in range(4)):
+            raise LabError(f"{self.fault.node} did not leave maintenance; see {self.lab.output}/playbooks.log")
+
+
+class AccountMoved(Playbook):
+    """An account gets a seat with other holders."""
+
+    def prepare(self) -> None:
+        account = self.account = self.rng.choice(self.accounts.current)
+        account.former_seats.append(account.seat)
+        holders = self.lab.seats[account.seat]
+        account.seat = self.rng.choice([seat for seat in sorted(self.lab.seats) if self.lab.seats[seat] != holders])
+        self.details["text"] = f"{account.owner} from {account.former_seats[-1]} to {account.seat}"
+
+    def attempt(self) -> bool:
+        account = self.account
+        return self.succeeds(self.accounts.change(address=account.address, seat=account.seat, password=account.password))
+
+
+class AccountRenamed(Playbook):
+    """An account gets another address; the old one stays as an alias."""
+
+    def prepare(self) -> None:
+        self.account = self.rng.choice(self.accounts.current)
+        self.address = f"{self.account.owner}.{self.fault.choice}@{self.accounts.domain}"
+        self.details["text"] = f"{self.account.owner} to {self.address}"
+
+    def attempt(self) -> bool:
+        return self.succeeds(self.accounts.change(address=self.address, renamed_from=self.account.address,
+                                                  seat=self.account.seat, password=self.account.password))
+
+    def heal(self) -> None:
+        super().heal()
+        self.account.address = self.address
+        self.accounts.tell(self.account, f"{self.address}\n")
+
+
+class NewOwner(Playbook):
+    """An account is removed, and its address is given to another person on the same seat."""
+
+    def prepare(self) -> None:
+        # An account with an alias cannot simply be removed.
+        never_renamed = [account for account in self.accounts.current if "." not in account.address.split("@")[0]]
+        self.former = self.rng.choice(never_renamed or self.accounts.current)
+        self.heir = Account(f"user{len(self.accounts.all) + 1}", self.former.address, self.former.seat)
+        self.details["text"] = f"{self.former.address} from {self.former.owner} to {self.heir.owner}"
+        # Mail that is still queued for the address would rightly reach the new owner.
+        self.accounts.stop_user(self.former)
+        self.accounts.drain_queues(120, self.former.address)
+
+    def attempt(self) -> bool:
+        former, heir = self.former, self.heir
+        former.removed = former.removed or self.succeeds(self.accounts.change(address=former.address, state="absent"))
+        if not (former.removed and self.succeeds(self.accounts.change(address=heir.address, seat=heir.seat,
+                                                                      password=heir.password))):
+            return False
+        self.accounts.all.append(heir)
+        self.accounts.start_user(heir)
+        return True
+
+    def heal(self) -> None:
+        super().heal()
+        self.heir.mailbox = sql(database_leader(self.lab), f"SELECT mailbox FROM mail.accounts WHERE address = '{self.heir.address}'")
+
+
+INJECTORS: dict[str, type[Injector]] = {
+    **dict.fromkeys(DAEMON_KINDS, Daemon), "link-cut": LinkCut, "node-isolated": Isolated, "database-lag": DatabaseLag,
+    "node-frozen": Frozen, "power-cut": PowerCut, "power-cut-all": PowerCut, "empty-disk": EmptyDisk, "rollback": Rollback,
+    "files-removed": FilesRemoved, "disk-full": DiskFull, "maintenance": Maintenance, "account-moved": AccountMoved,
+    "account-renamed": AccountRenamed, "new-owner": NewOwner}

@@ -1,0 +1,158 @@
+"""The nodes of a running lab, as seen from the control host (inside lab/enter)."""
+
+import concurrent.futures
+import json
+import os
+import pathlib
+import subprocess
+import time
+from collections.abc import Callable, Iterable
+from typing import TypeVar
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+REPLICATOR = "/usr/local/lib/ha-mail/replicator"
+NODE_ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
+PROGRAMS = "/var/tmp/torture"
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+
+class LabError(Exception):
+    """A step of the harness failed."""
+
+
+def run(*command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> subprocess.CompletedProcess[str]:
+    """Run a command in its own session, so that Ctrl-C does not stop it halfway."""
+    try:
+        result = subprocess.run(command, input=stdin, capture_output=True, text=True, errors="replace", timeout=timeout,
+                                check=False, start_new_session=True, env=NODE_ENVIRONMENT)
+    except subprocess.TimeoutExpired:
+        result = subprocess.CompletedProcess(command, 124, "", f"no answer within {timeout} s")
+    if check and result.returncode:
+        raise LabError(f"{' '.join(command)[:300]}: exit code {result.returncode}: {(result.stdout + result.stderr)[-1500:]}")
+    return result
+
+
+def in_parallel(function: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
+    """The results of a function for all items; all calls end before an error is raised."""
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        futures = [pool.submit(function, item) for item in items]
+    return [future.result() for future in futures]
+
+
+def wait_until(condition: Callable[[], object], seconds: float, what: str) -> None:
+    """Poll a condition until a deadline."""
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            raise LabError(f"not within {seconds:.0f} s: {what}")
+        time.sleep(0.5)
+
+
+class Node:
+    """A container. Commands enter its namespaces but not its control group, so they also work while it is frozen."""
+
+    def __init__(self, lab: str, name: str) -> None:
+        self.name, self.container = name, f"{lab}-{name}"
+        self.inspect()
+
+    def inspect(self) -> None:
+        """Read what changes with each start."""
+        facts = json.loads(run("podman", "inspect", self.container).stdout)[0]
+        self.pid: int = facts["State"]["Pid"]
+        self.cgroup = pathlib.Path("/sys/fs/cgroup" + facts["State"].get("CgroupPath", "/none"))
+        self.layer = pathlib.Path(facts["GraphDriver"]["Data"]["UpperDir"])
+
+    def enter(self) -> list[str]:
+        """What precedes a command that is to run on this node."""
+        if not self.pid:
+            raise LabError(f"{self.name} is off, expected it to run")
+        return ["nsenter", f"--target={self.pid}", "--mount", "--uts", "--ipc", "--net", "--pid", "--"]
+
+    def run(self, *command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> str:
+        """Standard output of a command."""
+        return run(*self.enter(), *command, stdin=stdin, timeout=timeout, check=check).stdout
+
+    def failure_of(self, *command: str, timeout: float = 120) -> str:
+        """What a command says if it fails; empty if it succeeds."""
+        result = run(*self.enter(), *command, timeout=timeout, check=False)
+        output = (result.stdout + result.stderr).strip()[-1000:]
+        return f"{self.name}: {output or f'exit code {result.returncode}'}" if result.returncode else ""
+
+    def program(self, name: str) -> list[str]:
+        """The command for a module of this package, after `install_programs`."""
+        return ["env", "-C", PROGRAMS, "python3", "-B", "-m", f"torture.{name}"]
+
+    def install_programs(self) -> None:
+        """Copy this package to the node."""
+        sources = {file.name: file.read_text(encoding="utf-8") for file in pathlib.Path(__file__).parent.glob("*.py")}
+        self.run("mkdir", "-p", f"{PROGRAMS}/torture")
+        self.run("env", "-C", f"{PROGRAMS}/torture", "python3", "-c", "import json, pathlib, sys\n"
+                 "for name, text in json.load(sys.stdin).items(): pathlib.Path(name).write_text(text)",
+                 stdin=json.dumps(sources))
+
+    def freeze(self, frozen: bool) -> None:
+        """Stop or resume all processes of the node."""
+        if self.pid and self.cgroup.name.startswith("libpod-"):
+            (self.cgroup / "cgroup.freeze").write_text(str(int(frozen)))
+            wait_until(lambda: f"frozen {int(frozen)}" in (self.cgroup / "cgroup.events").read_text(), 30,
+                       f"{self.name} is {'frozen' if frozen else 'thawed'}")
+        elif self.pid:
+            raise LabError(f"{self.name} has the control group {self.cgroup}, expected one made by podman")
+
+    def kill(self) -> None:
+        """End the node without a closing packet."""
+        self.run("sh", "-c", "ip link set dmz0 down; ip link set eth0 down")
+        run("podman", "kill", "--signal", "KILL", self.container)
+        self.pid = 0
+        run("podman", "wait", self.container)
+        # Without this, a node that starts soon gets its interfaces as they were left: down.
+        run("podman", "container", "cleanup", self.container)
+
+    def start(self) -> None:
+        """Start the node if it is off, and wait until its disks are mounted."""
+        if not self.pid:
+            run("podman", "start", self.container)
+            self.inspect()
+            wait_until(lambda: not self.failure_of("systemctl", "is-active", "basic.target"), 120, f"{self.name} boots")
+
+
+class Lab:
+    """The lab that LAB names."""
+
+    def __init__(self, output: pathlib.Path) -> None:
+        self.name, self.output = os.environ.get("LAB", "lab"), output
+        containers = run("podman", "ps", "--all", "--format", "{{.Names}}", "--filter",
+                         f"label=ha-mail-lab={self.name}").stdout.split()
+        names = sorted(container.removeprefix(f"{self.name}-") for container in containers)
+        if "outside" not in names:
+            raise LabError(f"found no lab {self.name!r} with a node `outside`; run `make lab` first")
+        self.nodes = dict(zip(names, in_parallel(lambda name: Node(self.name, name), names), strict=True))
+        self.outside = self.nodes["outside"]
+        self.mailservers = [node for node in self.nodes.values() if (node.layer / "etc/ha-mail/replicator.json").exists()]
+        if len(self.mailservers) < 2:
+            raise LabError(f"lab {self.name!r} has no replicated mail store; use the lab of `make lab` without LAYOUT=shared")
+        settings = json.loads((self.mailservers[0].layer / "etc/ha-mail/replicator.json").read_text())
+        self.seats: dict[str, list[str]] = settings["seats"]
+        self.further: list[str] = sorted(settings["further"])
+        self.began = time.time()
+
+    def having(self, unit: str) -> list[Node]:
+        """The nodes on which a service is enabled; firewalls and `outside` are no part of the experiment."""
+        return [node for node in self.nodes.values() if (node.layer / "usr/local/lib/ha-mail/maintenance").exists()
+                and (node.layer / f"etc/systemd/system/multi-user.target.wants/{unit}.service").is_symlink()]
+
+    def save_log(self, node: Node) -> None:
+        """Append the journal of this boot to the run's output; a node keeps it in memory only."""
+        log = node.run("journalctl", "--utc", "--output=short-precise", f"--since=@{int(self.began)}", check=False)
+        with open(self.output / f"{node.name}.log", "a", encoding="utf-8") as file:
+            file.write(log)
+
+    def playbook(self, name: str, **variables: object) -> subprocess.Popen[bytes]:
+        """Start a playbook of the checkout that TORTURE_PLAYBOOKS names, by default this one."""
+        checkout = pathlib.Path(os.environ.get("TORTURE_PLAYBOOKS", ROOT))
+        with open(self.output / "playbooks.log", "ab") as log:
+            return subprocess.Popen([checkout / "lab/enter", "ansible-playbook", f"playbooks/{name}.yml", "-e",
+                                     json.dumps(variables)], cwd=checkout, env=os.environ | {"FAST": "1"},
+                                    stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)

@@ -1,0 +1,219 @@
+"""One run: set-up, rounds of faults under load, recovery, the final views, clean-up."""
+
+import contextlib
+import itertools
+import json
+import time
+from collections.abc import Iterator, Sequence
+
+from . import cleanup, disks, report, schedule, verdict
+from .accounts import Account, Accounts
+from .exceptions import Record
+from .faults import INJECTORS, Injector
+from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
+from .results import Results
+
+WARM_UP_SECONDS = 8
+VERDICT_ATTEMPTS = 4
+
+
+class Run:
+    """Writes its events, the histories and the views into the lab's output directory."""
+
+    def __init__(self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float) -> None:
+        self.lab, self.seed, self.kinds, self.recovery_seconds = lab, seed, kinds, recovery_seconds
+        self.results = Results(lab.output)
+        self.injectors: dict[schedule.Fault, Injector] = {}
+        self.needs_scrub = False
+
+    def note(self, event: str, text: str = "", **details: object) -> None:
+        """Save and print an event."""
+        record: Record = {"event": event, "time": time.time(), "text": text.strip(), **details}
+        self.results.add_event(record)
+        print(report.clock(record["time"]), event, record["text"], flush=True)
+
+    @contextlib.contextmanager
+    def noting_problems(self) -> Iterator[None]:
+        """A step that fails makes the run fail, and the run goes on so that the verdict still says what was lost."""
+        try:
+            yield
+        except LabError as error:
+            self.note("problem", str(error))
+
+    def on_mailservers(self, *command: str, timeout: float = 600) -> str:
+        """What the mailservers say on which a command fails."""
+        return "; ".join(filter(None, in_parallel(lambda node: node.failure_of(*command, timeout=timeout),
+                                                  self.lab.mailservers)))
+
+    def until_success(self, *command: str) -> None:
+        """Repeat a command until it succeeds on all mailservers at once."""
+        deadline = time.monotonic() + self.recovery_seconds
+        while failure := self.on_mailservers(*command, timeout=self.recovery_seconds):
+            if time.monotonic() > deadline:
+                raise LabError(f"`{' '.join(command)}` still fails after {self.recovery_seconds:.0f} s: {failure}")
+            time.sleep(1)
+
+    def statuses(self) -> list[Record]:
+        """The seats, as each replicator that answers reports them."""
+        answers = in_parallel(lambda node: node.run(REPLICATOR, "status", "--json", check=False, timeout=10),
+                              self.lab.mailservers)
+        return [json.loads(answer)["seats"] for answer in answers if answer.startswith("{")]
+
+    def wait_for_redundancy(self) -> None:
+        """Wait until each seat is served once and both of its copies are complete."""
+        def all_served() -> bool:
+            serving = [seat for seats in self.statuses() for seat, state in seats.items() if state["serving"]]
+            return sorted(serving) == sorted(self.lab.seats)
+
+        wait_until(all_served, self.recovery_seconds, "one mailserver serves each seat")
+        if self.needs_scrub:
+            self.needs_scrub = False
+            self.scrub()
+        self.until_success(REPLICATOR, "wait", "20")
+
+    def scrub(self) -> None:
+        """Have the copies read and repaired now, where the replicator can do that."""
+        if "scrub" in self.lab.mailservers[0].run("sh", "-c", f"{REPLICATOR} --help 2>&1", check=False):
+            self.until_success(REPLICATOR, "scrub")
+
+    def recover(self) -> None:
+        """Close the window of the faults so far."""
+        with self.noting_problems():
+            self.wait_for_redundancy()
+            self.note("redundant")
+
+    def set_up(self) -> None:
+        """Disks, programs, accounts and users."""
+        cleanup.heal_everything(self.lab)
+        if set(self.kinds) & set(schedule.NEED_DISKS):
+            in_parallel(lambda node: disks.script(node, "attach"), self.lab.mailservers)
+        in_parallel(Node.install_programs, [self.lab.outside, *self.lab.mailservers])
+        self.wait_for_redundancy()
+        self.accounts = Accounts(self.lab, self.seed)
+        self.accounts.create()
+        self.note("redundant", ", ".join(f"{account.owner} on {account.seat} ({' '.join(self.lab.seats[account.seat])})"
+                                         for account in self.accounts.all))
+        for account in self.accounts.all:
+            self.accounts.start_user(account)
+
+    def inject(self, fault: schedule.Fault, is_first: bool) -> None:
+        """Inject a fault, and record what the verdict has to know about it."""
+        injector = self.injectors[fault]
+        degraded = is_first and any(state.get("degraded") for seats in self.statuses() for state in seats.values())
+        owners = [account.owner for account in self.accounts.all
+                  if any(fault.node in self.lab.seats[seat] for seat in (account.seat, *account.former_seats))]
+        self.needs_scrub |= fault.kind == "files-removed"
+        began = time.time()
+        try:
+            injector.inject()
+        finally:
+            self.note("fault", f"{fault} {injector.details.get('text', '')}", kind=fault.kind, time=began, done=time.time(),
+                      degraded=degraded, owners=owners, tokens=injector.details.pop("tokens", []))
+            injector.details.clear()
+
+    def play(self, steps: list[schedule.Step]) -> None:
+        """One round."""
+        for step in steps:
+            if step.action == "inject":
+                self.injectors[step.fault].prepare()
+        for step in steps:
+            time.sleep(step.after_seconds)
+            if step.action == "inject":
+                self.inject(step.fault, is_first=step is steps[0])
+            else:
+                self.injectors[step.fault].heal()
+                self.note("healed", f"{step.fault} {self.injectors.pop(step.fault).details.get('text', '')}")
+
+    def torture(self, seconds: float, each_kind: bool) -> None:
+        """Play rounds for this long; with `each_kind`, also until each kind has been played."""
+        deadline, due = time.monotonic() + seconds, set(self.kinds if each_kind else ())
+        nodes = {daemon: [node.name for node in self.lab.having(unit)] for daemon, unit in schedule.UNITS.items()}
+        time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
+        for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
+            new = {step.fault for step in steps + upcoming} - set(self.injectors)
+            for fault in new:
+                self.injectors[fault] = INJECTORS[fault.kind](fault, self.lab, self.accounts)
+                self.injectors[fault].prepare_early()
+            # A snapshot holds up writes, which may have degraded the store.
+            if any(fault.kind == "rollback" for fault in new):
+                self.recover()
+            self.play(steps)
+            self.recover()
+            due -= {step.fault.kind for step in steps}
+            if time.monotonic() > deadline and not due:
+                break
+
+    def read_views(self, account: Account) -> dict[str, Record]:
+        """The client's view, and the files and the index of each copy. A removed account has only its files."""
+        def read(node: Node, program: str, *arguments: str, stdin: str = "") -> Record:
+            try:
+                return json.loads(node.run(*node.program(program), *arguments, stdin=stdin))
+            except LabError as error:
+                return {"error": str(error).strip().splitlines()[-1]}
+
+        holders = [self.lab.nodes[name] for name in dict.fromkeys(self.lab.seats[account.seat] + self.lab.further)
+                   if name in self.lab.nodes]
+        # Files first: Dovecot may rebuild an index that it finds damaged, and so hide the damage.
+        files = {f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}") for node in holders}
+        if account.removed:
+            return files
+        return {"client": read(self.lab.outside, "read_client", stdin=self.accounts.settings(account)), **files,
+                **{f"index on {node.name}": read(node, "read_copy", "index", account.address) for node in holders}}
+
+    def settle_and_read(self) -> None:
+        """Stop the users and save the final views. A replay of the queue journal or a failback may still be under way,
+        so views that fail are read again until they stop changing."""
+        with self.noting_problems():
+            in_parallel(Accounts.stop_user, self.accounts.all)
+        previous = None
+        for attempt in range(VERDICT_ATTEMPTS):
+            with self.noting_problems():
+                self.accounts.drain_queues(self.recovery_seconds)
+                self.wait_for_redundancy()
+            views = dict(zip([account.owner for account in self.accounts.all],
+                             in_parallel(self.read_views, self.accounts.all), strict=True))
+            self.results.save_views(views)
+            checks = verdict.judge(self.results.history(), views, self.results.events())
+            may_pass = any(check.findings for check in checks if check.name.split(": ")[-1] not in verdict.RUN_CHECKS)
+            if not may_pass or checks[0].findings or (views == previous and attempt > 1):
+                return
+            previous = views
+            self.note("rereading", "the views differ from the model")
+            time.sleep(10)
+
+    def clean_up(self, keep_disks: bool) -> None:
+        """Leave the lab as `make lab` made it."""
+        for injector in self.injectors.values():
+            injector.abort()
+        if hasattr(self, "accounts"):
+            with self.noting_problems():
+                in_parallel(Accounts.stop_user, self.accounts.all)
+        with self.noting_problems():
+            cleanup.heal_everything(self.lab)
+            in_parallel(self.lab.save_log, self.lab.mailservers)
+            cleanup.remove_accounts(self.lab)
+        with self.noting_problems():
+            if not keep_disks:
+                in_parallel(lambda node: disks.script(node, "detach"), self.lab.mailservers)
+            self.wait_for_redundancy()
+            # The tests that follow expect a fully redundant cluster; a series of runs checks that at its end.
+            if not keep_disks:
+                wait_until(lambda: self.lab.playbook("check-health").wait() == 0, self.recovery_seconds,
+                           f"check-health.yml passes; see {self.lab.output}/playbooks.log")
+
+    def execute(self, seconds: float, each_kind: bool, keep_disks: bool) -> None:
+        """The whole run."""
+        try:
+            with self.noting_problems():
+                self.set_up()
+                try:
+                    self.torture(seconds, each_kind)
+                except LabError as error:
+                    self.note("problem", str(error))
+                    for injector in self.injectors.values():
+                        injector.abort()
+                    cleanup.heal_everything(self.lab)
+                self.settle_and_read()
+        finally:
+            self.note("cleaning", "up")
+            self.clean_up(keep_disks)

@@ -1,0 +1,90 @@
+"""The seeded schedule: rounds of one or two faults. Pure; the same seed, kinds and layout give the same rounds."""
+
+import dataclasses
+import random
+from collections.abc import Iterator, Sequence
+
+UNITS = {"dovecot": "dovecot", "replicator": "ha-mail-replicator", "tunnel": "ha-mail-replicator-tunnel",
+         "journal": "ha-mail-queue-journal", "postfix": "postfix", "keepalived": "keepalived", "postgresql": "patroni",
+         "etcd": "etcd", "haproxy": "haproxy"}
+DAEMON_KINDS = tuple(f"{daemon}-{how}" for daemon in UNITS for how in ("killed", "frozen"))
+# While one of these lasts, the node runs no command.
+NODE_DOWN = ("node-frozen", "power-cut", "power-cut-all", "empty-disk", "rollback")
+# A round has at most one of each of these two groups: two destructive faults could destroy every copy of old mail.
+DESTRUCTIVE = ("empty-disk", "rollback", "files-removed")
+PLAYBOOKS = ("maintenance", "account-moved", "account-renamed", "new-owner")
+NEED_DISKS = ("power-cut", "power-cut-all", "empty-disk", "rollback", "disk-full")
+STORE_KINDS = ("link-cut", "node-isolated", *NODE_DOWN, "files-removed", "disk-full")
+KINDS = (*DAEMON_KINDS, *STORE_KINDS, "database-lag", *PLAYBOOKS)
+
+
+@dataclasses.dataclass(frozen=True)
+class Fault:
+    """`choice` seeds whatever else the fault has to choose: a peer, an account, files."""
+
+    kind: str
+    node: str
+    choice: int
+
+    def __str__(self) -> str:
+        return self.kind if self.node == "" else f"{self.kind} {self.node}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    """Wait for `after_seconds`, then inject or heal a fault."""
+
+    after_seconds: float
+    action: str
+    fault: Fault
+
+
+def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
+    """The steps for one or two faults, in an order in which each step finds its node able to run it."""
+    def step(action: str, fault: Fault, shortest: float, longest: float) -> Step:
+        return Step(round(rng.uniform(shortest, longest), 1), action, fault)
+
+    if len(faults) == 1:
+        return [step("inject", faults[0], 3, 7), step("heal", faults[0], 3, 12)]
+    first, second = faults
+    same_node = first.node == second.node or "power-cut-all" in (first.kind, second.kind)
+    if same_node and first.kind in NODE_DOWN:
+        first, second = second, first
+    # The second fault hits while the cluster recovers from the first.
+    in_turn = (same_node and first.kind in NODE_DOWN) or rng.random() < 0.2
+    if in_turn and first.kind not in PLAYBOOKS:
+        return [step("inject", first, 3, 7), step("heal", first, 3, 10), step("inject", second, 0, 8),
+                step("heal", second, 3, 10)]
+    healing = rng.sample([first, second], 2)
+    healing.sort(key=lambda fault: (fault.kind in PLAYBOOKS, same_node and fault.kind not in NODE_DOWN))
+    return [step("inject", first, 3, 7), step("inject", second, 1, 8), step("heal", healing[0], 3, 10),
+            step("heal", healing[1], 0, 5)]
+
+
+def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
+    """Endless rounds. Kinds are dealt from a shuffled deck, so each comes up before any comes up often.
+
+    `nodes` has the nodes of each daemon in UNITS; faults of the store hit those of dovecot.
+    """
+    rng = random.Random(seed)
+    deck: list[str] = []
+
+    def deal(kind: str) -> Fault:
+        deck.remove(kind)
+        candidates = nodes[kind.rpartition("-")[0] if kind in DAEMON_KINDS else "dovecot"]
+        everywhere = kind in ("power-cut-all", "database-lag", "account-moved", "account-renamed", "new-owner")
+        return Fault(kind, "" if everywhere else rng.choice(candidates), rng.randrange(1 << 30))
+
+    while kinds:
+        if not deck:
+            deck = rng.sample(kinds, len(kinds))
+            # Otherwise the many daemons would take most of a short run.
+            for kind in kinds:
+                if kind in STORE_KINDS and set(kinds) >= set(DAEMON_KINDS):
+                    deck.insert(rng.randrange(len(deck)), kind)
+        faults = [deal(deck[0])]
+        partners = [kind for kind in deck
+                    if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, [kind]))]
+        if partners and rng.random() < 0.65:
+            faults.append(deal(partners[0]))
+        yield draw_round(rng, faults)

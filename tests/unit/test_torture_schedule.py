@@ -1,0 +1,39 @@
+"""The schedule of `make torture`."""
+
+import itertools
+
+from tests.torture import faults, schedule
+
+NODES = dict.fromkeys(schedule.UNITS, ("mail1", "mail2", "mail3")) | {"haproxy": ("lb1", "lb2")}
+
+
+def rounds(seed, count=40, kinds=schedule.KINDS):
+    return list(itertools.islice(schedule.rounds(seed, kinds, NODES), count))
+
+
+def test_the_seed_decides():
+    assert rounds(1) == rounds(1) != rounds(2)
+
+
+def test_every_kind_is_drawn_and_can_be_injected():
+    assert {step.fault.kind for steps in rounds(1, 45) for step in steps} == set(schedule.KINDS) == set(faults.INJECTORS)
+
+
+def test_kinds_can_be_restricted():
+    assert {step.fault.kind for steps in rounds(1, kinds=["link-cut"]) for step in steps} == {"link-cut"}
+    assert rounds(1, kinds=[]) == []
+
+
+def test_each_fault_is_healed_and_no_step_needs_a_node_that_is_down():
+    most_at_once = 0
+    for steps in itertools.chain.from_iterable(map(rounds, range(50))):
+        active = set()
+        for step in steps:
+            for other in active - {step.fault}:
+                if other.kind in schedule.NODE_DOWN and step.fault.node:
+                    assert other.node not in (step.fault.node, ""), steps
+            (active.add if step.action == "inject" else active.remove)(step.fault)
+            most_at_once = max(most_at_once, len(active))
+        assert not active
+        assert sum(step.fault.kind in schedule.DESTRUCTIVE for step in steps if step.action == "inject") <= 1
+    assert most_at_once == 2

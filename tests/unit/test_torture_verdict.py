@@ -1,0 +1,147 @@
+"""The model and the verdict of `make torture`: each kind of defect is caught, and each exception holds only where stated."""
+
+import pytest
+
+from tests.torture import messages, report, verdict
+
+M, N = "anna-1", "anna-2"
+DELETED = messages.RECENTLY_DELETED
+
+
+def message(token, uid=1, flags=()):
+    return {"token": token, "uid": uid, "uidvalidity": 7, "flags": list(flags)}
+
+
+def op(name, at, *tokens, outcome="ok", **details):
+    return {"owner": "anna", "op": name, "begin": at, "end": at + 0.1, "outcome": outcome, "error": "NO",
+            "messages": [message(token, int(token[-1])) for token in tokens], **details}
+
+
+def view(folders, **settings):
+    return {"folders": {name: [message(token, int(token[-1] if token else 9)) for token in tokens]
+                        for name, tokens in folders.items()},
+            "subscribed": [], "scripts": {}, "active": None, **settings}
+
+
+def window(*kinds, degraded=False, tokens=()):
+    """Faults at 100, 110; fully redundant at 200."""
+    return [{"event": "redundant", "time": 50},
+            *({"event": "fault", "kind": kind, "time": 100 + 10 * number, "done": 101 + 10 * number, "owners": ["anna"],
+               "degraded": degraded, "tokens": tokens} for number, kind in enumerate(kinds)),
+            {"event": "redundant", "time": 200}]
+
+
+def kinds(history, client, events=(), **copies):
+    checks = verdict.judge(history, {"anna": {"client": client, **copies}}, list(events))
+    return {finding.kind for check in checks for finding in check.findings}
+
+
+STORED = op("append", 1, M, to="INBOX")
+EXPUNGED = op("expunge", 2, M, folder="INBOX")
+
+
+@pytest.mark.parametrize(("history", "folders", "expected"), [
+    ([STORED], {"INBOX": [M]}, set()),
+    ([STORED], {"INBOX": []}, {"lost"}),
+    ([STORED], {"INBOX": [M, M]}, {"doubled"}),
+    ([STORED], {"INBOX": [M, "ben-2"]}, {"foreign"}),
+    ([STORED], {"INBOX": [M, ""]}, {"foreign"}),
+    ([STORED], {"Junk": [M]}, {"lost", "unexpected"}),
+    ([STORED, EXPUNGED], {DELETED: [M]}, set()),
+    ([STORED, EXPUNGED], {}, {"lost"}),
+    ([STORED, EXPUNGED], {"INBOX": [M], DELETED: [M]}, {"revived"}),
+    ([STORED, EXPUNGED, op("expunge", 3, M, folder=DELETED)], {DELETED: [M]}, {"revived"}),
+    ([STORED, op("copy", 1.5, M, folder="INBOX", to="Sent"), EXPUNGED], {"Sent": [M]}, set()),
+    ([STORED, op("deliver", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M, N]}, {"unexpected"}),
+    ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M, N]}, set()),
+    ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M]}, set()),
+    ([STORED, op("store", 2, M, folder="INBOX", flags=["\\Seen"])], {"INBOX": [M]}, {"flags"}),
+    ([STORED, op("create", 2, folder="a"), op("delete", 3, folder="a")], {"INBOX": [M], "a": []}, {"folder"}),
+    ([STORED, op("rename", 2, names={"INBOX": "old"})], {"INBOX": [], "old": [M]}, set()),
+    ([STORED, op("subscribe", 2, folder="a", value=True)], {"INBOX": [M]}, {"subscription"}),
+    ([STORED, op("sieve", 2, scripts={"a": "keep;"}, active="a")], {"INBOX": [M]}, {"script", "active"}),
+    ([STORED, op("create", 2, folder="a", outcome="refused")], {"INBOX": [M]}, {"refused"}),
+    ([], {}, {"idle"}),
+])
+def test_without_faults(history, folders, expected):
+    assert kinds(history, view(folders)) == expected
+
+
+@pytest.mark.parametrize(("folders", "expected"), [
+    ({"INBOX": [M]}, set()), ({"Sent": [M]}, set()), ({"INBOX": [M], "Sent": [M]}, set()), ({}, {"lost"})])
+def test_an_unanswered_move_leaves_the_message_in_either_folder_or_both(folders, expected):
+    assert kinds([STORED, op("move", 2, M, folder="INBOX", to="Sent", outcome="unknown")], view(folders)) == expected
+
+
+def test_a_copy_is_judged_like_the_client_view():
+    damaged = view({"INBOX": [M]})
+    damaged["folders"]["INBOX"][0]["intact"] = False
+    assert kinds([STORED], view({"INBOX": [M]}), replica=view({})) == {"lost", "differs"}
+    assert kinds([STORED], view({"INBOX": [M]}), replica=damaged) == {"damaged"}
+    assert kinds([STORED], view({"INBOX": [M]}), replica={"error": "no such user"}) == {"unreadable"}
+
+
+def test_copies_have_to_agree_on_an_unanswered_operation():
+    history = [STORED, op("append", 2, N, to="INBOX", outcome="unknown")]
+    assert kinds(history, view({"INBOX": [M]}), replica=view({"INBOX": [M, N]})) == {"differs"}
+
+
+@pytest.mark.parametrize(("uidvalidity", "expected"), [(7, {"uid-reused"}), (8, set())])
+def test_no_fault_excuses_a_reused_uid(uidvalidity, expected):
+    second = op("append", 105, N, to="INBOX", assigned=[message(N, 1) | {"uidvalidity": uidvalidity}])
+    assert kinds([STORED, second], view({"INBOX": [M, N]}), window("link-cut", "empty-disk")) == expected
+
+
+@pytest.mark.parametrize(("name", "at", "events", "expected"), [
+    ("append", 105, window("link-cut", "empty-disk"), set()),
+    ("append", 105, window("link-cut", "rollback"), set()),
+    ("append", 99, window("empty-disk", degraded=True), set()),
+    ("append", 99, window("link-cut", "empty-disk"), {"lost"}),
+    ("append", 120, window("link-cut", "empty-disk"), {"lost"}),
+    ("append", 100.5, window("empty-disk"), {"lost"}),
+    ("append", 105, window("link-cut", "power-cut"), {"lost"}),
+    ("deliver", 105, window("link-cut", "empty-disk"), {"lost"}),
+    ("append", 105, window("link-cut", "files-removed", tokens=[N]), set()),
+    ("append", 105, window("link-cut", "files-removed", tokens=[M]), {"lost"}),
+    ("append", 90, window("files-removed", tokens=[N]), {"lost"}),
+])
+def test_a_message_may_be_lost_only_with_its_only_disk(name, at, events, expected):
+    assert kinds([STORED, op(name, at, N, to="INBOX")], view({"INBOX": [M]}), events) == expected
+
+
+@pytest.mark.parametrize(("at", "fault", "expected"), [
+    (98, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}), (105, "maintenance", {"flags"})])
+def test_flags_may_be_lost_only_around_an_unplanned_failover(at, fault, expected):
+    history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
+    assert kinds(history, view({"INBOX": [M]}), window(fault)) == expected
+
+
+@pytest.mark.parametrize(("at", "tokens", "expected"), [
+    (105, [], set()), (210, [], {"lost"}), (105, [M, "ben-2"], {"foreign"})])
+def test_a_read_may_be_stale_only_under_a_fault(at, tokens, expected):
+    history = [STORED, op("read", at, *tokens, folder="INBOX")]
+    assert kinds(history, view({"INBOX": [M]}), window("link-cut")) == expected
+
+
+def test_work_on_a_stale_copy_is_united_with_what_the_former_primary_had():
+    history = [STORED, op("move", 105, M, folder="INBOX", to="Sent"), op("move", 120, M, folder="INBOX", to="Junk")]
+    events = window("link-cut", "power-cut")
+    assert kinds(history, view({"Sent": [M], "Junk": [M]}), events) == set()
+    assert kinds(history, view({"Junk": [M]}), events) == {"lost"}
+    assert kinds(history, view({"INBOX": [M], "Sent": [M], "Junk": [M]}), events) == {"revived"}
+
+
+def test_a_failure_prints_the_seed_the_schedule_and_the_history():
+    history, events = [STORED, op("append", 2, N, to="Junk")], window("power-cut")
+    events[1]["text"] = "power-cut mail2"
+    checks = verdict.judge(history, {"anna": {"client": view({"Junk": [N]})}}, events)
+    text = report.render(checks, history, events, "make torture SEED=9")
+    assert "SEED=9" in text and "fault power-cut mail2" in text
+    assert f"History of '{M}'" in text and "append ok" in text and N not in text
+    assert text.splitlines()[-1] == "4 passed, 1 failed"
+
+
+def test_a_damaged_body_is_noticed():
+    raw = b"\x01\x02N 0000\nReceived: here\n" + messages.compose(M)
+    assert messages.token_in(raw) == M and messages.is_intact(raw)
+    assert not messages.is_intact(raw[:-8])
