@@ -61,7 +61,7 @@ def derive(objectives=None, shared=True):
         raise ObjectivesError('\n'.join(item['message'] for item in found))
     wanted = complete(objectives)
     plan = _plan(wanted['rto'])
-    return {'objectives': wanted, 'timers': _timers(plan), 'failures': _failures(plan, wanted, shared)}
+    return {'objectives': wanted, 'timers': _timers(plan, wanted['rpo']), 'failures': _failures(plan, wanted, shared)}
 
 
 def predict(objectives=None, fault=None, service=None):
@@ -192,6 +192,8 @@ def _timers_for(rto, factor, adverts):
         'health_memory': _scale(400, front, 100, 1000, 10),
         # A probe waits for an fsync on three nodes.
         'probe_interval': _scale(700, factor['imap'], 500, 2000, 100),
+        # A client waits this long for a silent replica, once; then the primary continues alone. Below half a second a slow fsync would count as a failure.
+        'sync_timeout': _scale(2000, factor['imap'], 500, 10_000, 100),
     }
     # GlusterFS counts in seconds. Below 2 a busy node is taken for dead, above 10 clients give up. It gets what the objective leaves
     # when the probe's interval, the half second more that a stall lasts, half a second of margin, and the move of the seats are
@@ -218,7 +220,7 @@ def _timers_for(rto, factor, adverts):
     return plan
 
 
-def _timers(plan):
+def _timers(plan, rpo):
     """The plan under the names of the roles' variables, in their units."""
     return {
         'keepalived_advert_interval': _number(plan['advert'] / 1000),
@@ -252,6 +254,8 @@ def _timers(plan):
         'postgresql_patroni_synchronous_mode_strict': False,
         'mail_store_probe_deadline': _number(plan['probe_deadline'] / 1000),
         'mail_store_gluster_ping_timeout': plan['ping'] // 1000,
+        # 0: no client waits for the replica.
+        'replicator_sync_timeout': _number(plan['sync_timeout'] / 1000) if rpo['mailbox'] == 0 else 0,
         'dns_ttl': plan['dns_ttl'] // 1000,
     }
 
