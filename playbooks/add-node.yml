@@ -73,6 +73,12 @@
       vars:
         __add_silent: "{{ ansible_play_hosts | difference(__add_nodes) | difference(cluster_gate_verdict.answered) }}"
 
+    - name: Check that the seats can get their new holders
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      when: __replicated
+
     - name: Let them begin out of service
       ansible.builtin.include_role:
         name: new_machine

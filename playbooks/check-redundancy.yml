@@ -2,7 +2,26 @@
 # exists only once (N+1).
 #   -e check_redundancy_format=json          the whole report as JSON
 #   -e check_redundancy_picture=FILE.md      also writes a Mermaid diagram
-# Connects to no host. Fails if a service has a single point of failure that is not listed in mail_accepted_single_points.
+# Fails if a service has a single point of failure that is not listed in mail_accepted_single_points. It connects to no host, except to read which
+# mailservers hold the seats of a replicated store that has been set up.
+- name: Read the stored placement
+  # Without a connection of its own, because it sends tasks to nodes.
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Ask the mailservers of a site for which site.yml has made secrets
+      when: __replicated | default(false) and (mail_secrets_dir | default('') ~ '/login_guard') is file
+      block:
+        - name: Ask the mailservers
+          ansible.builtin.include_role:
+            name: replicator
+            tasks_from: stored
+
+        - name: Say that the placement is an assumption
+          mail.ha.show:
+            text: No mailserver returned a stored placement, so the seats are placed as for a new site.
+          when: __replicator_stored | length == 0 and check_redundancy_format | default('text') == 'text'
+
 - name: Check that any single part can fail
   hosts: localhost
   connection: local

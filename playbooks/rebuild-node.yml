@@ -43,6 +43,14 @@
         new_machine_host_key: "{{ host_key | default('') }}"
       when: inventory_hostname == node
 
+    - name: Check that this mailserver can be configured alone
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      vars:
+        __replicator_run_hosts: ["{{ node }}"]
+      when: __replicated and node in groups['mailservers']
+
     - name: Check that the others can do without {{ node }}
       ansible.builtin.include_role:
         name: cluster_gate

@@ -31,17 +31,15 @@
         quiet: true
       when: __remove_engine == 'glusterfs'
 
-    # Without one in the middle nearly all mailboxes would have to be copied to other nodes (filter mail.ha.seat_pairs).
-    - name: Check that only the last mailserver of the inventory leaves
+    - name: Check that only one mailserver leaves
       ansible.builtin.assert:
-        that: __remove_mailservers == [groups['mailservers'] | last]
+        that: __remove_mailservers | length < 2
         fail_msg: >-
-          Found {{ __remove_mailservers | join(', ') }}, expected the last mailserver of the inventory, {{ groups['mailservers'] | last }}: only its mailboxes
-          can be copied to the others without moving those of all. To replace a machine, use rebuild-node.yml.
+          Found {{ __remove_mailservers | join(', ') }}, expected one mailserver at a time: each mailbox has to stay on one of the two that have it.
         quiet: true
-      when: __remove_engine == 'replicated' and __remove_mailservers | length > 0
+      when: __remove_engine == 'replicated'
       vars:
-        __remove_mailservers: "{{ groups['mailservers'] | intersect(__remove_nodes) }}"
+        __remove_mailservers: "{{ groups['mailservers'] | select('in', __remove_nodes) | list }}"
 
     - name: Check that enough are left
       ansible.builtin.assert:
@@ -78,6 +76,14 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
+    - name: Check that its seats can get other holders
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      vars:
+        remove_node_leaving: "{{ __remove_nodes }}" # noqa: var-naming[no-role-prefix] # the wiring reads it
+      when: __replicated and groups['mailservers'] | intersect(__remove_nodes) | length > 0
+
     - name: Take one after the other out of service
       ansible.builtin.include_role:
         name: maintenance_enter

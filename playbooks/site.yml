@@ -4,6 +4,24 @@
   ansible.builtin.import_playbook: check-inventory.yml
   tags: [always]
 
+- name: Read where the mailboxes are, and refuse a run that would leave the mailservers at odds
+  hosts: mailservers
+  gather_facts: false
+  any_errors_fatal: true
+  # Not the tags of the roles: --skip-tags with one of them would skip this for the others.
+  tags: [always]
+  vars:
+    __site_roles: [dovecot, replicator, queue_journal, keepalived]
+    __replicator_run_roles: >-
+      {{ __site_roles | select('in', __site_roles if ansible_run_tags | intersect(['all', 'tagged']) else ansible_run_tags)
+         | reject('in', ansible_skip_tags) | list }}
+  tasks:
+    - name: Compare the stored placement with the inventory
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      when: __replicated and __replicator_run_roles | length > 0
+
 # All traffic crosses this pair, so it comes first. While one of the two is dead, --skip-tags firewall_pair sets up and repairs everything else.
 - name: Set up the firewall pair, if the site has its own
   import_playbook: firewalls.yml
@@ -35,6 +53,18 @@
   roles:
     - {role: node_agent, tags: [node_agent]}
 
+- name: Begin the conversion of mailservers that have the two-way replicator of an earlier version
+  hosts: mailservers
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Stop it, and keep the seats where they are
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: convert_begin
+      when: __replicator_plan.dsync | default([]) | length > 0
+
 - name: 4. Mail
   hosts: mailservers
   roles:
@@ -63,6 +93,17 @@
   hosts: loadbalancers:mailservers
   roles:
     - {role: keepalived, tags: [keepalived]}
+
+- name: Finish the conversion of mailservers
+  hosts: mailservers
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Wait until the copies are united
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: convert_finish
+      when: inventory_hostname in __replicator_plan.converting | default([]) and not ansible_check_mode
 
 - name: 7. Backups, on a machine that holds nothing of what it protects
   hosts: backups:!mailservers:!databases

@@ -21,6 +21,14 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Check that this mailserver can be configured alone
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      vars:
+        __replicator_run_hosts: ["{{ node }}"]
+      when: __replicated and node in groups['mailservers'] and configure | default(false) | bool
+
     - name: Let the others take over
       ansible.builtin.include_role:
         name: maintenance_enter
@@ -60,6 +68,13 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # However long that takes; the timeout below is for the rest.
+    - name: Wait until its mailboxes have caught up
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: filled
+      when: __replicated and inventory_hostname == node and node in groups['mailservers'] and not ansible_check_mode
+
     - name: Give it its share again, and wait until the cluster is at full strength
       ansible.builtin.include_role:
         name: maintenance_exit

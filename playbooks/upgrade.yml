@@ -1,5 +1,5 @@
 # Upgrades the running cluster, one node after the other, while mail goes on: Debian's packages, the configuration of this checkout, restarts and reboots.
-# Debian firewalls are the last ones (upgrade-firewalls.yml).
+# Debian firewalls are the last ones (upgrade-firewalls.yml). Mailservers with the two-way replicator of an earlier version are converted first, all together.
 #   ansible-playbook -i inventories/mysite playbooks/upgrade.yml --check    # the plan only
 #   ansible-playbook -i inventories/mysite playbooks/upgrade.yml
 #   -e upgrade=security     security updates only; all by default
@@ -51,6 +51,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    __upgrade_only: "{{ (only | default('')).split(',') | map('trim') | select | list }}"
   tasks:
     - name: Refresh the lists of packages
       ansible.builtin.apt:
@@ -77,6 +79,14 @@
       register: __upgrade_configuration
       failed_when: false
 
+    - name: See whether the mailservers have to be converted, and check that no seat would get other holders
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+      vars:
+        __replicator_run_roles: &conversion [dovecot, replicator, queue_journal]
+      when: __replicated and (__upgrade_only | length == 0 or __upgrade_only | intersect(groups['mailservers']) | length > 0)
+
     - name: See how the cluster is, and who carries what
       ansible.builtin.include_role:
         name: cluster_gate
@@ -84,11 +94,13 @@
         cluster_gate_expect: nothing
         cluster_gate_show: false
 
-- name: 3. Upgrade one node after the other
-  # Without a connection of its own, for it sends tasks to nodes.
+- name: 3. Plan, and convert the mailservers
   hosts: localhost
   gather_facts: false
-  vars:
+  any_errors_fatal: true
+  vars: &planned
+    __upgrade_converting: "{{ hostvars[cluster_gate_nodes | first].__replicator_plan.converting | default([]) }}"
+    __upgrade_conversion_roles: *conversion
     __upgrade_verdict: "{{ hostvars[cluster_gate_nodes | first].cluster_gate_verdict }}"
     __upgrade_results: {upgrades: __upgrade_node, begun: __upgrade_begun, configuration: __upgrade_configuration}
     __upgrade_words: {reboot: "{{ reboot | default('auto') }}", only: "{{ (only | default('')).split(',') | map('trim') | select | list }}",
@@ -100,10 +112,73 @@
         __upgrade_plan: >-
           {{ cluster_gate_nodes | mail.ha.upgrade_plan(hostvars, __upgrade_results, __upgrade_verdict, __upgrade_words) }}
 
+    - name: Show the conversion
+      mail.ha.show:
+        text: |-
+          First, conversion of {{ __upgrade_converting | join(', ') }} to the one-way replicator, together and while they stay in service:
+            Dovecot, the replicator and the queue journal get this checkout's configuration, and copies that differ are united.
+            Mail clients may have to reconnect. Until the copies are in sync, new changes may be on one disk only.
+      when: __upgrade_converting | length > 0
+
     - name: Show the plan
       mail.ha.show:
         text: "{{ __upgrade_plan.text }}"
+      when: __upgrade_plan.turns | length > 0 or __upgrade_converting | length == 0
 
+    # Full redundancy is not required yet: the conversion is what repairs copies that differ, and an interrupted one leaves the cluster degraded.
+    - name: Convert the mailservers
+      when: __upgrade_converting | length > 0 and not ansible_check_mode
+      block:
+        - name: Let no other run work on the cluster
+          ansible.builtin.include_role:
+            name: upgrade
+            tasks_from: lock
+          vars:
+            __upgrade_what: upgrade.yml
+
+        - name: Run site.yml for the roles that have to change together
+          ansible.builtin.include_tasks: tasks/run-playbook.yml
+          vars:
+            run_playbook: site.yml
+            run_playbook_limit: ["--limit=databases:mailservers", "--tags=directory,{{ __upgrade_conversion_roles | join(',') }}"]
+            run_playbook_log: .cache/upgrade/conversion.log
+      rescue:
+        - name: Give the result to the next job
+          ansible.builtin.set_stats:
+            data:
+              upgrade_result:
+                healthy: false
+                upgraded: []
+                left: "{{ __upgrade_plan.turns | map(attribute='node') | list }}"
+                first_problem: "{{ ansible_failed_result.msg }}"
+
+        - name: Stop, and say how to go on
+          ansible.builtin.fail:
+            msg: >-
+              The conversion of the mailservers stopped, and no node was taken out of service. {{ ansible_failed_result.msg }} Mailboxes may not be
+              replicated until it is finished: fix the cause, then give the same command again.
+
+- name: 4. Check the cluster after a conversion
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Wait until it is fully redundant
+      ansible.builtin.include_role:
+        name: cluster_gate
+      vars:
+        cluster_gate_expect: nothing
+        cluster_gate_patience: 180
+        cluster_gate_show: false
+      when: __replicator_plan.converting | default([]) | length > 0 and not ansible_check_mode
+
+- name: 5. Upgrade one node after the other
+  # Without a connection of its own, for it sends tasks to nodes.
+  hosts: localhost
+  gather_facts: false
+  vars: *planned
+  tasks:
     # One that an earlier run has left out of service may be missing.
     - name: Check that the cluster is at full strength
       ansible.builtin.assert:
@@ -149,6 +224,6 @@
         text: "The window {{ window | default('') }} ends within five minutes, so the firewalls wait for the next run."
       when: __upgrade_firewalls == 'later'
 
-- name: 4. Upgrade the firewalls
+- name: 6. Upgrade the firewalls
   import_playbook: upgrade-firewalls.yml
   when: hostvars['localhost'].__upgrade_firewalls == 'yes'

@@ -29,7 +29,7 @@ def fixture_site(tmp_path_factory):
     ("remove-node", {"node": "mail9"}, "node: found 'mail9', expected one or more of lb1, lb2, mail1, mail2, mail3, ops1;"),
     ("remove-node", {"node": "lb2"}, "Without lb2 the group loadbalancers has 1 left, expected 2 or more, so that one can fail."),
     ("remove-node", {"node": "mail2, mail3", "accept_fewer": "true", "mail_store_strategy": "shared"}, "mail2 has one of the three copies of the mail"),
-    ("remove-node", {"node": "mail2", "accept_fewer": "true"}, "Found mail2, expected the last mailserver of the inventory, mail3:"),
+    ("remove-node", {"node": "mail2,mail1", "accept_fewer": "true"}, "Found mail1, mail2, expected one mailserver at a time:"),
     ("remove-node", {"node": "mail3", "accept_fewer": "true"}, "Without mail3 there are 2 databases, expected an odd number:"),
 ])
 def test_it_is_refused(site, playbook, given, sentence):

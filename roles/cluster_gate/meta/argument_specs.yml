@@ -89,6 +89,10 @@ argument_specs:
           prefers:
             type: str
             description: Not used here; holders already says it.
+      cluster_gate_stored_placement:
+        type: bool
+        default: false
+        description: Whether this host stores who holds the seats. The newest stored placement replaces the holders in cluster_gate_addresses.
       cluster_gate_checks:
         type: dict
         required: true

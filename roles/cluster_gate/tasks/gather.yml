@@ -17,6 +17,7 @@
         commands: "{{ cluster_gate_commands }}"
         questions: "{{ cluster_gate_checks }}"
         deadline: "{{ cluster_gate_timeout * 3 // 4 }}"
+        placement: "{{ cluster_gate_stored_placement }}"
       # For a connection that hangs; each check has a shorter limit.
       timeout: "{{ cluster_gate_timeout }}"
       register: __cluster_gate_report

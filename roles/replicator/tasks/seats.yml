@@ -1,37 +1,45 @@
-# Seats get other mailservers when one comes or goes.
-- name: Read which mailservers have which mailboxes now
-  ansible.builtin.slurp:
-    src: /etc/ha-mail/replicator.json
-  register: __replicator_present
-  failed_when: false
+# site.yml has done this before its first change.
+- name: Read the stored placement, and check that this run may change it
+  ansible.builtin.include_tasks: plan.yml
+  when: __replicator_plan is not defined
 
-- name: Check that one of those who have them stays
-  ansible.builtin.assert:
-    that: item.value | intersect(__replicator_settings.seats[item.key] | default(item.value)) | length > 0
-    fail_msg: >-
-      The mailboxes of {{ item.key }} are on {{ item.value | join(' and ') }}, and would have to be on {{ __replicator_settings.seats[item.key] | join(' and ')
-      }}, who have none of them. Expected one of the two to stay; add or remove one mailserver at a time.
-    quiet: true
-  loop: "{{ __replicator_held | dict2items }}"
-  loop_control:
-    label: "{{ item.key }}"
-  when: __replicator_moves
+# The roles before this one took minutes, and may have restarted daemons.
+- name: Check once more that all copies are in sync
+  ansible.builtin.include_tasks: in_sync.yml
+  when: __replicator_plan.moves | length > 0
 
-- name: Look whether all mailboxes are on two mailservers
-  ansible.builtin.command:
-    argv: [/usr/local/lib/ha-mail/replicator, wait, '0']
-  register: __replicator_whole
-  changed_when: false
-  failed_when: false
-  when: __replicator_moves
+# Before any daemon is configured with it, so that the run after an interruption completes this change.
+- name: Store the placement of the seats
+  ansible.builtin.copy:
+    content: "{{ __replicator_plan.placement | to_nice_json }}\n"
+    dest: "{{ __replicator_root | default('') }}/etc/ha-mail/placement.json"
+    mode: '0644'
 
-# Only where every mailserver was asked, and all is there: else what is old here may be the last copy. It stays then, and what was deleted since comes back.
-- name: Remove what this node still has of those that were others'
-  ansible.builtin.command:
-    argv: [/usr/local/lib/ha-mail/replicator, tidy, "{{ replicator_mail_path }}"]
-  register: __replicator_tidied
-  changed_when: __replicator_tidied.stdout | length > 0
+# A seat may return to a node that held it earlier, and must not find that node's stale copy.
+- name: Retire stale copies before this node gets other seats
+  vars:
+    __replicator_program: "{{ __replicator_root | default('') }}/usr/local/lib/ha-mail/replicator"
+    __replicator_wanted:
+      seats: "{{ __replicator_plan.placement.seats }}"
+      further: >-
+        {{ replicator_seats | selectattr('further_copies', 'defined')
+           | items2dict(key_name='name', value_name='further_copies') }}
   when:
-    - __replicator_moves
-    - replicator_members | map(attribute='name') | reject('in', ansible_play_hosts) | length == 0
-    - ansible_play_hosts | map('extract', hostvars) | map(attribute='__replicator_whole.rc', default=0) | sum == 0
+    - __replicator_reports[inventory_hostname].applied | default({}) not in [{}, __replicator_wanted]
+    - replicator_members | map(attribute='name') is subset(ansible_play_hosts)
+    - not ansible_check_mode
+  block:
+    - name: Look whether all mailboxes are on two mailservers
+      ansible.builtin.command:
+        argv: ["{{ __replicator_program }}", wait, '5']
+      register: __replicator_whole
+      changed_when: false
+      failed_when: false # the copies stay then: one of them may be the last
+
+    - name: Retire local copies of mailboxes that belong to other nodes
+      ansible.builtin.command:
+        argv: ["{{ __replicator_program }}", tidy, "{{ replicator_mail_path }}"]
+      register: __replicator_tidied
+      changed_when: __replicator_tidied.stdout | trim | length > 0
+      when: >-
+        ansible_play_hosts | map('extract', hostvars) | map(attribute='__replicator_whole.rc', default=0) | sum == 0

@@ -16,7 +16,11 @@ __nodes: "{{ groups['all'] | mail.ha.members(hostvars, mail_internal_domain) }}"
 __seats: >-
   {{ (__seat_pairs if __replicated else mail_seats | mail.ha.seat_holders(__seat_mailservers)) | mail.ha.only_keys('name', 'address', 'vrid', 'holders') }}
 __seat_pairs: >-
-  {{ mail_seats | mail.ha.seat_pairs(__seat_mailservers, __seat_mailservers | map('extract', hostvars) | map(attribute='mail_rack', default='') | list) }}
+  {{ mail_seats | mail.ha.seat_pairs(__seat_mailservers, __seat_mailservers | map('extract', hostvars) | map(attribute='mail_rack', default='') | list,
+                                     __replicator_stored) }}
+# The placement that the mailservers have stored. A playbook that needs holders reads it first (roles/replicator/tasks/stored.yml); the gate gets it
+# with the nodes' reports. Empty for a new site.
+__replicator_stored: {}
 # remove-node.yml gives the seats of a node that leaves to others while it is still in the inventory.
 __seat_mailservers: "{{ groups['mailservers'] | default([]) | reject('in', remove_node_leaving | default([])) | list }}"
 __replicated: "{{ mail_store_strategy | default('shared') == 'replicated' or __moving }}"

@@ -2,11 +2,13 @@ replicator_members: "{{ __mailservers }}"
 replicator_address: "{{ mail_address }}"
 # Further copies begin when all mailboxes have moved from a shared store.
 replicator_seats: "{{ (__seats if __moving else __seat_pairs) | mail.ha.only_keys('name', 'holders', 'further_copies') }}"
+__replicator_staying: "{{ __seat_mailservers }}"
 replicator_witnesses: >-
   {{ (__loadbalancers + __databases + __mailservers) | map(attribute='address') | unique | reject('equalto', mail_address) | list }}
 replicator_witness_port: "{{ mail_ports.node_agent }}"
 replicator_mail_path: "{{ dovecot_next_mail_path or dovecot_mail_path }}"
 replicator_shared_path: "{{ dovecot_mail_path if __moving else '' }}"
+replicator_sync_timeout: "{{ __objectives.timers.replicator_sync_timeout }}"
 replicator_port: "{{ mail_ports.replicator }}"
 replicator_copies_port: "{{ mail_ports.replicator_copies }}"
 replicator_questions_port: "{{ mail_ports.replicator_questions }}"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.mail.ha.plugins.module_utils import cluster_evidence, cluster_health, cluster_metrics
+from ansible_collections.mail.ha.plugins.module_utils import cluster_evidence, cluster_health, cluster_metrics, seat_placement
 
 
 class ActionModule(ActionBase):
@@ -25,9 +25,11 @@ class ActionModule(ActionBase):
             'nodes': {'type': 'dict', 'required': True},
             'addresses': {'type': 'list', 'elements': 'dict', 'required': True},
         })
-        expected = {'nodes': arguments['nodes'], 'addresses': arguments['addresses']}
-        reports = {host: report['checks'] for host, report in arguments['reports'].items()
+        current = {host: report for host, report in arguments['reports'].items()
                    if isinstance(report, dict) and report.get('round') == arguments['round']}
+        placements = {host: report.get('placement', {}) for host, report in current.items()}
+        expected = {'nodes': arguments['nodes'], 'addresses': seat_placement.with_stored_holders(arguments['addresses'], placements)}
+        reports = {host: report['checks'] for host, report in current.items()}
         for host, node in expected['nodes'].items():
             node.setdefault('checks', list(reports.get(host, {})))
         verdict = cluster_health.verdict(reports, expected)

@@ -5,7 +5,7 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Each mailserver serves its share of the seats, and the second copies of these are spread over all others.
-  positional: mailservers, racks
+  positional: mailservers, racks, stored
   options:
     _input:
       description: Seats with C(name), C(address), C(vrid); C(holders) overrides the computed order. Those after the second count as C(further_copies).
@@ -22,6 +22,11 @@ DOCUMENTATION:
       type: list
       elements: str
       required: true
+    stored:
+      description:
+        - The placement of a running site, from P(mail.ha.stored_placement#filter). The order of the mailservers does not count then.
+        - A new mailserver gets its share, the seats of one that is gone get another holder, and nothing else changes.
+      type: dict
 
 EXAMPLES: |
   seats: "{{ mail_seats | mail.ha.seat_pairs(['mail1', 'mail2'], ['rack1', 'rack2']) }}"

@@ -7,25 +7,34 @@ import functools
 import typing as t
 from collections.abc import Mapping, Sequence
 
+from ansible_collections.mail.ha.plugins.module_utils.seat_changes import adjusted
+
 # Two numbers of nodes: who serves a seat, and who has the other copy.
 Pair = tuple[int, int]
 
 
-def seat_pairs(seats: Sequence[Mapping[str, t.Any]], mailservers: Sequence[str], racks: Sequence[str]) -> list[dict[str, t.Any]]:
+def seat_pairs(seats: Sequence[Mapping[str, t.Any]], mailservers: Sequence[str], racks: Sequence[str],
+               stored: Mapping[str, t.Any] | None = None) -> list[dict[str, t.Any]]:
     """Give every seat two mailservers, the preferred one first.
 
     Each node serves as many seats as any other. When one is gone, all others serve equal shares of its seats (chained declustering; Hsiao and DeWitt, ICDE
     1990). When a site grows by one mailserver, no more mailboxes are copied than that one is to have, and one of the two old copies stays each time.
 
     :param seats: ``{name, address, vrid}``; ``holders`` overrides what is calculated. Those after the second count as ``further_copies``.
-    :param mailservers: host names in the order of the inventory. A new one belongs to the end.
+    :param mailservers: host names in the order of the inventory, which counts only where nothing is stored.
     :param racks: the rack of each, or ''. Two in one rack share no seat, as long as there are others.
+    :param stored: the placement of a running site (seat_placement.py), which changes only as far as it has to.
     :returns: the seats, each with ``holders``, and with ``further_copies`` where other mailservers are to have one.
     """
-    pairs = _pairs(len(seats), tuple(map(str, racks)))
+    if stored:
+        explicit = {str(seat["name"]): list(seat.get("holders") or [])[:2] for seat in seats}
+        placed = adjusted(stored["seats"], stored["mailservers"], explicit, dict(zip(mailservers, map(str, racks), strict=True)))
+        pairs = [placed[seat["name"]] for seat in seats]
+    else:
+        pairs = [[mailservers[node] for node in pair] for pair in _pairs(len(seats), tuple(map(str, racks)))]
     found = []
     for seat, pair in zip(map(dict, seats), pairs, strict=True):
-        named = list(seat.get("holders") or [mailservers[node] for node in pair])
+        named = list(seat.get("holders") or pair)
         seat["holders"], wanted = named[:2], named[2:] + list(seat.pop("further_copies", None) or [])
         if further := [name for name in dict.fromkeys(wanted) if name in mailservers and name not in seat["holders"]]:
             seat["further_copies"] = further

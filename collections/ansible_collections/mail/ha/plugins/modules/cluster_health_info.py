@@ -32,7 +32,9 @@ options:
     type: dict
     required: true
   addresses:
-    description: The service VIPs and seats, as P(mail.ha.vip_holders#filter) and P(mail.ha.seat_holders#filter) return them.
+    description:
+      - The service VIPs and seats, as P(mail.ha.vip_holders#filter) and P(mail.ha.seat_holders#filter) return them.
+      - Where reports have a C(placement), the newest one says who holds the seats.
     type: list
     elements: dict
     required: true

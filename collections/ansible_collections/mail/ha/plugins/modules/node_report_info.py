@@ -32,6 +32,11 @@ options:
     description: Time limit of a check in seconds. After that it counts as failed.
     type: float
     default: 25
+  placement:
+    description: Whether to return the placement of the seats that this node has stored.
+    type: bool
+    default: false
+    version_added: 0.14.0
 author:
   - ha-mail (@ha-mail)
 attributes:
@@ -76,6 +81,11 @@ checks:
   returned: success
   type: dict
   sample: {"maintenance": {"old": {"state": "ready", "vrrp_weight": 0}}}
+placement:
+  description: What M(mail.ha.seat_placement_info) returns; empty without O(placement).
+  returned: success
+  type: dict
+  sample: {}
 '''
 
 import queue
@@ -84,7 +94,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.mail.ha.plugins.module_utils import checks as package
+from ansible_collections.mail.ha.plugins.module_utils import checks as package, seat_placement
 # Ansible sends to a node what is imported by name, so every check is.
 from ansible_collections.mail.ha.plugins.module_utils.checks import (  # pylint: disable=unused-import
     CheckError, certificates, dovecot, etcd, haproxy, mail_store, maintenance, node, patroni, postfix_queue, vrrp)
@@ -151,6 +161,7 @@ def main():
             'commands': node.ARGUMENTS['commands'],
             'questions': {'type': 'dict', 'required': True},
             'deadline': {'type': 'float', 'default': 25},
+            'placement': {'type': 'bool', 'default': False},
         },
         supports_check_mode=True,
     )
@@ -160,7 +171,7 @@ def main():
         module.fail_json(msg='checks: found %s, expected only %s; correct the name.' % (', '.join(unknown), ', '.join(CHECKS)))
     questions = dict(wanted['questions'], node={'commands': wanted['commands']})
     found = ask_all({check: questions.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS)
-    module.exit_json(changed=False, round=wanted['round'], checks=found)
+    module.exit_json(changed=False, round=wanted['round'], checks=found, placement=seat_placement.read() if wanted['placement'] else {})
 
 
 if __name__ == '__main__':

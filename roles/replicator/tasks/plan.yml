@@ -1,0 +1,36 @@
+# Refuses, before anything is touched, a run that would change holders or replace the dsync replicator on only a part
+# of the mailservers. Sets __replicator_plan (filter mail.ha.placement_plan). A playbook that is about to start
+# site.yml describes that run:
+#   __replicator_run_hosts   the hosts that it configures; those of this play by default
+#   __replicator_run_roles   the roles that it applies; all by default
+- name: Read the stored placement
+  ansible.builtin.import_tasks: stored.yml
+
+- name: Compare it with the inventory
+  ansible.builtin.set_fact:
+    __replicator_plan: >-
+      {{ __replicator_reports | mail.ha.placement_plan(
+           replicator_seats, __replicator_staying, __replicator_run_hosts | default(ansible_play_hosts),
+           __replicator_run_roles | default(['dovecot', 'replicator', 'queue_journal', 'keepalived'])) }}
+  run_once: true
+
+- name: Check that this run may configure the mailservers
+  ansible.builtin.assert:
+    that: __replicator_plan.refusals | length == 0
+    fail_msg: "{{ __replicator_plan.refusals | join(' ') }}"
+    quiet: true
+  run_once: true
+
+- name: Check that the holders can change
+  when: __replicator_plan.moves | length > 0
+  block:
+    - name: Show which seats get other holders
+      mail.ha.show:
+        text: |-
+          {% for seat, move in __replicator_plan.moves.items() %}
+          {{ seat }}: {{ move.old | join(', ') }} -> {{ move.new | join(', ') }}
+          {% endfor %}
+      run_once: true
+
+    - name: Check that all copies are in sync
+      ansible.builtin.include_tasks: in_sync.yml
