@@ -6,6 +6,7 @@ awx_jobs:
     accounts: {ask_job_type_on_launch: true, ask_diff_mode_on_launch: true}
     add-node: {ask_job_type_on_launch: true}
     check-health: {timeout: 300}
+    promote-seat: {ask_job_type_on_launch: true}
     rebuild-node: {ask_job_type_on_launch: true}
     remove-node: {ask_job_type_on_launch: true}
     migrate-store: {ask_job_type_on_launch: true}

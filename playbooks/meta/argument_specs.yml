@@ -266,6 +266,22 @@ argument_specs:
         default: false
         description: Whether to go on although the site then cannot bear the loss of a node.
 
+  promote-seat:
+    short_description: Force a mailserver to serve seats that it refuses to serve
+    options:
+      seat:
+        type: str
+        required: true
+        description: The seats, with commas between them.
+      node:
+        type: str
+        required: true
+        description: The mailserver that is to serve them.
+      confirm:
+        type: str
+        default: ''
+        description: The name of that mailserver once more, to accept the loss. Without it the run only shows what would be lost.
+
   backup:
     short_description: Make a backup of everything now
     options: {}
