@@ -23,6 +23,8 @@ dovecot_special_folders:
   - {name: Archive, use: Archive}
 dovecot_deleted_days: 14
 dovecot_deleted_folder: Recently deleted
+dovecot_deleted_limit_mb: 0
+dovecot_deleted_fallback_limit_mb: 5120
 dovecot_quota_grace: "0"
 dovecot_auth_failure_delay: 2
 dovecot_auth_cache_size: 16M

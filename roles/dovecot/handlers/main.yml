@@ -39,3 +39,9 @@
     name: ha-mail-login-guard.service
     state: restarted
     daemon_reload: true
+
+- name: Restart ha-mail-deleted-limit
+  ansible.builtin.systemd_service:
+    name: ha-mail-deleted-limit.service
+    state: restarted
+    daemon_reload: true

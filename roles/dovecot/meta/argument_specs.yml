@@ -140,6 +140,16 @@ argument_specs:
         type: str
         default: Recently deleted
         description: Name of that folder.
+      dovecot_deleted_limit_mb:
+        type: int
+        default: 0
+        description: >-
+          Size limit of that folder in MiB; above it the oldest entries are removed. With 0 the limit is the account's
+          quota, so a mailbox that was emptied by mistake can be recovered completely.
+      dovecot_deleted_fallback_limit_mb:
+        type: int
+        default: 5120
+        description: The limit in MiB for accounts without a quota, where dovecot_deleted_limit_mb is 0.
       dovecot_quota_grace:
         type: str
         default: "0"

@@ -65,6 +65,14 @@
         group: vmail
         mode: '0750'
 
+    - name: Configure what changes while the mail disk is nearly full
+      ansible.builtin.template:
+        src: disk-full.conf.j2
+        dest: /etc/ha-mail/disk-full.dovecot.conf
+        owner: root
+        group: root
+        mode: '0644'
+
     - name: Configure Dovecot
       ansible.builtin.template:
         src: dovecot.conf.j2
@@ -90,6 +98,7 @@
     group: root
     mode: "{{ item.mode }}"
   loop:
+    - {src: deleted-limit, dest: /usr/local/lib/ha-mail/deleted-limit, mode: "0755"}
     - {src: delivered-already, dest: /usr/local/lib/ha-mail/delivered-already, mode: "0755"}
     - {src: dovecot-health, dest: /usr/local/lib/ha-mail/dovecot-health, mode: "0755"}
     - {src: dovecot-health-probe, dest: /usr/local/lib/ha-mail/dovecot-health-probe, mode: "0755"}
@@ -99,6 +108,7 @@
     - {src: end-sessions, dest: /usr/local/lib/ha-mail/end-sessions, mode: "0755"}
     - {src: expired-mailboxes, dest: /usr/local/lib/ha-mail/expired-mailboxes, mode: "0755"}
     - {src: mailbox-repair, dest: /usr/local/lib/ha-mail/mailbox-repair, mode: "0755"}
+    - {src: ha-mail-deleted-limit.service, dest: /etc/systemd/system/ha-mail-deleted-limit.service, mode: "0644"}
     - {src: ha-mail-expired-mailboxes.timer, dest: /etc/systemd/system/ha-mail-expired-mailboxes.timer, mode: "0644"}
     - {src: ha-mail-homing.timer, dest: /etc/systemd/system/ha-mail-homing.timer, mode: "0644"}
     - {src: ha-mail-orphans.service, dest: /etc/systemd/system/ha-mail-orphans.service, mode: "0644"}
@@ -108,6 +118,14 @@
   loop_control:
     label: "{{ item.dest }}"
   register: __dovecot_placed
+
+- name: Configure the size limit of deleted mail
+  ansible.builtin.template:
+    src: deleted-limit.json.j2
+    dest: /etc/ha-mail/deleted-limit.json
+    owner: root
+    group: root
+    mode: '0644'
 
 - name: Configure the units that depend on the site
   ansible.builtin.template:

@@ -10,6 +10,7 @@
   loop:
     - ha-mail-dovecot-health.socket
     - ha-mail-login-guard.service
+    - ha-mail-deleted-limit.service
     - ha-mail-orphans.timer
     - ha-mail-homing.timer
     - ha-mail-repair.timer
@@ -38,3 +39,15 @@
   register: __dovecot_outdated
   changed_when: __dovecot_outdated.files | length > 0
   notify: Restart ha-mail-login-guard
+
+- name: Find changes that the running ha-mail-deleted-limit has not read
+  mail.ha.unit_outdated_info:
+    unit: ha-mail-deleted-limit.service
+    files:
+      - /usr/local/lib/ha-mail/deleted-limit
+      - /etc/ha-mail/deleted-limit.json
+      - /etc/systemd/system/ha-mail-deleted-limit.service
+    since: start
+  register: __dovecot_outdated
+  changed_when: __dovecot_outdated.files | length > 0
+  notify: Restart ha-mail-deleted-limit

@@ -1,4 +1,13 @@
 ---
+- name: Check the size limits of deleted mail
+  ansible.builtin.assert:
+    that: dovecot_deleted_limit_mb | int >= 0 and dovecot_deleted_fallback_limit_mb | int > 0
+    fail_msg: >-
+      dovecot_deleted_limit_mb is {{ dovecot_deleted_limit_mb }} and dovecot_deleted_fallback_limit_mb is
+      {{ dovecot_deleted_fallback_limit_mb }}, expected 0 (the account's quota) or more, and 1 or more. To keep no
+      deleted mail, set dovecot_deleted_days to 0.
+    quiet: true
+
 - name: Install
   ansible.builtin.import_tasks: install.yml
 

@@ -11,6 +11,8 @@ mail_store_packages:
   - glusterfs-client
 mail_store_health_timeout: 120
 mail_store_health_port: 10101
+mail_store_min_free_percent: 10
+mail_store_reserve_mb: 128
 
 mail_store_mounted_types: [nfs, nfs4, cifs, ceph, fuse.ceph, fuse.ceph-fuse, fuse.glusterfs, ocfs2, gfs2, gpfs, lustre, beegfs]
 mail_store_mounted_source: ""

@@ -24,3 +24,9 @@
     name: mail-store-disk.service
     state: restarted
     daemon_reload: true
+
+- name: Restart mail_store reserve
+  ansible.builtin.systemd_service:
+    name: mail-store-reserve.service
+    state: restarted
+    daemon_reload: true

@@ -78,6 +78,18 @@ argument_specs:
         type: int
         default: 10101
         description: Port on 127.0.0.1 where C(PING) is answered by C(PONG) when the store has just taken a write, or by the reason.
+      mail_store_min_free_percent:
+        type: int
+        default: 10
+        description: >-
+          The health check reports a problem when less than this percentage of the store's space or inodes is free.
+          0 turns the warning off.
+      mail_store_reserve_mb:
+        type: int
+        default: 128
+        description: >-
+          MiB set aside on each mail disk of strategy C(replicated), at most 2 % of it, so that users can log in and
+          delete when it is full. New mail is held back when less than as much again is free.
       mail_store_mounted_types:
         type: list
         elements: str

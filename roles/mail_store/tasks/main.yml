@@ -18,6 +18,14 @@
       or more, and a pause that is not shorter; the defaults are 60 and 300.
     quiet: true
 
+- name: Check the limits of the mail disk
+  ansible.builtin.assert:
+    that: mail_store_reserve_mb | int >= 8 and 0 <= mail_store_min_free_percent | int < 100
+    fail_msg: >-
+      mail_store_reserve_mb is {{ mail_store_reserve_mb }} and mail_store_min_free_percent is
+      {{ mail_store_min_free_percent }}, expected 8 or more, and 0 to 99; the defaults are 128 and 10.
+    quiet: true
+
 - name: Read where the mailboxes of this node lie so far
   ansible.builtin.command: cat /etc/ha-mail/mail-store.conf
   register: __mail_store_before
@@ -71,6 +79,10 @@
   register: __mail_store_health_outdated
   changed_when: __mail_store_health_outdated.files | length > 0
   notify: Restart mail_store health
+
+- name: Keep a reserve on this node's own mail disk
+  ansible.builtin.include_tasks: replicated/reserve.yml
+  when: __mail_store_kind == 'local'
 
 - name: Apply pending changes
   ansible.builtin.meta: flush_handlers

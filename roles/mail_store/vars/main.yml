@@ -24,7 +24,9 @@ __mail_store_directories:
           {'path': mail_store_gluster_brick_path, 'owner': mail_store_uid, 'group': mail_store_gid, 'mode': '0750'}] }}
 __mail_store_files:
   mounted: "{{ __mail_store_common_files }}"
-  local: "{{ __mail_store_common_files }}"
+  local: >-
+    {{ __mail_store_common_files
+       + [{'src': 'mail-store-reserve.service.j2', 'dest': '/etc/systemd/system/mail-store-reserve.service'}] }}
   glusterfs: >-
     {{ __mail_store_common_files
        + [{'src': 'mail-store.service.j2', 'dest': '/etc/systemd/system/mail-store.service'},
@@ -34,7 +36,7 @@ __mail_store_files:
           {'src': 'mail-store-sample.timer.j2', 'dest': '/etc/systemd/system/mail-store-sample.timer'}] }}
 __mail_store_programs:
   mounted: [mail-store-probe]
-  local: [mail-store-probe]
+  local: [mail-store-probe, mail-store-reserve]
   glusterfs: [mail-store-probe, mail-store-guard, mail-store-remedy, mail-store-disk, mail-store-unfinished, mail-store-locks, mail-store-sample]
 
 # File system types that the probe accepts at the mount point; empty means any type.

@@ -24,5 +24,6 @@ __mail_store_registers:
         source: "{{ cluster_gate_mail_store_source }}"
         volume: "{{ cluster_gate_mail_store_volume }}"
         copies: "{{ __replicated }}"
+        min_free_percent: "{{ mail_store_min_free_percent | default(10) }}"
         timeout: 8
     drift: {packages: "{{ ['glusterfs*'] if cluster_gate_mail_store_engine == 'glusterfs' else [] }}"}

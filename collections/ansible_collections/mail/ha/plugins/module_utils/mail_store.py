@@ -6,11 +6,16 @@ Shapes::
 
     mount {type, source, options: [str], read_only: bool}
     write {writable: bool, seconds: float or None, reason: str}
+    space {free_bytes: int, free_percent: float, free_inodes_percent: float or None}
 """
 
 from __future__ import annotations
 
 import re
+from typing import Any
+
+# For stat --file-system: block size; blocks in all, free, and free for users other than root; inodes in all and free.
+STAT_FORMAT = '%S %b %f %a %c %d'
 
 
 def mount(mountinfo, path):
@@ -52,3 +57,31 @@ def write(code, out):
     if code == 0 and took:
         return {'writable': True, 'seconds': float(took.group(1)), 'reason': ''}
     return {'writable': False, 'seconds': None, 'reason': out.strip() or 'no answer from the probe (exit code %d)' % code}
+
+
+def space(out: str) -> dict[str, Any]:
+    """Output of stat with STAT_FORMAT -> space. As in df(1), blocks reserved for root count as neither used nor free."""
+    block_size, blocks, free, available, inodes, free_inodes = (int(number) for number in out.split())
+    usable = blocks - free + available
+    return {
+        'free_bytes': available * block_size,
+        'free_percent': 100 * available / usable if usable else 100.0,
+        # btrfs and some network file systems have no fixed number of inodes.
+        'free_inodes_percent': 100 * free_inodes / inodes if inodes else None,
+    }
+
+
+def low_space(found: dict[str, Any] | None, path: str, min_free_percent: int) -> list[str]:
+    """Too little is free -> [sentence].
+
+    :param found: space, or None if it could not be read.
+    """
+    if found is None:
+        return ['the free space of %s could not be read. Look at "df %s".' % (path, path)]
+    remedy = 'expected at least %d %% (mail_store_min_free_percent). Enlarge the file system or delete mail before it is full.' % min_free_percent
+    problems = []
+    if found['free_percent'] < min_free_percent:
+        problems.append('%s has %d %% of its space free (%d MiB), %s' % (path, found['free_percent'], found['free_bytes'] >> 20, remedy))
+    if found['free_inodes_percent'] is not None and found['free_inodes_percent'] < min_free_percent:
+        problems.append('%s has %d %% of its inodes free, %s' % (path, found['free_inodes_percent'], remedy))
+    return problems

@@ -66,6 +66,11 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  min_free_percent:
+    description: It is a problem if less than this percentage of the space or of the inodes at O(path) is free. With V(0) that is not checked.
+    type: int
+    default: 0
+    version_added: 0.14.0
   timeout:
     description: Time limit of the probe and of each question to GlusterFS in seconds. It has to be longer than the probe's own limit.
     type: float
@@ -136,6 +141,12 @@ mount:
     source: 192.0.2.21:mail
     options: [rw, nosuid, nodev, noexec, relatime]
     read_only: false
+space:
+  description: Free bytes, and the percentages of space and inodes that are free; the latter is null without a fixed number of inodes. Null if unreadable.
+  returned: when O(min_free_percent) is set and the store is writable
+  type: dict
+  version_added: 0.14.0
+  sample: {"free_bytes": 81604378624, "free_percent": 73.8, "free_inodes_percent": 96.9}
 quorum:
   description: How many bricks must be online for writes, how many are, and whether that is enough.
   returned: when O(engine=glusterfs)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 
 from ansible_collections.mail.ha.plugins.module_utils import gluster, mail_copies, mail_store
 from ansible_collections.mail.ha.plugins.module_utils.asking import bounded, run as run_command
@@ -23,6 +24,7 @@ ARGUMENTS = {
         'brick_path': {'type': 'path', 'required': True},
     }},
     'copies': {'type': 'bool', 'default': False},
+    'min_free_percent': {'type': 'int', 'default': 0},
     'timeout': {'type': 'float', 'default': 30},
 }
 RULES = {'required_if': [('engine', 'glusterfs', ['volume'])]}
@@ -30,6 +32,7 @@ RULES = {'required_if': [('engine', 'glusterfs', ['volume'])]}
 REPLICATOR = '/usr/local/lib/ha-mail/replicator'
 FROM_GLUSTER = ('quorum', 'bricks', 'pending', 'split_brain')
 SAMPLE = '/run/mail-store-sample'
+DISK_FULL = '/run/ha-mail-disk-full'
 
 
 def examine(parameters, run, mountinfo):
@@ -45,6 +48,10 @@ def examine(parameters, run, mountinfo):
         'write_seconds': written['seconds'],
         'mount': mail_store.mount(mountinfo, parameters['path']),
     }
+    if parameters.get('min_free_percent') and written['writable']:
+        code, out, err = run_bounded(['stat', '--file-system', '--format=' + mail_store.STAT_FORMAT, parameters['path']])
+        answer['space'] = mail_store.space(out) if code == 0 else None
+        answer['problems'] += mail_store.low_space(answer['space'], parameters['path'], parameters['min_free_percent'])
     # While mailboxes move to two mailservers each, the shared store is there too.
     if parameters.get('copies'):
         code, out, err = run_bounded([REPLICATOR, 'status', '--json'])
@@ -79,6 +86,9 @@ def answer(parameters):
     with open('/proc/self/mountinfo', encoding='utf-8', errors='surrogateescape') as table:
         mountinfo = table.read()
     found = examine(parameters, run_command, mountinfo)
+    if os.path.exists(DISK_FULL):
+        found['problems'].append('%s is nearly full, expected free space: deliveries are deferred and IMAP takes no new messages. '
+                                 'Enlarge the file system or delete mail.' % parameters['path'])
     if parameters['engine'] == 'glusterfs':
         found['sample'] = sample()
     return found
@@ -88,6 +98,9 @@ def line(found):
     """Its line on the page."""
     slowest = max((result['write_seconds'] or 0 for result in found.values()), default=0)
     text = '%d can write, the slowest in %.3f s' % (sum(result['writable'] for result in found.values()), slowest)
+    spaces = [result['space'] for result in found.values() if result.get('space')]
+    if spaces:
+        text += '; at least %d %% free' % min(space['free_percent'] for space in spaces)
     bricks = [result for result in found.values() if 'bricks' in result]
     if bricks:
         text += '; %d of %d bricks online, %d files to heal' % (

@@ -125,3 +125,18 @@ def test_the_last_mount_covers_those_before_it():
 ])
 def test_writes_that_failed(code, out, reason):
     assert mail_store.write(code, out) == {'writable': False, 'seconds': None, 'reason': reason}
+
+
+@pytest.mark.parametrize('code, numbers, problems', [
+    (0, '4096 100000 10000 10000 1000 100', []),
+    (0, '4096 100000 9000 9000 1000 100', ['/srv/mail has 9 % of its space free (35 MiB), expected at least 10 %']),
+    (0, '4096 100000 12000 7000 1000 100', ['/srv/mail has 7 % of its space free (27 MiB), expected at least 10 %']),
+    (0, '4096 100000 50000 50000 1000 99', ['/srv/mail has 9 % of its inodes free, expected at least 10 %']),
+    (0, '4096 100000 50000 50000 0 0', []),
+    (124, '', ['the free space of /srv/mail could not be read. Look at "df /srv/mail".']),
+])
+def test_a_disk_that_fills_is_reported(code, numbers, problems):
+    def run(argv):
+        return (0, 'ok, 0.016 s\n', '') if argv[3] == PROBE else (code, numbers, '')
+    found = check.examine({'engine': 'local', 'path': '/srv/mail', 'probe': PROBE, 'min_free_percent': 10, 'timeout': 30}, run, '')
+    assert [problem.partition(' (mail_store_min')[0] for problem in found['problems']] == problems
