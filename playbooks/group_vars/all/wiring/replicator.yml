@@ -1,7 +1,7 @@
 replicator_members: "{{ __mailservers }}"
 replicator_address: "{{ mail_address }}"
 # Further copies begin when all mailboxes have moved from a shared store.
-replicator_seats: "{{ (__seats if __moving else __seat_pairs) | mail.ha.only_keys('name', 'holders', 'further_copies') }}"
+replicator_seats: "{{ (__seats if __moving else __seat_pairs) | mail.ha.only_keys('name', 'address', 'holders', 'further_copies') }}"
 __replicator_staying: "{{ __seat_mailservers }}"
 replicator_witnesses: >-
   {{ (__loadbalancers + __databases + __mailservers) | map(attribute='address') | unique | reject('equalto', mail_address) | list }}
