@@ -4,8 +4,11 @@ import asyncio
 import concurrent.futures
 import datetime
 import email.utils
+import json
 import os
+import shlex
 import socket
+import sqlite3
 import time
 
 import pytest
@@ -42,6 +45,7 @@ def test_whoever_is_reached_by_two_addresses_of_a_message_gets_one_copy(repeats,
 def fixture_already(load, monkeypatch, tmp_path):
     module = load("roles/dovecot/files/delivered-already")
     monkeypatch.setattr(module, "PLACES", str(tmp_path / "place"))
+    monkeypatch.setattr(module, "RESERVATIONS", str(tmp_path / "reserved"))
     return module
 
 
@@ -69,6 +73,33 @@ def test_what_was_put_off_comes_again(repeats, queue):
 def test_what_is_older_than_this_postfix_comes_again(repeats, queue):
     os.utime(queue / "pid/master.pid", (ARRIVED + 0.3, ARRIVED + 0.3))
     assert repeats.comes_again("4jZabc", DATE, queue)
+
+
+def test_a_long_first_pass_is_not_marked(repeats, queue):
+    """Each recipient that is done touches the queue file, as a deferral does."""
+    for stage in ("incoming", "deferred"):
+        (queue / stage).mkdir()
+    history = repeats.History(str(queue))
+
+    def marked_after(*places):
+        for old, new in zip(places, places[1:], strict=False):
+            (queue / old).rename(queue / new)
+        os.utime(queue / places[-1], (ARRIVED + 600, ARRIVED + 600))
+        return repeats.comes_again(places[-1].partition("/")[2], DATE, str(queue), history)
+
+    for name, detour in (("4jZone", "deferred"), ("4jZtwo", "incoming")):
+        (queue / "incoming/1.2").touch()
+        assert not marked_after("incoming/1.2", f"incoming/{name}", f"active/{name}")
+        assert marked_after(f"active/{name}", f"{detour}/{name}", f"active/{name}")
+    assert marked_after("active/4jZabc"), "its arrival was not seen"
+
+
+def test_what_arrived_before_a_freeze_comes_again(repeats, queue, monkeypatch):
+    monkeypatch.setattr(time, "time", lambda: ARRIVED + 1)
+    history = repeats.History(str(queue))
+    assert not repeats.comes_again("4jZabc", DATE, queue, history)
+    monkeypatch.setattr(time, "time", lambda: ARRIVED + 30)
+    assert repeats.comes_again("4jZabc", DATE, queue, history)
 
 
 def test_time_zones_are_understood(repeats, queue):
@@ -113,31 +144,67 @@ def received(arrived=ARRIVED):
 def fixture_mailbox(monkeypatch, tmp_path):
     """What Dovecot is to answer: a script."""
     def mailbox(script):
-        (tmp_path / "doveadm").write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / "doveadm").write_text(f'#!/bin/sh\n[ "$1" = user ] && exec echo {tmp_path}/b.test/a+2\n{script}\n')
         (tmp_path / "doveadm").chmod(0o700)
     monkeypatch.setenv("PATH", f"{tmp_path}:/bin:/usr/bin")
     return mailbox
 
 
-@pytest.mark.parametrize(("script", "answer"), [("echo 1 2", "yes"), ("true", "no"), ("exit 75", ""), ("echo 1 2; exit 75", ""), ("exec sleep 5", "")])
-def test_only_an_answer_is_an_answer(already, mailbox, monkeypatch, script, answer):
-    monkeypatch.setattr(already, "DEADLINE", 0.3)
+def fetched(recipient="a@b.test", queue_id="4jZabc"):
+    """A script that prints what doveadm does for a message that was forwarded on its way."""
+    mail = {"hdr.received": f"from x\n\tby mail.test with LMTP\nfrom y\n\tby mail1.nodes.test (Postfix) with ESMTP id {queue_id}\n"
+                            "by mail1.nodes.test (Postfix, from userid 0)\n\tid 4jZabc; Thu", "hdr.delivered-to": f"{recipient}\na@b.test"}
+    return f"printf %s {shlex.quote(json.dumps([mail]))}"
+
+
+FOUND, NOTHING = fetched(), "echo []"
+
+
+@pytest.mark.parametrize(("script", "answer"), [
+    (FOUND, "yes"), (NOTHING, "no"), ("true", ""), ("exit 75", ""), (f"{FOUND}; exit 75", ""), ("exec sleep 5", ""),
+    (fetched("before-a-rename@b.test"), "yes"), (fetched("a+lists@b.test"), "no"), (fetched(queue_id="4jZlater"), "no")])
+def test_only_an_answer_is_an_answer_however_old_the_message(already, mailbox, monkeypatch, script, answer):
+    monkeypatch.setattr(already, "DEADLINE", 2)
     mailbox(script)
-    assert already.answer("a@b.test", "a@b.test", received(time.time() - already.PATIENCE + 60)) == answer
+    assert already.answer("a@b.test", "a@b.test", received(time.time() - 86400)) == answer
 
 
-def test_what_has_waited_long_is_delivered(already, mailbox):
-    mailbox("exit 75")
-    assert already.answer("a@b.test", "a@b.test", received(time.time() - already.PATIENCE - 1)) == "no"
-    mailbox("echo 1 2")
-    assert already.answer("a@b.test", "a@b.test", received(time.time() - already.PATIENCE - 1)) == "yes"
+def test_a_deleted_delivery_is_not_stored_again(already, mailbox, tmp_path):
+    mailbox(NOTHING)
+    path = tmp_path / "b.test/a+2" / already.CATALOG
+    path.parent.mkdir(parents=True)
+    catalog = sqlite3.connect(path)
+    catalog.executescript("PRAGMA journal_mode=WAL; CREATE TABLE tombstones(id TEXT PRIMARY KEY);"
+                          "INSERT INTO tombstones VALUES ('d:4jZabc:a+x@b.test'), ('d:4jZabcd:a@b.test')")
+    assert already.answer("a@b.test", "A+X@b.test", received()) == "yes"
+    assert already.answer("a@b.test", "a@b.test", received()) == "no"
+    catalog.close()
+    path.write_bytes(b"damaged" * 100)
+    assert already.answer("a@b.test", "a+y@b.test", received()) == ""
+
+
+def test_one_attempt_at_a_time_may_store_a_delivery(already, mailbox, monkeypatch):
+    def ask(script):
+        mailbox(script)
+        return already.answer("a@b.test", "a@b.test", received())
+
+    assert [ask(script) for script in ("exit 75", NOTHING, NOTHING, FOUND, NOTHING)] == ["", "no", "", "yes", ""]
+    later = time.monotonic() + already.RESERVED_SECONDS + 1
+    monkeypatch.setattr(time, "monotonic", lambda: later)
+    assert ask(NOTHING) == "no", "the first attempt has failed"
+
+
+def test_a_replay_is_stored_only_in_the_mailbox_that_it_names(already, mailbox):
+    mailbox(NOTHING)
+    assert already.answer("a@b.test", "a@b.test", received(), "b.test/a") == ""
+    assert already.answer("a@b.test", "a@b.test", received(), "b.test/a+2") == "no"
 
 
 def test_no_more_searches_than_there_is_room_for(already, mailbox, monkeypatch, tmp_path):
     """Two at once; who finds no place in time is put off without a search, and a place is free when its search has ended."""
     monkeypatch.setattr(already.os, "sched_getaffinity", lambda _pid: range(5))
     monkeypatch.setattr(already, "WAIT", 1.5)
-    mailbox(f"echo search >>{tmp_path}/searches; sleep 2; echo 1 2")
+    mailbox(f"echo search >>{tmp_path}/searches; sleep 2; {FOUND}")
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         found = [pool.submit(already.answer, "a@b.test", "a@b.test", received(time.time())) for _ in range(4)]
         assert sorted(item.result() for item in found) == ["", "", "yes", "yes"]
@@ -153,20 +220,20 @@ def test_no_more_searches_than_there_is_room_for(already, mailbox, monkeypatch, 
     "by mail1.nodes.test (Postfix, from userid 0)\tid 4jZabc; Thu, " + DATE + " (UTC)",
 ])
 def test_dovecot_is_asked_for_that_very_message(already, header):
-    command = already.question("a@b.test", "a+c@b.test", *already.parsed(header))
-    assert command[:6] == ["doveadm", "-o", "doveadm_port=0", "search", "-u", "a@b.test"]
-    assert command[6:] == ["savedsince", str(ARRIVED - 60), "header", "delivered-to", "a+c@b.test",
+    command = already.question("a@b.test", *already.parsed(header))
+    assert command[:8] == ["doveadm", "-o", "doveadm_port=0", "-f", "json", "fetch", "-u", "a@b.test"]
+    assert command[9:] == ["savedsince", str(ARRIVED - 60),
                            "header", "received", "by mail1.nodes.test (Postfix", "header", "received", "id 4jZabc"]
 
 
 def test_what_a_client_says_of_itself_is_not_believed(already):
     header = f"from x by mail9.nodes.test (Postfix) id 4old; Mon, 1 Jan 2024 00:00:00 +0000 (h [192.0.2.1]) by mail1.nodes.test (Postfix) with ESMTP id 4jZabc; Thu, {DATE}"
-    assert already.question("a@b.test", "a@b.test", *already.parsed(header))[-1] == "id 4jZabc"
+    assert already.question("a@b.test", *already.parsed(header))[-1] == "id 4jZabc"
 
 
 def test_another_header_is_no_question(already, mailbox):
-    mailbox("echo 1 2")
+    mailbox(NOTHING)
     header = "from x by y with SMTP id 1; Thu, " + DATE
     with pytest.raises(ValueError, match="not a Received header of Postfix"):
         already.parsed(header)
-    assert already.answer("a@b.test", "a@b.test", header) == "no"
+    assert already.answer("a@b.test", "a@b.test", header) == ""
