@@ -1,7 +1,8 @@
 # Delivers what a lost mailserver had accepted and not yet delivered, from the copies that the others have (mail_objectives.rpo.queue). They do so by
 # themselves when it has been silent for a quarter of an hour, or when its machine was set up anew; this is for who does not want to wait.
 #   ansible-playbook -i inventories/mysite playbooks/replay-journal.yml -e node=mail2
-#   -e gone=true                             its disk will not come back: what may have been in mailboxes there alone is delivered too
+#   -e gone=true                             its disk will not come back: what may have been in mailboxes there alone is delivered too. Also for
+#                                            a mailserver that runs, after it has lost its mail disk
 #   --check                                  says what there is, and delivers nothing
 # Nobody gets a message twice in his mailbox, and the lost mailserver does not deliver it again if it comes back. What goes to other mail systems may
 # arrive there twice: nobody can know what they had.

@@ -3,6 +3,7 @@
 Runs on the control host of a lab (LAB) that is up, with accounts.
 """
 
+import json
 import time
 
 import pytest
@@ -12,6 +13,8 @@ from test_node_loss import power_off
 ANNA, BEN = "anna@alpha.test", "ben@alpha.test"
 SINK, MAILDIR = "ledger-sink@foreign.test", "/var/mail/foreign"
 PROGRAM = "/usr/local/lib/ha-mail/queue-journal"
+REPLICATOR, JOURNAL = "/usr/local/lib/ha-mail/replicator", "/var/lib/ha-mail-queue-journal"
+MAILSERVERS = ("mail1", "mail2", "mail3")
 
 
 def replay(*words, check=True):
@@ -83,6 +86,70 @@ def test_the_queue_of_a_lost_mailserver():
     for user, subject in ((ANNA, "half"), (BEN, "none")):
         assert times(user, f"{mark}-{subject}") == 1
     assert at_the_sink(f"{mark}-half") == "1"
+
+
+@pytest.mark.usefixtures("stuck")
+def test_a_rolled_back_queue_is_replayed_but_not_what_was_removed():
+    mark = f"rollback-{time.time_ns()}"
+    on("mail2", "sh", "-c", "postconf defer_transports=smtp,lmtp && postfix reload")
+    lost, removed, removed_offline = (send(f"{mark}-{number}", f"ben+{number}@alpha.test", sender='"a,b"@foreign.test')
+                                      for number in range(3))
+    on("mail2", "postsuper", "-d", removed)
+    on("mail2", "sh", "-ec", f"""
+        systemctl stop postfix ha-mail-queue-journal
+        postsuper -d {removed_offline}
+        find /var/spool/postfix {JOURNAL} -name {lost} -delete
+        postconf -X defer_transports
+        systemctl start ha-mail-queue-journal postfix""")
+    wait_for(lambda: times(BEN, f"{mark}-0") == 1)
+    replay("-e", "gone=true")
+    assert [times(BEN, f"{mark}-{number}") for number in range(3)] == [1, 0, 0]
+
+
+def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
+    """The primary stores mail while it cannot reach the replica, and comes back without its mail disk."""
+    if run("podman", "exec", f"{LAB}-mail1", "test", "-e", REPLICATOR, check=False).returncode:
+        pytest.skip("a shared store needs no refill")
+    mark = f"disk-{time.time_ns()}"
+    for node in MAILSERVERS:
+        on(node, REPLICATOR, "wait", "120")
+    seat = on("mail1", "env", "PGSERVICEFILE=/etc/ha-mail/pg_service.conf", "psql", "-XAt", "service=mail", "-c",
+              f"SELECT seat_name FROM mail.stored_mailboxes WHERE address = '{BEN}'").strip()
+    primary = next(node for node in MAILSERVERS
+                   if json.loads(on(node, REPLICATOR, "status", "--json"))["seats"].get(seat, {}).get("serving"))
+    others = [node for node in MAILSERVERS if node != primary]
+
+    def copies(node, subject):
+        found = run("podman", "exec", f"{LAB}-{node}", "doveadm", "-o", "doveadm_port=0", "search", "-u", BEN,
+                    "subject", subject, check=False)
+        return len(found.stdout.splitlines())
+
+    def deliver(subject):
+        on(others[0], "sendmail", "-i", BEN, input=f"Subject: {subject}\n\ntext\n")
+
+    deliver(f"{mark}-purged")
+    wait_for(lambda: copies(primary, f"{mark}-purged") == 1)
+    on(primary, "doveadm", "-o", "doveadm_port=0", "expunge", "-u", BEN, "mailbox", "*", "subject", f"{mark}-purged")
+    wait_for(lambda: not any(copies(node, f"{mark}-purged") for node in MAILSERVERS))
+    on(primary, REPLICATOR, "wait", "120")
+    on(primary, "systemctl", "stop", "ha-mail-replicator-tunnel")
+    try:
+        for number in range(3):
+            deliver(f"{mark}-{number}")
+        wait_for(lambda: copies(primary, mark) == 3, 60)
+        assert not any(copies(node, mark) for node in others)
+        on(primary, "sh", "-ec", """
+            systemctl stop dovecot ha-mail-replicator
+            find /srv/mail -mindepth 1 ! -name .copy -delete
+            cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""")
+    finally:
+        on(primary, "systemctl", "start", "dovecot", "ha-mail-replicator-tunnel", "ha-mail-replicator")
+    wait_for(lambda: any(copies(node, mark) >= 3 for node in others), 120)
+    wait_for(lambda: not any(json.loads(on(node, PROGRAM, "status", "--json"))["requests"] for node in MAILSERVERS), 300)
+    replay("-e", f"node={primary}", "-e", "gone=true")
+    for node in MAILSERVERS:
+        on(node, REPLICATOR, "wait", "120")
+    assert [times(BEN, f"{mark}-{name}") for name in (0, 1, 2, "purged")] == [1, 1, 1, 0]
 
 
 def test_nothing_is_accepted_without_a_copy():

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
-import importlib
 import io
 import json
 import os
@@ -13,7 +12,6 @@ import random
 import socket
 import socketserver
 import struct
-import sys
 import threading
 import time
 import types
@@ -25,6 +23,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 from ha_mail import Problem
 from ha_mail_journal import answers, links, milter, queue_file, replay, storing, tending
+from ha_mail_journal.directory import Target
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Full, Kept
 from ha_mail_journal.peers import Away, Copies, Peer, Refused
@@ -178,15 +177,19 @@ class Other:
         self.member = type("Member", (), {"name": name})
         (folder / name).mkdir()
 
-    def ask(self, method, path, body=None):
+    def announce(self, path, messages):
+        self.ask("POST", path, json.dumps(messages))
+
+    def ask(self, method, path, body=None, trailer=b""):
         if not self.there:
             raise Away("away")
-        _nothing, _copies, queue, *name = path.split("/")
+        _nothing, kind, queue, *name = path.split("/")
         self.kept.heard(queue)
         if method == "PUT":
-            data = body.read()
+            body.seek(0)
+            data = body.read() + trailer
             self.kept.take(queue, name[0], io.BytesIO(data), len(data))
-        elif method == "POST":
+        elif method == "POST" and kind == "copies":
             self.kept.drop(queue, json.loads(body))
         return json.dumps(self.kept.names(queue)).encode()
 
@@ -226,11 +229,11 @@ def fixture_nodes(tmp_path):
 def test_a_copy_goes_over_the_network(nodes):
     ours, kept = nodes
     peer = Peer(ours.peers[0], ours, links.context(ours, server=False))
-    copies = Copies(ours, [peer])
+    copies = Copies(ours, [peer], nobody)
     message = arrives(pathlib.Path(ours.folder), "4dAAAAAA")
-    assert copies.accept("4dAAAAAA") and kept.read(copies.queue, "4dAAAAAA") == message.read_bytes()
+    assert copies.accept("4dAAAAAA") and kept.read(copies.queue, "4dAAAAAA") == message.read_bytes() + queue_file.trailer({})
     message.unlink()
-    Following(copies).compare(peer)
+    Following(copies).step()
     assert kept.names(copies.queue) == []
     # Of a lost one's queue, what was delivered in its place is said; copies for it are taken from itself alone.
     peer.ask("POST", "/replayed/mail3.0123456789abcdef", b'{"4dBBBBBB": {"b@a.test": "stored"}}')
@@ -239,6 +242,10 @@ def test_a_copy_goes_over_the_network(nodes):
                                ("POST", "/replayed/mail3.0123456789abcdef", 400)):
         with pytest.raises(Refused, match=f"answers {code}"):
             peer.ask(method, path, b'{"../x": {}}')
+
+
+def nobody(_addresses):
+    return {}
 
 
 def arrives(folder, name, whole=True):
@@ -250,136 +257,41 @@ def arrives(folder, name, whole=True):
 
 def test_copies_follow_the_queue(tmp_path):
     other = Other(tmp_path)
-    copies = Copies(settings(tmp_path), [other])
+    copies = Copies(settings(tmp_path), [other], nobody)
     following = Following(copies)
     path = arrives(tmp_path, "4dAAAAAA", whole=False)
     assert copies.accept("4dAAAAAA")
-    following.compare(other)
-    following.complete()
+    following.step()
     assert other.kept.names(copies.queue) == ["4dAAAAAA"], "it is still being received"
     path.chmod(0o700)
     arrives(tmp_path, "4dBBBBBB")
-    following.compare(other)
-    following.complete()
+    following.step()
     assert other.kept.names(copies.queue) == ["4dAAAAAA", "4dBBBBBB"], "one was accepted while nobody was there"
     path.unlink()
-    following.compare(other)
+    following.step()
     assert other.kept.names(copies.queue) == ["4dBBBBBB"]
 
 
-def test_what_only_a_lost_disk_had_is_delivered_again(tmp_path, monkeypatch):
-    """mail1 accepts, mail2 has the copies and the mailboxes, and burns; or mail2 accepts, and its copies are here."""
-    monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
-    refill = importlib.import_module("ha_mail_journal.refill")
-    ours = dataclasses.replace(settings(tmp_path), keep=100, peers=(Member("mail2", "192.0.2.2", "mail2.test"),))
-    copies = Copies(ours, [Other(tmp_path)])
-    for name in ("4dAAAAAA", "4dWAITS"):
-        arrives(tmp_path, name)
-        assert copies.accept(name)
-    kept = copies.kept
-    kept.heard(QUEUE)
-    data = written("a@c.test", [("b@a.test", ""), ("c@a.test", "")], [b"Subject: x"], done=["b@a.test"])
-    kept.take(QUEUE, "4dBBBBBB", io.BytesIO(data), len(data))
-    kept.drop(QUEUE, ["4dBBBBBB"])
-    assert not kept.names(QUEUE) and kept.read(QUEUE, "4dBBBBBB", "delivered") == data
-
-    messages = refill.chosen(kept, ours, [], "mail2", time.time() + 1)
-    assert messages == {copies.queue: {"4dAAAAAA", "4dWAITS"}, QUEUE: {"4dBBBBBB"}}
-    assert not any(refill.chosen(kept, ours, [], "mail2", time.time() - 10).values()), "it was not delivered before that"
-    before = type("Peer", (), {"member": Member("mail0", "", ""), "ask": lambda _self, _method, path: b'["4dBBBBBB"]' if path.endswith(QUEUE) else b"[]"})
-    assert refill.chosen(kept, ours, [before()], "mail2", time.time() + 1)[QUEUE] == set(), "another one does it"
-
-    given, asleep = [], ["c@a.test"]
-
-    def store(name, _message, recipient):
-        if recipient.address in asleep:
-            raise Problem("not now")
-        given.append((name, recipient.address))
-        return True
-
-    count, problems = refill.refill(kept, messages, lambda _name, _address: True, store, {"4dWAITS"})
-    assert count == 2 and problems == ["4dBBBBBB to c@a.test: not now"]
-    assert given == [("4dAAAAAA", "b@a.test"), ("4dBBBBBB", "b@a.test")], "also who had it: his mailbox may have burnt"
-
-    assert not kept.refilled(QUEUE)
-    kept.note_refilled(QUEUE)
-    assert kept.refilled(QUEUE)
-    os.utime(tmp_path / "copies" / QUEUE / ".refilled", (1, 1))
-    assert not kept.refilled(QUEUE), "it was there again"
-
-
-def test_the_other_holder_is_asked_once_what_it_has(monkeypatch):
-    monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
-    refill, asked = importlib.import_module("ha_mail_journal.refill"), []
-    lmtp = "from mail2.test\n\tby mail.test with LMTP\n\tid KfL8:T36\n"
-
-    def ask(dovecot, _command, _patience, user, **_rest):
-        asked.append(user)
-        if dovecot.path.endswith("mail3-http"):
-            raise refill.Failure("no answer")
-        return [{"hdr.received": f"{lmtp}by mail1.test (Postfix, from userid 0)\n\tid 4dLOCAL; Fri", "hdr.delivered-to": "Anna+x@a.test"},
-                {"hdr.received": f"{lmtp}from by x (Postfix) id 4dEHLO (unknown)\n\tby mail2.test (Postfix) with ESMTP id 4dSMTP\nby x (Postfix) id 4dFORGED",
-                 "hdr.delivered-to": "anna@a.test\nanna+x@a.test"}, {"hdr.received": "", "hdr.delivered-to": ""}]
-
-    held = {"one": ["mail2", "mail1"], "two": ["mail1", "mail3"], "three": ["mail2", "mail3"]}
-    monkeypatch.setattr(refill.Dovecot, "ask", ask)
-    monkeypatch.setattr(refill.directory, "seats", lambda: {"anna@a.test": "one", "ben@a.test": "two", "carl@a.test": "three", "dora@a.test": "three"})
-    monkeypatch.setattr(refill.replicator, "read", lambda: refill.replicator.Settings("mail1", held, 0, 1, []))
-    missing = refill.missing_without("mail2", 0)
-    assert not any([missing("4dLOCAL", "anna+x@a.test"), missing("4dSMTP", "ANNA@a.test"), missing("4dSMTP", "ben@a.test")])
-    assert all(missing(name, "anna@a.test") for name in ("4dLOCAL", "4dEHLO", "4dFORGED", "4dOTHER"))
-    assert all(missing("4dSMTP", f"{name}@a.test") for name in ("anna+x", "carl", "dora", "unknown"))
-    assert asked == ["anna@a.test", "carl@a.test"], "and one that is silent is not asked for others"
-
-
-def test_a_machine_that_was_set_up_anew_gets_its_mail_again_once(tmp_path, monkeypatch):
-    ours, asked = dataclasses.replace(settings(tmp_path), keep=100, peers=(Member("mail2", "192.0.2.2", "mail2.test"),)), []
-    kept = Kept.of(ours)
-    kept.heard(QUEUE)
-    os.utime(tmp_path / "copies" / QUEUE / ".heard", (time.time() - 5000,) * 2)
-
-    def refilled(_settings, _peers, queue):
-        asked.append(queue)
-        if len(asked) > 1:
-            kept.note_refilled(queue)
-        return ["not now"] if len(asked) == 1 else []
-
-    for name, value in {"_peers": lambda _settings: [], "_copies": lambda _settings, _peers: {}, "_refill": refilled, "CUT_OFF": str(tmp_path / "cut"),
-                        "STOPPED": str(tmp_path / "stopped")}.items():
-        monkeypatch.setattr(tending, name, value)
-    tending.tend(ours)
-    assert asked == [], "it is silent, and may come back with its disk"
-    kept.heard("mail2.00000000000000ff")
-    for _minute in range(4):
-        tending.tend(ours)
-    assert asked == [QUEUE, QUEUE], "until it is done, and not again"
-
-
-def test_how_long_delivered_messages_are_kept(tmp_path, monkeypatch):
+def test_how_long_delivered_messages_are_kept(tmp_path):
     kept = Kept(str(tmp_path), 0, keep=100)
     kept.heard(QUEUE)
     for number in range(5):
         kept.take(QUEUE, f"4dAAAAA{number}", io.BytesIO(b"one"), 3)
         kept.drop(QUEUE, [f"4dAAAAA{number}"])
         os.utime(tmp_path / "delivered" / QUEUE / f"4dAAAAA{number}", (time.time() - 50 * number,) * 2)
-    kept.tidy(60, silent_since=time.time() - 60)
+    kept.tidy(60, needed_since=time.time() - 60)
     assert kept.names(QUEUE, "delivered") == [f"4dAAAAA{number}" for number in range(4)], "somebody is silent, and may have been the only one to have them"
-    kept.tidy(60)
+    kept.tidy(60, time.time())
     assert kept.names(QUEUE, "delivered") == ["4dAAAAA0", "4dAAAAA1"]
-    # Copies of what waits are more important.
-    room = iter([0, 1])
-    monkeypatch.setattr(os, "statvfs", lambda _path: types.SimpleNamespace(f_bavail=next(room), f_frsize=10))
-    kept.take(QUEUE, "4dBBBBBB", io.BytesIO(b"one"), 3)
-    assert kept.names(QUEUE, "delivered") == ["4dAAAAA0"]
 
 
 def test_without_a_peer(tmp_path):
     other = Other(tmp_path)
     other.there = False
-    strict = Copies(settings(tmp_path), [other])
+    strict = Copies(settings(tmp_path), [other], nobody)
     arrives(tmp_path, "4dAAAAAA")
     assert not strict.accept("4dAAAAAA")
-    loose = Copies(settings(tmp_path, uncopied=60), [other])
+    loose = Copies(settings(tmp_path, uncopied=60), [other], nobody)
     assert loose.accept("4dAAAAAA") and loose.accept("4dAAAAAA")
     loose.uncopied["4dAAAAAA"] -= 61
     assert not loose.accept("4dAAAAAA")
@@ -456,18 +368,19 @@ def test_who_does_not_answer_holds_up_a_replay_for_seconds(tmp_path, step, secon
     def stored(address, sender="a@c.test"):
         message = queue_file.parse(written(sender, [(address, "")], [b"Subject: x"]))
         try:
-            return store("4dAAAAAA", message, message.recipients[0])
+            store("4dAAAAAA", message, message.recipients[0], Target(address, address, address.partition("@")[2]))
+            return True
         except Problem:
             return None
 
     with socketserver.UnixStreamServer(str(tmp_path / "lmtp"), Dovecot) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        store = storing.Storing(server.server_address, seat=lambda address: address.partition("@")[2], clock=lambda: now[0])
+        store = storing.Storing(server.server_address, clock=lambda: now[0])
         assert [stored("anna@one.test") for _message in range(50)] == [None] * 50
         assert now[0] == tries * seconds
         assert bool(stored("ben@one.test")) == neighbour
         assert stored("carl@two.test")
-        assert stored("carl@two.test", sender="j\u00f6rg@c.test") is False, "Postfix gets it, and the replay goes on"
+        assert stored("carl@two.test", sender="j\u00f6rg@c.test")
         server.shutdown()
 
 

@@ -44,3 +44,13 @@
   register: __queue_journal_outdated
   changed_when: __queue_journal_outdated.files | length > 0
   notify: Restart ha-mail-queue-journal
+
+- name: Find changes that the running replay service has not read
+  mail.ha.unit_outdated_info:
+    unit: ha-mail-queue-replay.service
+    files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-replay.service, /usr/local/lib/ha-mail/queue-journal,
+            /usr/local/lib/ha-mail/ha_mail_journal/*.py]
+    since: start
+  register: __queue_journal_replay_outdated
+  changed_when: __queue_journal_replay_outdated.files | length > 0
+  notify: Restart ha-mail-queue-replay

@@ -13,6 +13,9 @@
         state: stopped
         enabled: false
       loop: "{{ __queue_journal_units | reject('equalto', 'ha-mail-queue-tending.service') | reverse | list }}"
+      register: __queue_journal_stopped
+      # An earlier release has no replay service.
+      failed_when: __queue_journal_stopped is failed and 'Could not find' not in __queue_journal_stopped.msg
 
     - name: Remove its files, copies of others included
       ansible.builtin.file:

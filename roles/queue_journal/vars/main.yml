@@ -13,4 +13,9 @@ __queue_journal_settings:
   reserve: "{{ queue_journal_reserve }}"
   keep: "{{ queue_journal_keep }}"
 __queue_journal_place: "{{ (queue_journal_members | map(attribute='address') | list).index(queue_journal_address) }}"
-__queue_journal_units: [ha-mail-queue-journal.socket, ha-mail-queue-journal.service, ha-mail-queue-tending.service, ha-mail-queue-tending.timer]
+__queue_journal_units:
+  - ha-mail-queue-journal.socket
+  - ha-mail-queue-journal.service
+  - ha-mail-queue-replay.service
+  - ha-mail-queue-tending.service
+  - ha-mail-queue-tending.timer

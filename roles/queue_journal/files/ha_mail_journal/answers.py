@@ -3,6 +3,9 @@
     PUT  /copies/QUEUE/ID     take this copy: 204 when it is on the disk, 507 where there is no room
     GET  /copies/QUEUE        the names of its copies here; it is alive
     POST /copies/QUEUE        forget these; they have left the queue
+    POST /excluded/QUEUE      these recipients were not delivered, and must not get a replay
+    POST /lost/QUEUE          these have vanished from the queue: replay them
+    GET  /redundant/QUEUE     when all seats of this node last had two copies
     GET  /delivered/QUEUE     those of them that were delivered, and are still here
     GET  /replayed/QUEUE      what others have delivered in its place
     POST /replayed/QUEUE      I have delivered these in its place
@@ -12,6 +15,8 @@ from __future__ import annotations
 
 import http.server
 import json
+import os
+import select
 import socket
 import socketserver
 import ssl
@@ -34,7 +39,7 @@ class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):
     request_queue_size = 1024
 
     def __init__(self, settings: Settings, kept: Kept) -> None:
-        self.kept = kept
+        self.kept, self.node = kept, settings.node
         self.members = {member.fqdn.lower(): member.name for member in settings.peers}
         self.tls = links.context(settings, server=True)
         self.address_family = socket.AF_INET6 if ":" in settings.address else socket.AF_INET
@@ -94,12 +99,23 @@ class Handler(http.server.BaseHTTPRequestHandler):
         found: dict[str, dict[str, str]] = json.loads(self.rfile.read(length))
         return found
 
+    def _client_has_left(self) -> bool:
+        """A client that waits for its answer sends nothing, so whatever arrives is the end of the link."""
+        poll = select.poll()
+        poll.register(self.request, select.POLLIN)
+        return bool(poll.poll(0))
+
     def do_PUT(self) -> None:
         """A copy."""
-        queue = self._queue("copies")
+        queue, name = self._queue("copies"), self.path.rpartition("/")[2]
         if queue:
             try:
-                self.server.kept.take(queue, self.path.rpartition("/")[2], cast(BinaryIO, self.rfile), int(self.headers.get("Content-Length", "")))
+                is_new = not os.path.exists(self.server.kept.path(queue, name))
+                self.server.kept.take(queue, name, cast(BinaryIO, self.rfile), int(self.headers.get("Content-Length", "")))
+                # The node has timed out, so it does not count on this copy and may have refused the message.
+                if is_new and self._client_has_left():
+                    self.server.kept.remove(queue, name)
+                    raise EOFError
             except ValueError:
                 self._refuse(400)
             except Full:
@@ -111,24 +127,31 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         """What there is."""
-        kind = next((kind for kind in ("replayed", "delivered") if self.path.startswith(f"/{kind}/")), "copies")
-        queue = self._queue(kind)
-        if queue:
-            self._answer(200, self.server.kept.replayed(queue) if kind == "replayed" else self.server.kept.names(queue, kind))
+        kind = next((kind for kind in ("replayed", "delivered", "redundant") if self.path.startswith(f"/{kind}/")), "copies")
+        queue, kept = self._queue(kind), self.server.kept
+        if queue and kind == "redundant":
+            self._answer(200, kept.redundant_at(self.server.node))
+        elif queue:
+            self._answer(200, kept.replayed(queue) if kind == "replayed" else kept.names(queue, kind))
 
     def do_POST(self) -> None:
         """What has become of some."""
-        kind = "replayed" if self.path.startswith("/replayed/") else "copies"
-        queue = self._queue(kind)
+        kind = next((kind for kind in ("replayed", "excluded", "lost") if self.path.startswith(f"/{kind}/")), "copies")
+        queue, kept = self._queue(kind), self.server.kept
         if queue:
             try:
                 names = self._names()
-                for name, outcome in names.items() if kind == "replayed" else ():
-                    self.server.kept.note(queue, name, outcome)
+                if kind == "excluded":
+                    kept.exclude(queue, names)
+                elif kind == "lost":
+                    kept.note_lost(queue, names)
+                else:
+                    for name, outcome in names.items() if kind == "replayed" else ():
+                        kept.note(queue, name, outcome)
+                    kept.drop(queue, names)
             except ValueError:
                 self._refuse(400)
                 return
-            self.server.kept.drop(queue, names)
             self._answer(204)
 
     def log_message(self, format: str, *args: object) -> None:

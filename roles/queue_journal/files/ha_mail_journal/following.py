@@ -1,10 +1,8 @@
-"""Tells peers which copies are not needed any more, and brings those that are missing.
-
-Nothing has to be remembered for it: a peer says what it has, and the queue says what there is. So it comes right after any restart, here or there.
-"""
+"""Keeps the peers' copies in step with this node's queue: reports how messages left it, and sends missing copies."""
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import threading
@@ -12,65 +10,89 @@ import time
 
 from ha_mail_journal import queue_file
 from ha_mail_journal.peers import Away, Copies, Peer, Refused
+from ha_mail_journal.postfix_log import SENT
 
-# Seconds between two looks, and for which a message may change without a new copy: most are delivered by then.
-LOOK, SETTLED = 1.0, 10.0
+POLL_SECONDS = 1.0
+# A copy is not replaced more often than this: most messages are delivered by then.
+RESEND_SECONDS = 10.0
+# The peer writes these to its disk, within the timeout of one request.
+OUTCOMES_PER_REQUEST = 20
 
 
 class Following:
     """What the copies of this node's queue need."""
 
     def __init__(self, copies: Copies) -> None:
-        self.copies = copies
-        # {message: when its queue file was changed last}, as the copy has it.
-        self.copied: dict[str, float] = {}
-        # {peer: what it has}, as it said last.
+        self.copies, self.departures = copies, copies.departures
+        # {message: mtime of its queue file when its recipients were last compared with the copy's}
+        self.checked: dict[str, float] = {}
+        # {peer: the messages that it has}, and those of them that it was told are lost.
         self.there: dict[str, set[str]] = {}
+        self.reported_lost: dict[str, set[str]] = {}
 
     def compare(self, peer: Peer) -> None:
-        """Have one peer forget what has left the queue.
+        """Tell one peer what became of the messages that it has.
 
         :raises Away: it does not answer
         :raises Refused: it does not do it
         """
-        path = f"/copies/{self.copies.queue}"
-        has = set(json.loads(peer.ask("GET", path)))
-        # Twice: a message that moves from one part of the queue to another can be missed once.
-        gone = has - queue_file.waiting(self.copies.settings.postfix).keys()
-        gone -= queue_file.waiting(self.copies.settings.postfix).keys() if gone else set()
-        gone = {name for name in gone if not os.path.exists(f"{self.copies.settings.postfix}/incoming/{name}")}
+        queue, outcomes = self.copies.queue, self.departures.outcomes
+        has = set(json.loads(peer.ask("GET", f"/copies/{queue}")))
+        self.departures.explain(has)
+        gone = {name for name in has if name in outcomes}
+        partial = sorted(name for name in gone if set(outcomes[name].values()) - {SENT})
+        for start in range(0, len(partial), OUTCOMES_PER_REQUEST):
+            batch = partial[start:start + OUTCOMES_PER_REQUEST]
+            peer.announce(f"/excluded/{queue}", {name: outcomes[name] for name in batch})
         if gone:
-            peer.ask("POST", path, json.dumps({name: {} for name in gone}).encode())
+            peer.ask("POST", f"/copies/{queue}", json.dumps({name: {} for name in gone}).encode())
+        lost = has & self.departures.lost
+        if lost or lost != self.reported_lost.get(peer.member.name):
+            peer.announce(f"/lost/{queue}", {name: {} for name in lost})
+            self.reported_lost[peer.member.name] = lost
         self.there[peer.member.name] = has - gone
         peer.room = True
 
-    def complete(self) -> None:
-        """Copy what has no copy, and once more what has changed since: some of its recipients have it by now."""
-        waiting = queue_file.waiting(self.copies.settings.postfix)
+    def _outdated(self, name: str, path: str) -> bool:
+        """Whether recipients were delivered since the copy was made. Postfix touches the file at every attempt."""
+        if name not in self.copies.sent:
+            return True
+        sent_at, pending = self.copies.sent[name]
+        changed = os.stat(path).st_mtime
+        if time.monotonic() - sent_at < RESEND_SECONDS or self.checked.get(name) == changed:
+            return False
+        with open(path, "rb") as file:
+            if queue_file.envelope(file.fileno()).pending != pending:
+                return True
+        self.checked[name] = changed
+        return False
+
+    def complete(self, waiting: dict[str, str]) -> None:
+        """Copy what has no copy or an outdated one."""
         copied = set().union(*self.there.values())
         for name, path in waiting.items():
+            with contextlib.suppress(FileNotFoundError, queue_file.Torn):
+                if name not in copied or self._outdated(name, path):
+                    self.copies.bring(name, path)
+
+    def step(self) -> None:
+        """One round."""
+        waiting = self.departures.collect()
+        for peer in self.copies.peers:
             try:
-                changed = os.stat(path).st_mtime
-                if name in copied and (self.copied.get(name) == changed or time.time() - os.stat(path).st_ctime < SETTLED):
-                    continue
-                if self.copies.bring(name, path):
-                    self.copied[name] = changed
-            except FileNotFoundError:
-                continue  # delivered
-        for old in (self.copied, self.copies.uncopied):
-            for name in old.keys() - waiting.keys():
+                self.compare(peer)
+            except (Away, Refused):
+                self.there.pop(peer.member.name, None)
+        if self.there:
+            self.complete(waiting)
+        for old in (self.checked, self.copies.sent, self.copies.uncopied):
+            for name in old.copy().keys() - waiting.keys() - self.departures.descriptors.copy().keys():
                 old.pop(name, None)
 
     def run(self, ending: threading.Event) -> None:
-        """Look again and again."""
+        """Until the service ends."""
         while not ending.is_set():
-            began = time.monotonic()
-            for peer in self.copies.peers:
-                try:
-                    self.compare(peer)
-                except (Away, Refused):
-                    self.there.pop(peer.member.name, None)
-            if self.there:
-                self.complete()
-            # A long queue is looked at less often.
-            ending.wait(max(LOOK, 3 * (time.monotonic() - began)))
+            began = time.thread_time()
+            self.step()
+            # A long queue is scanned less often.
+            ending.wait(max(POLL_SECONDS, 5 * (time.thread_time() - began)))

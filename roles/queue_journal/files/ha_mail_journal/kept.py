@@ -2,8 +2,12 @@
 
     copies/NODE.MARK/ID       a queue file, as it was when the message was accepted
     copies/NODE.MARK/.heard   touched whenever that node says something
-    copies/NODE.MARK/.refilled   touched when others have delivered again what may have been on its disk alone (refill.py)
+    copies/NODE.MARK/.lost    the messages that have vanished from that node's queue, and have to be replayed
+    accepted/NODE.MARK/ID     the copy of a message that waits in this node's own queue; only its trailer if no copies are kept after delivery
     delivered/NODE.MARK/ID    the copy of one that has left the queue, for as long as a single disk may have the mail; of this node's own queue too
+    excluded/NODE.MARK/ID     its recipients that Postfix did not deliver (postfix_log.py)
+    refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
+    redundant/NODE            when all seats of that node were last known to have two copies
     replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
 """
 
@@ -11,21 +15,27 @@ from __future__ import annotations
 
 import contextlib
 import json
-import math
+import mmap
 import os
 import re
 import shutil
+import threading
 import time
 from collections.abc import Iterable, Iterator
 from typing import BinaryIO
 
 from ha_mail import files
 
+from ha_mail_journal import queue_file
+from ha_mail_journal.postfix_log import BOUNCED, SENT, Outcome, reached_nobody
+from ha_mail_journal.queue_file import Owners
 from ha_mail_journal.settings import Settings
 
 # Of a queue, and of a message in it: both become names of files.
 QUEUE, ID = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,200}\.[0-9a-f]{16}"), re.compile(r"[0-9A-Za-z]{5,40}")
 PIECE = 1 << 18
+# As long as the mailbox of a deleted account is kept by default.
+REFUSED_DAYS = 30
 
 
 class Full(Exception):
@@ -46,6 +56,7 @@ class Kept:
 
     def __init__(self, folder: str, reserve: int, keep: float = 0) -> None:
         self.folder, self.reserve, self.keep = folder, reserve, keep
+        self.lock = threading.Lock()
 
     @classmethod
     def of(cls, settings: Settings) -> Kept:
@@ -56,6 +67,12 @@ class Kept:
         if not QUEUE.fullmatch(queue):
             raise ValueError(f"no queue is called {queue!r}")
         return f"{self.folder}/{kind}/{queue}"
+
+    def path(self, queue: str, name: str, kind: str = "copies") -> str:
+        """Of the file about a message."""
+        if not ID.fullmatch(name):
+            raise ValueError(f"no message is called {name!r}")
+        return f"{self._place(queue, kind)}/{name}"
 
     def heard(self, queue: str) -> None:
         """Its node is alive."""
@@ -71,15 +88,27 @@ class Kept:
         except FileNotFoundError:
             return 0.0
 
-    def refilled(self, queue: str) -> bool:
-        """Whether that was done since it was heard of last."""
-        path = f"{self._place(queue)}/.refilled"
-        return os.path.exists(path) and os.stat(path).st_mtime >= self.last_heard(queue)
+    def lost(self, queue: str) -> set[str]:
+        """The copies whose messages have vanished from their node's queue."""
+        with contextlib.suppress(FileNotFoundError), open(f"{self._place(queue)}/.lost", encoding="ascii", errors="replace") as file:
+            return {name for name in file.read().split() if ID.fullmatch(name) and os.path.exists(self.path(queue, name))}
+        return set()
 
-    def note_refilled(self, queue: str) -> None:
-        """It is done."""
-        with open(f"{self._place(queue)}/.refilled", "w", encoding="ascii"):
-            pass
+    def note_lost(self, queue: str, names: Iterable[str]) -> None:
+        """Replace that list. The node repeats it until the copies are gone, so it need not be durable."""
+        with self.lock:
+            files.replace(f"{self._place(queue)}/.lost", "\n".join(filter(ID.fullmatch, names)))
+
+    def redundant_at(self, node: str) -> float:
+        """When all seats of a node were last known to have two copies; 0 if never."""
+        with contextlib.suppress(ValueError):
+            return float(files.read_word(f"{self.folder}/redundant/{node}"))
+        return 0.0
+
+    def note_redundant(self, node: str, at: float) -> None:
+        """Record that time."""
+        os.makedirs(f"{self.folder}/redundant", exist_ok=True)
+        files.replace(f"{self.folder}/redundant/{node}", str(at))
 
     def queues(self, kind: str = "copies") -> list[str]:
         """Those of which there are copies, or were."""
@@ -122,19 +151,8 @@ class Kept:
             raise
 
     def _room(self, length: int) -> bool:
-        """Whether there is room for so many bytes. What was delivered makes room, the oldest first."""
-        def free() -> bool:
-            disk = os.statvfs(self.folder)
-            return disk.f_bavail * disk.f_frsize - length >= self.reserve
-
-        if free():
-            return True
-        for _at, path in sorted(self._delivered()):
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(path)
-            if free():
-                return True
-        return False
+        """Whether there is room for so many bytes. A sender waits, so making room is left to retention.py."""
+        return shutil.disk_usage(self.folder).free - length >= self.reserve
 
     def names(self, queue: str, kind: str = "copies") -> list[str]:
         """Messages of a queue of which there are copies, or that were delivered."""
@@ -148,9 +166,9 @@ class Kept:
         with open(f"{self._place(queue, kind)}/{name}", "rb") as file:
             return file.read()
 
-    def drop(self, queue: str, names: Iterable[str]) -> None:
+    def drop(self, queue: str, names: Iterable[str], kind: str = "copies") -> None:
         """These have left the queue."""
-        place, delivered = self._place(queue), self._place(queue, "delivered")
+        place, delivered = self._place(queue, kind), self._place(queue, "delivered")
         for name in filter(ID.fullmatch, names):
             with contextlib.suppress(FileNotFoundError):
                 if self.keep:
@@ -159,33 +177,99 @@ class Kept:
                     os.replace(f"{place}/{name}", f"{delivered}/{name}")
                 else:
                     os.unlink(f"{place}/{name}")
+        # A copy that a power cut brought back might be replayed.
+        if kind == "copies" and os.path.isdir(place):
+            _sync(place)
 
-    def keep_own(self, queue: str, name: str, source: BinaryIO) -> None:
+    def remove(self, queue: str, name: str, kind: str = "copies") -> None:
+        """Delete a copy, if it is there."""
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(self.path(queue, name, kind))
+
+    def exclusions(self, queue: str, name: str) -> Outcome:
+        """What Postfix did with the recipients of a message, where it did not deliver all."""
+        with contextlib.suppress(FileNotFoundError), open(self.path(queue, name, "excluded"), encoding="ascii") as file:
+            return dict(json.load(file))
+        return {}
+
+    def _has(self, queue: str, name: str) -> bool:
+        return any(os.path.exists(self.path(queue, name, kind)) for kind in ("accepted", "copies", "delivered"))
+
+    def exclude(self, queue: str, outcomes: dict[str, Outcome]) -> None:
+        """Record the recipients that must not get a replay. The copy of a message that reached nobody is deleted."""
+        for name, outcome in outcomes.items():
+            if reached_nobody(outcome):
+                for kind in ("accepted", "copies", "delivered"):
+                    self.remove(queue, name, kind)
+            elif set(outcome.values()) - {SENT} and self._has(queue, name):
+                with self.lock:
+                    known = self.exclusions(queue, name)
+                    merged = known | outcome | {address: what for address, what in known.items() if what == BOUNCED}
+                    if merged != known:
+                        os.makedirs(self._place(queue, "excluded"), exist_ok=True)
+                        files.replace(self.path(queue, name, "excluded"), json.dumps(merged), durable=True)
+
+    def set_aside(self, queue: str, name: str, kind: str) -> None:
+        """Keep a copy for the administrator."""
+        with contextlib.suppress(OSError):
+            os.makedirs(self._place(queue, "refused"), exist_ok=True)
+            os.link(self.path(queue, name, kind), self.path(queue, name, "refused"))
+            os.utime(self.path(queue, name, "refused"))
+
+    def refuse(self, queue: str, name: str, kind: str, address: str, reason: str) -> str:
+        """Record that a replay could not deliver to a recipient -> the report."""
+        self.set_aside(queue, name, kind)
+        report = f"{name} to <{address}> was refused: {reason}. The copy is {self.path(queue, name, 'refused')}"
+        with open(f"{self.folder}/refused.log", "a", encoding="utf-8", errors="backslashreplace") as file:
+            file.write(f"{time.strftime('%Y-%m-%d %H:%M:%S')} {report}\n")
+        return report
+
+    def refusals(self) -> list[str]:
+        """The reports."""
+        with contextlib.suppress(FileNotFoundError), open(f"{self.folder}/refused.log", encoding="utf-8", errors="replace") as file:
+            return [line.rstrip() for line in file]
+        return []
+
+    def keep_own(self, queue: str, name: str, source: BinaryIO, trailer: bytes) -> None:
         """Keep what this node has accepted itself, for whoever stores it may be the one that has its copy. It has no need to survive this node."""
-        path = f"{self._place(queue, 'delivered')}/{name}"
-        if self.keep and not os.path.exists(path) and self._room(os.fstat(source.fileno()).st_size):
+        path = self.path(queue, name, "accepted")
+        if not os.path.exists(path) and self._room(os.fstat(source.fileno()).st_size):
             source.seek(0)
             try:
                 os.makedirs(os.path.dirname(path), exist_ok=True)
                 with open(path, "wb") as file:
-                    shutil.copyfileobj(source, file, PIECE)
+                    if self.keep:
+                        shutil.copyfileobj(source, file, PIECE)
+                    file.write(trailer)
+                # Earlier releases filed a message there when it arrived.
+                self.remove(queue, name, "delivered")
             except OSError:
                 with contextlib.suppress(OSError):
                     os.unlink(path)
 
-    def delivered(self, queue: str, until: float) -> set[str]:
-        """Messages of a queue that were delivered, or accepted here, before a moment."""
-        place = self._place(queue, "delivered")
-        with contextlib.suppress(FileNotFoundError):
-            return {entry.name for entry in os.scandir(place) if ID.fullmatch(entry.name) and entry.stat().st_mtime <= until}
-        return set()
+    def owners(self, queue: str, name: str) -> Owners:
+        """What was recorded when a message of this node's queue arrived."""
+        with contextlib.suppress(FileNotFoundError, ValueError), open(self.path(queue, name, "accepted"), "rb") as file, \
+                mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
+            return queue_file.owners_in(data)
+        return {}
 
-    def _delivered(self) -> Iterator[tuple[float, str]]:
-        """``(since when, path)`` of each."""
-        for folder, _folders, names in os.walk(f"{self.folder}/delivered"):
+    def delivered(self, queue: str, since: float) -> set[str]:
+        """Messages of a queue that left it, or were replayed, since a moment."""
+        found = set()
+        for name in self.names(queue, "delivered"):
+            with contextlib.suppress(FileNotFoundError):
+                if os.stat(self.path(queue, name, "delivered")).st_mtime >= since:
+                    found.add(name)
+        return found
+
+    def delivered_files(self, kind: str = "delivered") -> Iterator[tuple[float, int, str]]:
+        """``(since when, bytes on the disk, path)`` of each."""
+        for folder, _folders, names in os.walk(f"{self.folder}/{kind}"):
             for name in names:
                 with contextlib.suppress(FileNotFoundError):
-                    yield os.stat(f"{folder}/{name}").st_mtime, f"{folder}/{name}"
+                    status = os.stat(f"{folder}/{name}")
+                    yield status.st_mtime, status.st_blocks * 512, f"{folder}/{name}"
 
     def outcome(self, queue: str, name: str) -> dict[str, str]:
         """``{recipient: what became of it}``, of those that somebody has delivered in place of its node."""
@@ -205,15 +289,24 @@ class Kept:
         os.makedirs(place, exist_ok=True)
         files.replace(f"{place}/{name}", json.dumps(outcome), durable=True)
 
-    def tidy(self, days: float, silent_since: float = math.inf) -> None:
+    def tidy(self, days: float, needed_since: float) -> None:
         """Forget what nobody will ask for any more.
 
-        :param silent_since: when a mailserver was last heard of. What it may have been the only one to have stays until it is back
+        :param needed_since: what was delivered after this time, or within ``keep`` before it, stays
         """
-        for at, path in list(self._delivered()):
-            if at < min(time.time(), silent_since) - self.keep:
-                with contextlib.suppress(FileNotFoundError):
-                    os.unlink(path)
+        refused_before = time.time() - REFUSED_DAYS * 86400
+        for kind, before in (("delivered", needed_since - self.keep), ("refused", refused_before)):
+            for at, _size, path in list(self.delivered_files(kind)):
+                if at < before:
+                    with contextlib.suppress(FileNotFoundError):
+                        os.unlink(path)
+        with contextlib.suppress(FileNotFoundError):
+            if os.stat(f"{self.folder}/refused.log").st_mtime < refused_before:
+                os.unlink(f"{self.folder}/refused.log")
+        for queue in self.queues("excluded"):
+            for name in self.names(queue, "excluded"):
+                if not self._has(queue, name):
+                    self.remove(queue, name, "excluded")
         for kind in ("copies", "replayed"):
             for place in self._old(f"{self.folder}/{kind}", time.time() - days * 86400):
                 if kind == "replayed" or not self.names(os.path.basename(place)):

@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import json
 import os
 import ssl
 import threading
 import time
+from collections.abc import Callable, Iterable, Iterator
 from typing import BinaryIO
 
-from ha_mail_journal.kept import Kept
+from ha_mail_journal import queue_file
+from ha_mail_journal.departures import Departures
+from ha_mail_journal.kept import PIECE, Kept
 from ha_mail_journal.links import Link
+from ha_mail_journal.queue_file import Owners
 from ha_mail_journal.settings import Member, Settings
 
 # Seconds for an answer. A copy may take longer by what a slow network needs for it.
@@ -24,6 +29,12 @@ class Away(Exception):
 
 class Refused(Exception):
     """It answers, and does not do it: it has no room, say."""
+
+
+def _pieces(file: BinaryIO, length: int, trailer: bytes) -> Iterator[bytes]:
+    for start in range(0, length, PIECE):
+        piece = os.pread(file.fileno(), min(PIECE, length - start), start)
+        yield piece + trailer if start + PIECE >= length else piece
 
 
 class Peer:
@@ -44,9 +55,10 @@ class Peer:
                 return self.idle.pop(), True
         return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, PATIENCE), False
 
-    def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None) -> bytes:
+    def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None, trailer: bytes = b"") -> bytes:
         """Ask for something.
 
+        :param trailer: follows a body that is a file
         :raises Away: no answer in time
         :raises Refused: another answer than expected
         """
@@ -58,9 +70,8 @@ class Peer:
                 if not link.sock:
                     link.connect()
                 link.sock.settimeout(patience)
-                if body is not None and not isinstance(body, bytes):
-                    body.seek(0)
-                link.request(method, path, body, {} if body is None else {"Content-Length": str(length)})
+                content = body if body is None or isinstance(body, bytes) else _pieces(body, length, trailer)
+                link.request(method, path, content, {} if body is None else {"Content-Length": str(length + len(trailer))})
                 response = link.getresponse()
                 said = response.read()
             except (OSError, http.client.HTTPException) as error:
@@ -82,33 +93,50 @@ class Peer:
                 self.idle.append(link)
             return said
 
+    def announce(self, path: str, messages: dict[str, dict[str, str]]) -> None:
+        """Post something that a peer of an earlier release does not know, and refuses.
+
+        :raises Away: no answer in time
+        """
+        with contextlib.suppress(Refused):
+            self.ask("POST", path, json.dumps(messages).encode())
+
 
 class Copies:
     """Brings copies of accepted messages to peers, and knows which have none."""
 
-    def __init__(self, settings: Settings, peers: list[Peer]) -> None:
-        self.settings, self.peers = settings, peers
+    def __init__(self, settings: Settings, peers: list[Peer], lookup: Callable[[Iterable[str]], Owners]) -> None:
+        self.settings, self.peers, self.lookup = settings, peers, lookup
         self.queue = settings.queue
         self.kept = Kept.of(settings)
+        self.departures = Departures(settings.postfix, self.queue, self.kept)
+        # {message: when its copy was sent, and how many recipients were pending then}
+        self.sent: dict[str, tuple[float, int]] = {}
         # Messages without a copy, and since when.
         self.uncopied: dict[str, float] = {}
 
-    def bring(self, name: str, path: str) -> str:
+    def bring(self, name: str, path: str, arriving: bool = False) -> str:
         """Copy a message of the queue to the first peer that takes it -> its name, or nothing.
 
+        :param arriving: its recipients' owners are looked up now
         :raises FileNotFoundError: it has left the queue
+        :raises Torn: it is no queue file
         """
         with open(path, "rb") as file:
+            message = queue_file.envelope(file.fileno())
+            owners = self.lookup(one.address for one in message.recipients) if arriving else self.kept.owners(self.queue, name)
+            trailer = queue_file.trailer(owners)
+            self.kept.keep_own(self.queue, name, file, trailer)
             for peer in sorted(self.peers, key=lambda peer: not (peer.there and peer.room)):
                 try:
-                    peer.ask("PUT", f"/copies/{self.queue}/{name}", file)
+                    peer.ask("PUT", f"/copies/{self.queue}/{name}", file, trailer)
                 except Away:
                     continue
                 except Refused:
                     peer.room = False
                     continue
                 self.uncopied.pop(name, None)
-                self.kept.keep_own(self.queue, name, file)
+                self.sent[name] = (time.monotonic(), message.pending)
                 return peer.member.name
         return ""
 
@@ -118,7 +146,9 @@ class Copies:
 
     def accept(self, name: str) -> bool:
         """A message has arrived -> whether its sender may hear that it was accepted."""
-        if self.bring(name, f"{self.settings.postfix}/incoming/{name}") or not self.begun():
+        path = f"{self.settings.postfix}/incoming/{name}"
+        self.departures.watch(name, path)
+        if self.bring(name, path, arriving=True) or not self.begun():
             return True
         now = time.monotonic()
         with contextlib.suppress(RuntimeError):

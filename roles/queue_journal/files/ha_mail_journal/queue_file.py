@@ -2,17 +2,32 @@
 
 A queue file is a row of records: a letter, a length (7 bits a byte, the lowest first) and that many bytes. First the envelope, then M, then the lines of
 the message (N whole ones, L pieces of long ones), then X with what was found in the message, and E.
+
+A copy may have a trailer after that, which earlier releases ignore: the owners as JSON, their length, and TRAILER_MARK.
 """
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import json
+import mmap
 import os
+import re
 from collections.abc import Iterator
 
 # Where a queue has its messages, in the order in which they pass.
 STAGES = ("incoming", "active", "deferred", "hold")
 LONGEST = 1 << 31
+# The mode bit with which Postfix marks a message as accepted.
+COMPLETE = 0o100
+# Of a larger file that has recipients before its content, no more are looked for after it.
+WALKED_BYTES = 100_000
+TRAILER_MARK = b"ha-mail-owners-1"
+DOT_STRING = re.compile(r'[^\x00-\x20\x7f()<>@,;:\\".\[\]]+(\.[^\x00-\x20\x7f()<>@,;:\\".\[\]]+)*')
+
+# {account: (mailbox, seat)} of the recipients, at the time of arrival.
+Owners = dict[str, tuple[str, str]]
 
 
 class Torn(ValueError):
@@ -21,10 +36,11 @@ class Torn(ValueError):
 
 @dataclasses.dataclass(frozen=True)
 class Recipient:
-    """One who has not got the message yet."""
+    """A recipient of the envelope."""
 
     address: str
     original: str  # the address that was written to
+    done: bool = False  # delivered or bounced
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,14 +50,45 @@ class Message:
     sender: str
     recipients: tuple[Recipient, ...]
     content: bytes
+    arrived: float = dataclasses.field(default=0, compare=False)
+    owners: Owners = dataclasses.field(default_factory=dict, compare=False)
+
+    @property
+    def pending(self) -> int:
+        """How many recipients Postfix has yet to deliver."""
+        return sum(not recipient.done for recipient in self.recipients)
 
 
-def records(data: bytes) -> Iterator[tuple[bytes, bytes]]:
+def quoted(address: str) -> str:
+    """An address as SMTP and sendmail(1) need it (RFC 5321); queue files have it unquoted."""
+    local, at, domain = address.rpartition("@") if "@" in address else (address, "", "")
+    if not address or DOT_STRING.fullmatch(local):
+        return address
+    return '"' + re.sub(r'(["\\])', r"\\\1", local) + f'"{at}{domain}'
+
+
+def trailer(owners: Owners) -> bytes:
+    """What is appended to a copy."""
+    text = json.dumps(owners).encode()
+    return text + len(text).to_bytes(4) + TRAILER_MARK
+
+
+def owners_in(data: bytes | mmap.mmap) -> Owners:
+    """The owners that a copy records, if any."""
+    end = len(data) - len(TRAILER_MARK) - 4
+    if end >= 0 and data[end + 4:] == TRAILER_MARK:
+        with contextlib.suppress(ValueError):
+            found = json.loads(data[end - int.from_bytes(data[end:end + 4]):end])
+            return {account: (mailbox, seat) for account, (mailbox, seat) in found.items()}
+    return {}
+
+
+def records(data: bytes | mmap.mmap, place: int = 0) -> Iterator[tuple[bytes, bytes]]:
     """Each letter with its bytes, up to the end.
 
     :raises Torn: there is no end
     """
-    place, jumps = 0, 0
+    jumps = 0
     while True:
         kind, length, shift = data[place:place + 1], 0, 0
         while True:
@@ -69,26 +116,59 @@ def records(data: bytes) -> Iterator[tuple[bytes, bytes]]:
             return
 
 
-def parse(data: bytes, everybody: bool = False) -> Message:
-    """Read a queue file.
-
-    :param everybody: with those recipients who have got it
-    :raises Torn: it is not whole
-    """
-    sender, original, recipients, lines = "", "", list[Recipient](), list[bytes]()
+def _envelope_records(data: mmap.mmap) -> Iterator[tuple[bytes, bytes]]:
+    """The records, without walking through the content where that can be avoided."""
+    content_end, has_recipients = 0, False
     for kind, text in records(data):
+        yield kind, text
+        has_recipients |= kind in (b"R", b"D")
+        if kind == b"C" and len(sizes := text.split()) > 1 and (sizes[0] + sizes[1]).isdigit():
+            content_end = int(sizes[0]) + int(sizes[1])
+        elif kind == b"M" and content_end and data[content_end:content_end + 2] == b"X\0":
+            yield from records(data, content_end)
+            return
+        # Postfix writes the sizes after the milter has answered. Only "sendmail -t" has recipients after the content.
+        elif kind == b"M" and has_recipients and len(data) > WALKED_BYTES:
+            return
+
+
+def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content: bool) -> Message:
+    sender, original, arrived, recipients, lines = "", "", 0, list[Recipient](), list[bytes]()
+    for kind, text in found:
         if kind == b"S":
             sender = text.decode("utf-8", "surrogateescape")
+        elif kind == b"T" and (seconds := text.partition(b" ")[0]).isdigit():
+            arrived = int(seconds)
         elif kind == b"O":
             original = text.decode("utf-8", "surrogateescape")
-        elif kind == b"R" or (kind == b"D" and everybody):
-            recipients.append(Recipient(text.decode("utf-8", "surrogateescape"), original))
+        elif kind in (b"R", b"D"):
+            recipients.append(Recipient(text.decode("utf-8", "surrogateescape"), original, done=kind == b"D"))
             original = ""
-        elif kind in (b"D", b"/"):  # he has it, or he was taken off
+        elif kind == b"/":  # a recipient that was taken off
             original = ""
-        elif kind in (b"N", b"L"):
+        elif with_content and kind in (b"N", b"L"):
             lines += [text, b"\r\n"] if kind == b"N" else [text]
-    return Message(sender, tuple(recipients), b"".join(lines))
+    return Message(sender, tuple(recipients), b"".join(lines), arrived, owners)
+
+
+def parse(data: bytes) -> Message:
+    """Read a queue file or a copy, with the recipients that are pending.
+
+    :raises Torn: it is not whole
+    """
+    message = _message(records(data), owners_in(data), with_content=True)
+    return dataclasses.replace(message, recipients=tuple(one for one in message.recipients if not one.done))
+
+
+def envelope(descriptor: int) -> Message:
+    """Read an open queue file or copy, with all recipients and without the content.
+
+    :raises Torn: the envelope is not whole
+    """
+    if not os.fstat(descriptor).st_size:
+        raise Torn("it is empty")
+    with mmap.mmap(descriptor, 0, access=mmap.ACCESS_READ) as data:
+        return _message(_envelope_records(data), owners_in(data), with_content=False)
 
 
 def waiting(queue: str) -> dict[str, str]:
@@ -99,8 +179,7 @@ def waiting(queue: str) -> dict[str, str]:
             for name in names:
                 path = f"{folder}/{name}"
                 try:
-                    # Postfix marks with this bit that a message is whole.
-                    if os.stat(path).st_mode & 0o100:
+                    if os.stat(path).st_mode & COMPLETE:
                         found[name] = path
                 except FileNotFoundError:
                     continue  # it has moved on

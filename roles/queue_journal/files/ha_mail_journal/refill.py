@@ -1,110 +1,189 @@
-"""Delivers once more what may have been in mailboxes on a lost disk alone: a message is on two mailservers some milliseconds after it was stored, or when
-the other one is back. Dovecot knows what it has.
+"""Repeats deliveries that the serving copy of a seat may lack after an unplanned promotion.
+
+Every node replays all the copies that it has, so a refill depends on no other node. Dovecot drops what the mailbox has
+or had, and lets only one node at a time store a delivery (delivered-already of role dovecot).
 """
 
 from __future__ import annotations
 
+import collections
 import contextlib
-import functools
+import dataclasses
 import json
+import math
+import os
 import re
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 
-from ha_mail import Problem
-from ha_mail_replicator import directory
-from ha_mail_replicator import settings as replicator
-from ha_mail_replicator.dovecot import Dovecot, Failure
+from ha_mail import Problem, commands
 
+from ha_mail_journal import queue_file
+from ha_mail_journal.directory import AccountClosed, Directory, Target, Undeliverable, account_of
 from ha_mail_journal.kept import Kept
-from ha_mail_journal.peers import Away, Peer, Refused
-from ha_mail_journal.queue_file import Message, Recipient, Torn, parse
+from ha_mail_journal.postfix_log import was_delivered
+from ha_mail_journal.queue_file import Message, Recipient, Torn
+from ha_mail_journal.replay import REFUSED
+from ha_mail_journal.replay_requests import Request
 from ha_mail_journal.settings import Settings
 
-# Seconds for the list of one mailbox.
-PATIENCE = 30
-# Postfix writes this at the start of a line, or of the header. What a client says of itself (EHLO) comes after "from".
+# Within this time a delivery shows in the copies of the message.
+SETTLE_SECONDS = 30
+# Within this time a node that is back has reported what left its queue.
+REPORT_SECONDS = 15
+# From this many deliveries to one mailbox on, one listing of it is cheaper than a search for each.
+LIST_FROM_DELIVERIES = 4
+# Postfix writes this at the start of a line. What a client says of itself (EHLO) comes after "from".
 QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 
-Store = Callable[[str, Message, Recipient], bool]
-Missing = Callable[[str, str], bool]
+Store = Callable[[str, Message, Recipient, Target], None]
 
 
-def stored_since(dovecot: Dovecot, user: str, since: float) -> set[tuple[str, str]]:
-    """``(queue id, recipient)`` of the deliveries that a copy of a mailbox has; none where it cannot be read.
+@dataclasses.dataclass
+class Result:
+    """Of one pass."""
 
-    :raises Failure: that Dovecot does not answer
-    """
-    try:
-        mails = dovecot.ask("fetch", PATIENCE, user=user, field=["hdr.received", "hdr.delivered-to"], query=["savedsince", str(int(since))])
-    except Failure as failure:
-        if not failure.code:
-            raise
-        return set()
-    # The topmost of each are ours; those below are the sender's word.
-    return {(found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower()) for mail in mails if (found := QUEUE_ID.search(mail["hdr.received"]))}
-
-
-def missing_without(node: str, since: float) -> Missing:
-    """Whether a delivery may have been on the disk of a node alone. Who is not known by his address gets it all the same, if he is somebody's.
-
-    Nearly all are on the other holder. To ask that once for each mailbox is much quicker than to have Dovecot look for each message.
-
-    :raises Problem: no database answers
-    """
-    seats, said, silent = directory.seats(), replicator.read(), {node}
-
-    @functools.cache
-    def kept_by(holder: str, user: str) -> set[tuple[str, str]]:
-        try:
-            return stored_since(Dovecot(said.dovecot if holder == said.node else f"{said.tunnels}/{holder}-http"), user, since)
-        except Failure:
-            silent.add(holder)
-            return set()
-
-    def missing(name: str, address: str) -> bool:
-        local, _at, domain = address.lower().rpartition("@")
-        user = f"{local.partition('+')[0]}@{domain}"
-        if user not in seats:
-            return True
-        holders = said.seats.get(seats[user], [])
-        return node in holders and not any((name, address.lower()) in kept_by(holder, user) for holder in holders if holder not in silent)
-    return missing
+    handed_over: int = 0
+    deferred: list[str] = dataclasses.field(default_factory=list)
+    refused: list[str] = dataclasses.field(default_factory=list)
+    # Refused too, because the account was deleted or disabled.
+    closed: list[str] = dataclasses.field(default_factory=list)
+    # Copies remain to be looked at.
+    unfinished: bool = False
+    # Another node has yet to report whether it delivered a message, or its queue has to be replayed.
+    awaits_report: bool = False
 
 
-def chosen(kept: Kept, settings: Settings, peers: list[Peer], node: str, until: float) -> dict[str, set[str]]:
-    """What this node delivers, and no other: ``{queue: messages}``. Of its own queue all; of the lost one's queue what nobody before it by name has.
-
-    :param until: when the lost one stored its last message
-    """
-    found = {}
-    for queue in kept.queues("delivered"):
-        owner = queue.rpartition(".")[0]
-        if queue == settings.queue or owner == node:
-            found[queue] = kept.delivered(queue, until)
-        if owner == node:
-            for peer in peers:
-                if peer.member.name < settings.node and peer.member.name != node:
-                    with contextlib.suppress(Away, Refused):
-                        found[queue] -= set(json.loads(peer.ask("GET", f"/delivered/{queue}")))
-    return found
+def stored_deliveries(address: str) -> set[tuple[str, str]]:
+    """``(queue id, recipient)`` of what the serving copy of a mailbox has; empty if that cannot be asked."""
+    with contextlib.suppress(Problem, ValueError, KeyError):
+        # Without a port doveadm would read this node's copy.
+        if commands.output("doveconf", "-h", "doveadm_port").strip() not in ("", "0"):
+            mails = json.loads(commands.output("doveadm", "-f", "json", "fetch", "-u", account_of(address),
+                                               "hdr.received hdr.delivered-to", "savedsince", "7d", seconds=10))
+            # The topmost headers are ours; those below are the sender's.
+            return {(found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower())
+                    for mail in mails if (found := QUEUE_ID.search(mail["hdr.received"]))}
+    return set()
 
 
-def refill(kept: Kept, messages: dict[str, set[str]], missing: Missing, store: Store, waiting: set[str]) -> tuple[int, list[str]]:
-    """Deliver them -> how many, and why others have to wait.
+class Refill:
+    """The work on one request. Progress is kept in memory only, because repeating a delivery is harmless."""
 
-    :param waiting: messages of this node's own queue that Postfix has not delivered yet
-    """
-    count, problems = 0, list[str]()
-    for queue, names in sorted(messages.items()):
-        for name in sorted(names - waiting):
-            try:
-                message = parse(kept.read(queue, name, "delivered"), everybody=True)
-            except (FileNotFoundError, Torn):
+    def __init__(self, settings: Settings, request: Request) -> None:
+        self.settings, self.request, self.kept, self.own_queue = settings, request, Kept.of(settings), settings.queue
+        self.finished_messages: set[tuple[str, str]] = set()
+        self.finished_deliveries: set[tuple[str, str, str]] = set()
+        self.attempts = collections.Counter[str]()
+        self.stored: dict[str, set[tuple[str, str]]] = {}
+        # Deferred messages go last, so that they cannot use up the time of every pass.
+        self.deferred_at: dict[str, float] = {}
+        # {queue: when its node was first heard after the request had settled}
+        self.first_heard: dict[str, float] = {}
+
+    def _copies(self) -> Iterator[tuple[str, str, str]]:
+        """``(kind, queue, name)``, in the order in which copies move, so that none is missed."""
+        for kind in ("accepted", "copies", "delivered"):
+            for queue in self.kept.queues(kind):
+                names = (self.kept.delivered(queue, self.request.since) if kind == "delivered"
+                         else self.kept.names(queue, kind))
+                yield from ((kind, queue, name) for name in names if (queue, name) not in self.finished_messages)
+
+    def _has_reported(self, queue: str) -> bool:
+        """Whether a node has had the time to report all its deliveries that the request covers."""
+        heard = self.kept.last_heard(queue)
+        return self.is_settled(heard) and heard >= self.first_heard.setdefault(queue, heard) + REPORT_SECONDS
+
+    def _recipients(self, kind: str, name: str, message: Message, live_path: str | None) -> list[Recipient] | None:
+        """The recipients that Postfix will not deliver itself; None if that is not known yet.
+
+        The others get no replay, because Postfix's first attempt is not checked for an earlier delivery.
+        """
+        if live_path:
+            with open(live_path, "rb") as file:
+                return [recipient for recipient in queue_file.envelope(file.fileno()).recipients if recipient.done]
+        if kind == "accepted":
+            with contextlib.suppress(FileNotFoundError):
+                if not os.stat(f"{self.settings.postfix}/incoming/{name}").st_mode & queue_file.COMPLETE:
+                    return []
+            return None
+        return [recipient for recipient in message.recipients if recipient.done or kind == "delivered"]
+
+    def _is_stored(self, name: str, target: Target) -> bool:
+        self.attempts[target.mailbox] += 1
+        if self.attempts[target.mailbox] == LIST_FROM_DELIVERIES:
+            self.stored[target.mailbox] = stored_deliveries(target.address)
+        return (name, target.address.lower()) in self.stored.get(target.mailbox, ())
+
+    def _replay(self, copy: tuple[str, str, str], live_path: str | None, directory: Directory, store: Store,
+                result: Result) -> None:
+        kind, queue, name = copy
+        path = self.kept.path(queue, name, kind)
+        with open(path, "rb") as file:
+            envelope = queue_file.envelope(file.fileno())
+        ours = {recipient.address for recipient in envelope.recipients
+                if self.request.seat in directory.seats(envelope, recipient.address)}
+        if envelope.arrived > self.request.until or not ours:
+            self.finished_messages.add((queue, name))
+            return
+        recipients = self._recipients(kind, name, envelope, live_path)
+        if recipients is None:
+            result.unfinished = True
+            return
+        if kind == "copies" and ours - {one.address for one in recipients} and not self._has_reported(queue):
+            result.awaits_report = True
+        exclusions, replayed = self.kept.exclusions(queue, name), self.kept.outcome(queue, name)
+        message, deferred = None, False
+        for recipient in recipients:
+            key = (queue, name, recipient.address)
+            if recipient.address not in ours or key in self.finished_deliveries \
+                    or not was_delivered(exclusions, recipient.address) or replayed.get(recipient.address) == REFUSED:
                 continue
-            for recipient in message.recipients:
-                if missing(name, recipient.address):
-                    try:
-                        count += store(name, message, recipient)
-                    except Problem as problem:
-                        problems.append(f"{name} to {recipient.address}: {problem}")
-    return count, problems
+            try:
+                target = directory.target(envelope, recipient.address)
+                if target and not self._is_stored(name, target):
+                    message = message or queue_file.parse(self.kept.read(queue, name, kind))
+                    # This is a new delivery, which a later request has to cover.
+                    with contextlib.suppress(FileNotFoundError):
+                        os.utime(path)
+                    store(name, message, recipient, target)
+                    result.handed_over += 1
+            except Problem as problem:
+                result.deferred.append(f"{name} to <{recipient.address}> is deferred: {problem}")
+                self.deferred_at[name], deferred = time.monotonic(), True
+                continue
+            except Undeliverable as refusal:
+                reports = result.closed if isinstance(refusal, AccountClosed) else result.refused
+                reports.append(self.kept.refuse(queue, name, kind, recipient.address, str(refusal)))
+            self.finished_deliveries.add(key)
+        if kind == "delivered" and not live_path and not deferred:
+            self.finished_messages.add((queue, name))
+
+    def run(self, directory: Directory, store: Store, seconds: float = math.inf) -> Result:
+        """Replay what has not been replayed yet, for about so many seconds."""
+        result, live = Result(), queue_file.waiting(self.settings.postfix)
+        # Each node begins with its own queue, so that two seldom work on the same message.
+        copies = sorted(self._copies(),
+                        key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2]))
+        deadline = time.monotonic() + seconds
+        for kind, queue, name in copies:
+            if time.monotonic() > deadline and (result.handed_over or result.deferred):
+                result.unfinished = True
+                break
+            try:
+                live_path = live.get(name) if queue == self.own_queue else None
+                self._replay((kind, queue, name), live_path, directory, store, result)
+            except FileNotFoundError:
+                result.unfinished = True  # it has moved on
+            except Torn as torn:
+                # Among "copies" it is still being received, or its sender never got an OK.
+                if kind != "copies":
+                    print(f"<4>the copy of {name} on this node is damaged ({torn}); the other copy is used", flush=True)
+                    self.finished_messages.add((queue, name))
+            except Exception as error:  # one message must not block the others
+                result.deferred.append(f"{name} is deferred: {error!r}")
+        return result
+
+    def is_settled(self, began: float) -> bool:
+        """Whether a pass that began at this time sees every delivery of the request."""
+        return began > self.request.until + SETTLE_SECONDS

@@ -1,4 +1,4 @@
-"""Delivers what a lost mailserver still had in its queue, from the copies, once.
+"""Delivers what a lost mailserver still had in its queue, or what vanished from the queue of a running one, from the copies, once.
 
 Mail for the service's own mailboxes goes to Dovecot, which knows what it has.
 What goes to other servers is sent again: nobody can know whether they had it.
@@ -6,70 +6,76 @@ What goes to other servers is sent again: nobody can know whether they had it.
 
 from __future__ import annotations
 
-import functools
 import json
 import subprocess
 import time
 from collections.abc import Callable
 
-from ha_mail import Problem, commands
+from ha_mail import Problem
 
+from ha_mail_journal.directory import Directory, Undeliverable
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
-from ha_mail_journal.queue_file import Message, Recipient, Torn, parse
+from ha_mail_journal.postfix_log import was_delivered
+from ha_mail_journal.queue_file import Message, Recipient, Torn, parse, quoted
 from ha_mail_journal.settings import Settings
 from ha_mail_journal.storing import Storing
 
 # Why the others may deliver what a mailserver had, besides a long silence.
 ANEW = "its machine was set up anew"
-# What became of a recipient: it is in the mailbox; this node's Postfix has the message in its queue.
-STORED, QUEUED = "stored", "queued"
+# What became of a recipient: it is in the mailbox; this node's Postfix has the message in its queue; its sender gets a bounce; Postfix had bounced it.
+STORED, QUEUED, REFUSED, SKIPPED = "stored", "queued", "refused", "skipped"
+# Postfix bounces all mail to this domain (transport_maps of role postfix).
+BOUNCING = "unreachable.invalid"
 # Seconds for Postfix.
 PATIENCE = 60
 
 Deliver = Callable[[str, Message, Recipient], str]
 
 
-def ours(domain: str) -> bool:
-    """Whether the service has the mailboxes of a domain.
+def _submit(message: Message, address: str) -> None:
+    try:
+        done = subprocess.run(["sendmail", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
+                              input=message.content.replace(b"\r\n", b"\n"), capture_output=True, timeout=PATIENCE, check=False)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise Problem(f"Postfix did not take it: {error}") from error
+    if done.returncode:
+        raise Problem(f"Postfix did not take it: {done.stderr.decode(errors='replace').strip()}")
+
+
+def delivery(settings: Settings, queue: str) -> Deliver:
+    """Delivers to one recipient -> what became of it; raises Problem where that is not known yet.
 
     :raises Problem: the directory does not answer
     """
-    done = commands.run("postmap", "-q", domain.lower(), "proxy:pgsql:/etc/postfix/directory/domains.cf")
-    if done.returncode and done.stderr.strip():
-        raise Problem(f"The directory does not answer: {' '.join(done.stderr.split())[-300:]}")
-    return not done.returncode
-
-
-def delivery(settings: Settings) -> Deliver:
-    """Delivers to one recipient -> what became of it; raises Problem where that is not known yet."""
-    store, is_ours = Storing(settings.dovecot), functools.cache(ours)
+    store, directory = Storing(settings.dovecot), Directory.read()
 
     def deliver(name: str, message: Message, recipient: Recipient) -> str:
-        if is_ours(recipient.address.rpartition("@")[2]) and store(name, message, recipient):
-            return STORED
-        # Postfix sends it to other servers, and tells the sender what Dovecot refuses.
         try:
-            done = subprocess.run(["sendmail", "-i", "-B8BITMIME", "-f", message.sender, "--", recipient.address],
-                                  input=message.content.replace(b"\r\n", b"\n"), capture_output=True, timeout=PATIENCE, check=False)
-        except (OSError, subprocess.TimeoutExpired) as error:
-            raise Problem(f"Postfix did not take it: {error}") from error
-        if done.returncode:
-            raise Problem(f"Postfix did not take it: {done.stderr.decode(errors='replace').strip()}")
+            if target := directory.target(message, recipient.address):
+                store(name, message, recipient, target)
+                return STORED
+        except Undeliverable as refusal:
+            # Not to the address itself, which may have a new owner.
+            _submit(message, f"{recipient.address.replace('@', '=')}@{BOUNCING}")
+            print(f"<3>{Kept.of(settings).refuse(queue, name, 'copies', recipient.address, str(refusal))}", flush=True)
+            return REFUSED
+        _submit(message, recipient.address)
         return QUEUED
 
     return deliver
 
 
-def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str]) -> tuple[dict[str, dict[str, str]], list[str]]:
+def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str], only: set[str] | None = None) -> tuple[dict[str, dict[str, str]], list[str]]:
     """Deliver the messages of a queue.
 
     :param leave: messages that another one delivers
+    :param only: the messages that a running node has lost; None if the node itself is lost
     :returns: ``{message: {recipient: what became of it}}``, and why others have to wait
     """
     done, problems, heard = {}, list[str](), kept.last_heard(queue)
-    for name in kept.names(queue):
-        if kept.last_heard(queue) != heard:
+    for name in kept.names(queue) if only is None else sorted(only):
+        if only is None and kept.last_heard(queue) != heard:
             problems.append(f"{queue.rpartition('.')[0]} is back, and delivers the rest by itself.")
             break
         if name in leave:
@@ -81,20 +87,20 @@ def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str]) -> tuple[d
         except Torn as torn:
             # Its sender was never told that it was accepted.
             print(f"<5>{name} of {queue}: {torn}, so nobody was told that it was accepted", flush=True)
-            kept.drop(queue, [name])
+            kept.remove(queue, name)
             continue
-        outcome = kept.outcome(queue, name)
+        outcome, exclusions = kept.outcome(queue, name), kept.exclusions(queue, name)
         for recipient in message.recipients:
             if recipient.address in outcome:
                 continue
             try:
-                outcome[recipient.address] = deliver(name, message, recipient)
-            except Problem as problem:
+                outcome[recipient.address] = deliver(name, message, recipient) if was_delivered(exclusions, recipient.address) else SKIPPED
+            except Exception as problem:  # one message must not block the others
                 problems.append(f"{name} to {recipient.address}: {problem}")
                 continue
-            print(f"{name} of {queue}, from <{message.sender}> to <{recipient.address}>: {outcome[recipient.address]}", flush=True)
             # Each at once: whoever goes on after this program was killed must know.
             kept.note(queue, name, outcome)
+            print(f"{name} of {queue}, from <{message.sender}> to <{recipient.address}>: {outcome[recipient.address]}", flush=True)
         if all(recipient.address in outcome for recipient in message.recipients):
             kept.note(queue, name, outcome)
             done[name] = outcome

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import resource
 import signal
 import sys
 import threading
@@ -10,7 +11,8 @@ import traceback
 
 from ha_mail import sockets
 
-from ha_mail_journal import answers, links, milter
+from ha_mail_journal import answers, links, milter, retention
+from ha_mail_journal.directory import OwnerLookup
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Copies, Peer
@@ -20,6 +22,13 @@ from ha_mail_journal.settings import Settings
 SOCKET = 3
 # Seconds between two signs of life, for which systemd waits (WatchdogSec).
 ALIVE = 1
+DISK_POLL_SECONDS = 5
+
+
+def _keep_disk_free(settings: Settings, ending: threading.Event) -> None:
+    while not ending.wait(DISK_POLL_SECONDS):
+        if retention.is_short_of_space(settings):
+            retention.evict(settings)
 
 
 def run(settings: Settings) -> None:
@@ -29,10 +38,12 @@ def run(settings: Settings) -> None:
         os._exit(1)
 
     threading.excepthook = failed
+    # Each message in the queue takes a file descriptor (departures.py).
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     ending = threading.Event()
     server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
-    copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers])
+    copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup())
 
     def renewed(*_what: object) -> None:
         for side in (server.tls, client):
@@ -40,8 +51,11 @@ def run(settings: Settings) -> None:
 
     signal.signal(signal.SIGTERM, lambda *_what: ending.set())
     signal.signal(signal.SIGHUP, renewed)
-    for work in (server.serve_forever, milter.Server(SOCKET, copies).serve_forever, lambda: Following(copies).run(ending)):
+    for work in (server.serve_forever, milter.Server(SOCKET, copies).serve_forever, lambda: Following(copies).run(ending),
+                 lambda: _keep_disk_free(settings, ending)):
         threading.Thread(target=work, daemon=True).start()
     while not ending.wait(ALIVE):
         sockets.tell_systemd("WATCHDOG=1")
     sys.stdout.flush()
+    # A regular exit would wait for a lookup in a database that hangs.
+    os._exit(0)

@@ -43,6 +43,9 @@ class Settings:
     tls: str = "/etc/ha-mail/tls"
     postfix: str = "/var/spool/postfix"
     dovecot: str = "/run/dovecot/lmtp-postfix"
+    # Both are written by role replicator.
+    requests: str = "/run/ha-mail-replicator/replays.json"
+    replicator: str = "/etc/ha-mail/replicator.json"
 
     @property
     def queue(self) -> str:

@@ -13,10 +13,13 @@ from typing import Any
 
 from ha_mail import Problem, commands, sockets
 
-from ha_mail_journal import links, queue_file, replay
+from ha_mail_journal import links, postfix_log, queue_file, replay, replay_requests, retention
+from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.queue_file import Torn, parse
+from ha_mail_journal.refill import Refill
+from ha_mail_journal.replay_requests import Request
 from ha_mail_journal.settings import CONFIGURATION, Settings
 from ha_mail_journal.storing import Storing
 
@@ -28,8 +31,14 @@ REMEMBERED = 60
 PATIENCE = 20
 # Seconds for which others may be without a journal when this node has one: mailservers are set up one after the other.
 NEW = 86400
-# Seconds after the last word of a lost mailserver within which it may have stored something.
-SLACK = 60
+# How long "replay" retries deferred deliveries: longer than Dovecot reserves a delivery for an earlier attempt.
+RETRY_SECONDS = 45
+# Each run reads so much of Postfix's log for bounces, so that a peer that misses a few runs still hears of them.
+BOUNCE_LOG_SECONDS = 300
+# A request is reported if it is open for so much longer than it may have to wait for a silent node.
+OVERDUE_SECONDS = 900
+# Refusals that "status" shows.
+SHOWN_REFUSALS = 20
 # Since when this node is cut off, and whether Postfix was stopped for it. A restart forgets both, and starts Postfix.
 CUT_OFF, STOPPED = "/run/ha-mail-cut-off", "/run/ha-mail-postfix-stopped"
 
@@ -62,10 +71,16 @@ def cut_off(settings: Settings) -> bool:
     return bool(settings.witnesses) and not any(sockets.answers(witness, WITNESS) for witness in settings.witnesses)
 
 
-def _replay(settings: Settings, peers: list[Peer], queue: str) -> list[str]:
+def _replay(settings: Settings, peers: list[Peer], queue: str, only: set[str] | None = None) -> list[str]:
     """Deliver what there is of a lost queue -> what has to wait, and why."""
     kept = Kept.of(settings)
-    done, problems = replay.replay(kept, queue, replay.delivery(settings), replay.others(peers, settings, queue))
+    if not (kept.names(queue) if only is None else only):
+        return []
+    try:
+        deliver = replay.delivery(settings, queue)
+    except Problem as problem:
+        return [str(problem)]
+    done, problems = replay.replay(kept, queue, deliver, replay.others(peers, settings, queue), only)
     # Only then: else another one might find a copy that nobody seems to deliver.
     replay.tell(peers, queue, done)
     kept.drop(queue, done)
@@ -74,53 +89,77 @@ def _replay(settings: Settings, peers: list[Peer], queue: str) -> list[str]:
     return problems
 
 
-def _refill(settings: Settings, peers: list[Peer], queue: str) -> list[str]:
-    """Deliver again what may have been on a lost disk alone -> what has to wait, and why."""
-    from ha_mail_journal import refill  # noqa: PLC0415 - where mailboxes lie on a shared store there is no replicator
-
-    kept, node = Kept.of(settings), queue.rpartition(".")[0]
-    messages = refill.chosen(kept, settings, peers, node, kept.last_heard(queue) + SLACK)
-    missing = refill.missing_without(node, kept.last_heard(queue) - 2 * settings.keep)
-    count, problems = refill.refill(kept, messages, missing, Storing(settings.dovecot), set(queue_file.waiting(settings.postfix)))
-    print(f"<5>{count} deliveries of the time before {node} was lost were handed to Dovecot again, which stores those that were on its disk alone", flush=True)
-    if not problems:
-        kept.note_refilled(queue)
-    return problems
+def replay_lost(settings: Settings, queue: str) -> list[str]:
+    """Deliver what has vanished from the queue of a running node -> what has to wait, and why."""
+    with _alone(settings):
+        return _replay(settings, _peers(settings), queue, Kept.of(settings).lost(queue))
 
 
-def _unsettled(kept: Kept, settings: Settings) -> float:
-    """When the mailserver was heard of whose disk may have mail that no other one has."""
-    found = [time.time()]
-    for member in settings.peers:
-        known = sorted((kept.last_heard(queue), queue) for queue in kept.queues() if queue.rpartition(".")[0] == member.name)
-        found += [heard for heard, queue in known if queue == known[-1][1] or not kept.refilled(queue)]
-    return min(found)
+def _refill(settings: Settings, node: str) -> list[str]:
+    """Repeat all deliveries to the seats of a node of which there are copies -> what was deferred or refused."""
+    try:
+        with open(settings.replicator, encoding="utf-8") as file:
+            seats = [seat for seat, holders in json.load(file)["seats"].items() if node in holders]
+    except FileNotFoundError:
+        return []
+    refills = [Refill(settings, Request(node, seat, 0, time.time())) for seat in seats]
+    count, refused, deferred, deadline = 0, list[str](), list[str](), 0.0
+    while refills:
+        directory, store = Directory.read(), Storing(settings.dovecot)
+        results = [refill.run(directory, store) for refill in refills]
+        count += sum(result.handed_over for result in results)
+        refused += [line for result in results for line in result.refused]
+        for line in (line for result in results for line in result.closed):
+            print(f"<4>{line}", flush=True)
+        deferred = [line for result in results for line in result.deferred]
+        refills = [refill for refill, result in zip(refills, results, strict=True) if result.deferred or result.unfinished]
+        deadline = deadline or time.monotonic() + RETRY_SECONDS
+        if refills and time.monotonic() > deadline:
+            deferred = deferred or ["The fate of some messages is not known yet. Check that ha-mail-queue-journal runs, and try again."]
+            break
+        time.sleep(2 if refills else 0)
+    if count:
+        print(f"<5>{count} deliveries to the seats of {node} were handed to Dovecot again, which stores those that are missing", flush=True)
+    return refused + deferred
 
 
-def _queues(settings: Settings, node: str) -> list[str]:
-    """The queues of a node of which there are copies here.
+def _share_bounces(settings: Settings, peers: list[Peer]) -> None:
+    """A sender who got a bounce was told that the message did not arrive, so no replay may deliver it."""
+    try:
+        bounces = postfix_log.bounces(time.time() - BOUNCE_LOG_SECONDS)
+    except Problem as problem:
+        print(f"<4>{problem}", flush=True)
+        return
+    Kept.of(settings).exclude(settings.queue, bounces)
+    for peer in peers if bounces else ():
+        with contextlib.suppress(Away):
+            peer.announce(f"/excluded/{settings.queue}", bounces)
 
-    :raises Problem: there is no such node, or it is alive
+
+def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[str] | None]:
+    """The queues of a node of which there are copies here; for the one that it still runs, the messages that it has lost.
+
+    :raises Problem: there is no such node, or it is alive and has lost nothing
     """
     names = [member.name for member in settings.peers]
     if node not in names:
         raise Problem(f"found {node!r}, expected another mailserver: {', '.join(names)}.")
     kept = Kept.of(settings)
-    found = [queue for queue in kept.queues() if queue.rpartition(".")[0] == node]
+    found: dict[str, set[str] | None] = {queue: None for queue in kept.queues() if queue.rpartition(".")[0] == node}
     newest = max(found, key=kept.last_heard, default="")
     if newest and time.time() - kept.last_heard(newest) < PATIENCE:
         # It delivers its own. What an empty machine has lost is older.
-        found.remove(newest)
-        if not any(kept.names(queue) for queue in found):
-            raise Problem(f"{node} is alive, and delivers by itself what it has.")
+        found[newest] = kept.lost(newest)
+        if not gone and not any(kept.names(queue) if only is None else only for queue, only in found.items()):
+            raise Problem(f"{node} is alive, and delivers by itself what it has. If it has lost its mail disk, add -e gone=true.")
     return found
 
 
 def look(settings: Settings, node: str) -> list[str]:
     """Say what would be delivered."""
     kept = Kept.of(settings)
-    for queue in _queues(settings, node):
-        for name in kept.names(queue):
+    for queue, only in _queues(settings, node).items():
+        for name in kept.names(queue) if only is None else sorted(only):
             with contextlib.suppress(Torn, FileNotFoundError):
                 message = parse(kept.read(queue, name))
                 print(f"{name}, from <{message.sender}> to {', '.join(f'<{recipient.address}>' for recipient in message.recipients)}")
@@ -133,12 +172,17 @@ def replay_node(settings: Settings, node: str, gone: bool) -> list[str]:
     :param gone: its disk will not come back, so what may have been there alone is delivered too
     """
     with _alone(settings):
-        peers, problems = _peers(settings), list[str]()
-        for queue in _queues(settings, node):
-            problems += _replay(settings, peers, queue)
-            if gone and settings.keep:
-                problems += _refill(settings, peers, queue)
-        return problems
+        kept, peers, problems = Kept.of(settings), _peers(settings), list[str]()
+        for queue, only in _queues(settings, node, gone).items():
+            heard = kept.last_heard(queue)
+            deferred, deadline = _replay(settings, peers, queue, only), time.monotonic() + RETRY_SECONDS
+            while deferred and time.monotonic() < deadline:
+                time.sleep(2)
+                if only is None and kept.last_heard(queue) != heard:
+                    break
+                deferred = _replay(settings, peers, queue, only)
+            problems += deferred
+    return problems + (_refill(settings, node) if gone and settings.keep else [])
 
 
 def tend(settings: Settings) -> None:
@@ -159,18 +203,21 @@ def tend(settings: Settings) -> None:
         pathlib.Path(path).unlink(missing_ok=True)
     with _alone(settings):
         peers = _peers(settings)
+        if settings.keep:
+            _share_bounces(settings, peers)
         alive = {name for name, copies in _copies(settings, peers).items() if copies is not None}
         for queue in kept.queues():
             problems, why = list[str](), replay.lost(kept, settings, queue, alive)
             if why and kept.names(queue):
                 print(f"<5>delivering what {queue.rpartition('.')[0]} had in its queue, for {why}", flush=True)
                 problems += _replay(settings, peers, queue)
-            # While it may come back with its disk, what that has will come by itself.
-            if why == replay.ANEW and settings.keep and not kept.refilled(queue):
-                problems += _refill(settings, peers, queue)
             for problem in problems:
                 print(f"<4>{problem}", flush=True)
-        kept.tidy(REMEMBERED, _unsettled(kept, settings))
+        # Of a queue that this node no longer has, which its peers replay.
+        for queue in set(kept.queues("accepted")) - {settings.queue}:
+            kept.drop(queue, kept.names(queue, "accepted"), "accepted")
+        kept.tidy(REMEMBERED, retention.needed_since(settings, peers) if settings.keep else time.time())
+        retention.evict(settings)
 
 
 def compare(settings: Settings) -> None:
@@ -200,7 +247,9 @@ def compare(settings: Settings) -> None:
 
 
 def state(settings: Settings) -> dict[str, Any]:
-    """How it is: ``{peers: {name: copies that it has of this node, or None}, of_others: {node: copies here}, problems}``."""
+    """How it is: ``{peers: {name: copies that it has of this node, or None}, of_others: {node: copies here}, requests: [open ids],
+    refused: [reports], problems}``.
+    """
     kept, peers = Kept.of(settings), _peers(settings)
     found = _copies(settings, peers)
     expected = [peer.member for peer in peers if os.path.exists(peer.known) or time.time() - os.stat(CONFIGURATION).st_ctime > NEW]
@@ -218,11 +267,23 @@ def state(settings: Settings) -> dict[str, Any]:
     if disk.f_bavail * disk.f_frsize < 2 * settings.reserve:
         problems.append(f"{disk.f_bavail * disk.f_frsize // 1000000} MB are free below {settings.folder}, expected {2 * settings.reserve // 1000000} or more: "
                         "copies are refused soon.")
-    return {"peers": found, "of_others": of_others, "problems": problems}
+    requests = list[Request]()
+    try:
+        requests = replay_requests.pending(settings)
+    except Problem as problem:
+        problems.append(str(problem))
+    if (requests or any(map(kept.lost, kept.queues()))) and commands.run("systemctl", "is-active", "ha-mail-queue-replay").returncode:
+        problems.append("Mail waits for a replay, and ha-mail-queue-replay is not running. Start it.")
+    # A node that was down gets its time from the moment at which it learned of the request.
+    problems += [f'The replay for {request.seat} (request {request.id}) is overdue. See "journalctl -u ha-mail-queue-replay".' for request in requests
+                 if time.time() - max(request.until, os.stat(settings.requests).st_mtime) > settings.lost_after + OVERDUE_SECONDS]
+    return {"peers": found, "of_others": of_others, "requests": [request.id for request in requests], "refused": kept.refusals()[-SHOWN_REFUSALS:],
+            "problems": problems}
 
 
 def text(found: dict[str, Any]) -> str:
     """The same for people."""
     lines = [f"{name} has copies of {count} messages that wait here" for name, count in found["peers"].items() if count is not None]
     lines += [f"here are copies of {count} messages that wait on {node}" for node, count in found["of_others"].items()]
+    lines += [f"replay request {name} is open" for name in found["requests"]] + found["refused"]
     return "\n".join(lines + [f"! {problem}" for problem in found["problems"]])

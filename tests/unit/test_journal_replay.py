@@ -1,0 +1,273 @@
+"""What the journal replays, to whom and when: two nodes with real links, and queue files as Postfix writes them."""
+
+import contextlib
+import dataclasses
+import io
+import json
+import os
+import pathlib
+import socketserver
+import threading
+import time
+import types
+
+import pytest
+from ha_mail import Problem
+from ha_mail_journal import (
+    departures,
+    following,
+    links,
+    peers,
+    postfix_log,
+    queue_file,
+    refill,
+    replay,
+    replay_requests,
+    replayer,
+    retention,
+)
+from ha_mail_journal.directory import Directory, Mailbox, Target, Undeliverable
+from ha_mail_journal.following import Following
+from ha_mail_journal.kept import Kept
+from ha_mail_journal.peers import Copies, Peer
+from ha_mail_journal.queue_file import Message, Recipient
+from ha_mail_journal.replay_requests import Request
+from ha_mail_journal.storing import Storing
+from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
+
+ANNA, BEN, NAME = "anna@a.test", "ben@a.test", "4dAAAAAA"
+OWNERS = {ANNA: ("a.test/anna", "seat01"), BEN: ("a.test/ben", "seat01")}
+DIRECTORY = Directory([Mailbox(name, address, seat, True) for address, (name, seat) in OWNERS.items()], [], ["a.test"])
+
+
+def message_file(done=()):
+    return written("s@c.test", [(ANNA, ""), (BEN, ""), ("x@c.test", "")], [b"Subject: x"], done)
+
+
+def refilled(ours, seat="seat01", since=0, until=None):
+    """The deliveries that one pass hands to Dovecot, and its result."""
+    stored, work = [], refill.Refill(ours, Request("r", seat, since, until or time.time()))
+    result = work.run(DIRECTORY, lambda _name, _message, _recipient, target: stored.append(target.address))
+    return stored, result
+
+
+class Site:
+    """mail1 accepts, and mail2 has the copies."""
+
+    def __init__(self, ours, kept):
+        kept.keep = 100
+        self.ours, self.peer_kept = dataclasses.replace(ours, keep=100), kept
+        self.theirs = dataclasses.replace(self.ours, node="mail2", folder=kept.folder, postfix=f"{kept.folder}/spool")
+        self.path, self.queue, self.log = pathlib.Path(ours.postfix, "incoming", NAME), ours.queue, []
+        self.restart()
+
+    def restart(self):
+        peer = Peer(self.ours.peers[0], self.ours, links.context(self.ours, server=False))
+        self.copies = Copies(self.ours, [peer], lambda _addresses: OWNERS)
+        self.step = Following(self.copies).step
+
+    def accept(self, complete=True):
+        self.path.write_bytes(message_file())
+        assert self.copies.accept(NAME)
+        self.path.chmod(0o700 if complete else 0o600)
+
+    def refills(self):
+        return [refilled(side)[0] for side in (self.ours, self.theirs)]
+
+
+@pytest.fixture(name="site")
+def fixture_site(nodes, monkeypatch):
+    monkeypatch.setattr(peers, "PATIENCE", 10)
+    site = Site(*nodes)
+    monkeypatch.setattr(departures, "LOG_DELAY_SECONDS", 0)
+    monkeypatch.setattr(postfix_log, "_search", lambda *_: [f"1.0 mail1 postfix/{line}" for line in site.log])
+    return site
+
+
+@pytest.mark.parametrize(("complete", "done", "expected"), [
+    (True, [ANNA, BEN, "x@c.test"], [ANNA, BEN]), (True, [ANNA], [ANNA]), (True, [], []), (False, [], [])],
+    ids=["delivered", "removed after one delivery", "removed", "refused"])
+def test_a_refill_repeats_only_what_postfix_delivered(site, complete, done, expected):
+    site.accept(complete)
+    site.path.write_bytes(message_file(done))
+    site.path.unlink()
+    assert site.refills() == [[], []], "nothing is known yet"
+    site.step()
+    assert site.refills() == [expected, expected]
+    assert not site.peer_kept.names(site.queue) and not site.peer_kept.lost(site.queue)
+
+
+SENT = f"lmtp[7]: {NAME}: to=<{ANNA}>, relay=m[/run/dovecot/lmtp-postfix], delay=1, dsn=2.0.0, status=sent (250 Saved)"
+BOUNCED = f"lmtp[7]: {NAME}: to=<{BEN}>, orig_to=<b@a.test>, relay=m[/lmtp], delay=1, dsn=5.2.2, status=bounced (full)"
+
+
+@pytest.mark.parametrize(("log", "lost", "expected"), [
+    ([], True, []),
+    ([f"cleanup[5]: 4dOTHER: info: header Subject: postfix/qmgr[1]: {NAME}: removed"], True, []),
+    ([f"postsuper[5]: {NAME}: removed"], False, []),
+    ([f"submission/cleanup[5]: {NAME}: milter-reject: END-OF-MESSAGE from x: 4.7.1 Service unavailable"], False, []),
+    ([SENT, f"postsuper[5]: {NAME}: removed"], False, [ANNA]),
+    ([SENT, BOUNCED, f"qmgr[5]: {NAME}: removed"], False, [ANNA]),
+    ([f"qmgr[5]: {NAME}: removed"], False, [ANNA, BEN])])
+def test_what_left_while_the_service_was_down_is_lost_unless_the_log_has_it(site, log, lost, expected):
+    site.accept()
+    site.path.unlink()
+    site.log += log
+    site.restart()
+    site.step()
+    assert site.peer_kept.lost(site.queue) == set(site.peer_kept.names(site.queue)) == ({NAME} if lost else set())
+    assert site.refills() == [expected, expected]
+
+
+def test_a_corrupt_queue_file_is_replayed_while_its_node_runs(site):
+    site.accept()
+    site.path.rename(site.path.parent.parent / "corrupt")
+    site.step()
+    kept = site.peer_kept
+
+    def deliver(_name, message, _recipient):
+        kept.heard(site.queue)
+        assert message.owners == OWNERS
+        return replay.STORED
+
+    done, problems = replay.replay(kept, site.queue, deliver, set(), kept.lost(site.queue))
+    assert list(done[NAME]) == [ANNA, BEN, "x@c.test"] and not problems
+
+
+def test_a_waiting_message_is_refilled_only_where_postfix_is_done(site):
+    site.accept()
+    site.path.write_bytes(message_file([ANNA]))
+    assert site.refills() == [[ANNA], []]
+    assert refilled(site.theirs)[1].awaits_report, "mail1 may have delivered it just now"
+
+
+def test_a_copy_is_sent_again_only_when_a_recipient_is_done(site, monkeypatch):
+    monkeypatch.setattr(following, "RESEND_SECONDS", 0)
+    site.accept()
+    copy = pathlib.Path(site.peer_kept.path(site.queue, NAME))
+    first = copy.stat().st_mtime_ns
+    os.utime(site.path, (time.time() + 60,) * 2)
+    site.step()
+    assert copy.stat().st_mtime_ns == first
+    site.path.write_bytes(message_file([ANNA]))
+    site.step()
+    message = queue_file.parse(copy.read_bytes())
+    assert len(message.recipients) == 2 and message.owners == OWNERS
+
+
+def test_a_copy_that_comes_too_late_is_not_kept(site, monkeypatch):
+    monkeypatch.setattr(peers, "PATIENCE", 0.5)
+    take, written_late = site.peer_kept.take, threading.Event()
+
+    def slow(*arguments):
+        time.sleep(1)
+        take(*arguments)
+        written_late.set()
+
+    monkeypatch.setattr(site.peer_kept, "take", slow)
+    site.path.write_bytes(message_file())
+    assert not site.copies.bring(NAME, site.path) and written_late.wait(10)
+    deadline = time.monotonic() + 5
+    while site.peer_kept.names(site.queue):
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+@pytest.mark.parametrize(("owner", "mailboxes", "removed", "expected"), [
+    ("anna", {"anna": "annie", "anna+2": "anna"}, {}, "annie+x@a.test"),
+    ("anna", {"anna+2": "anna"}, {"anna": "anna"}, None),
+    ("anna", {"anna+2": "anna"}, {}, None),
+    (None, {"anna+2": "anna"}, {}, "Anna+x@a.test"),
+    (None, {"anna": "annie", "anna+2": "anna"}, {}, None),
+    (None, {"anna+2": "anna"}, {"zoe": "anna"}, None)])
+def test_a_replay_never_reaches_a_new_owner_of_the_address(owner, mailboxes, removed, expected):
+    directory = Directory([Mailbox(f"a.test/{name}", f"{local}@a.test", "seat01", True) for name, local in mailboxes.items()],
+                          [(f"a.test/{name}", f"{local}@a.test") for name, local in removed.items()], ["a.test"])
+    message = Message("", (), b"", 0, {ANNA: (f"a.test/{owner}", "seat01")} if owner else {})
+    assert directory.target(message, "anna@c.test") is None
+    with contextlib.nullcontext() if expected else pytest.raises(Undeliverable):
+        assert directory.target(message, "Anna+x@a.test").address == expected
+
+
+@pytest.fixture(name="ours")
+def fixture_ours(tmp_path):
+    """A node with the copy of one delivered message, in the format of earlier releases, and a request for it."""
+    ours = dataclasses.replace(settings(tmp_path), keep=100, requests=str(tmp_path / "replays.json"))
+    kept, data = Kept.of(ours), message_file()
+    kept.heard(QUEUE)
+    kept.take(QUEUE, NAME, io.BytesIO(data), len(data))
+    kept.drop(QUEUE, [NAME])
+    pathlib.Path(ours.requests).write_text(json.dumps([{"id": "r", "seat": "seat01", "since": 5, "until": time.time() - 60}]))
+    return ours
+
+
+def test_a_request_covers_its_seat_and_its_time(ours):
+    assert refilled(ours)[0] == [ANNA, BEN]
+    for outside in ({"seat": "seat02"}, {"since": time.time() + 5}, {"until": 1759999999}):
+        assert refilled(ours, **outside)[0] == []
+
+
+def test_a_request_is_retried_until_complete_and_refusals_are_reported(ours, monkeypatch):
+    attempts = []
+
+    def store(_name, _message, recipient, _target):
+        attempts.append(recipient.address)
+        if recipient.address == BEN:
+            raise Undeliverable("Mailbox is full")
+        if len(attempts) == 1:
+            raise Problem("not now")
+
+    monkeypatch.setattr(replayer, "RETRY_SECONDS", (0, 0))
+    monkeypatch.setattr(replayer, "Storing", lambda _socket: store)
+    monkeypatch.setattr(Directory, "read", lambda: DIRECTORY)
+    service = replayer.Replayer(ours)
+    service.step()
+    assert replay_requests.pending(ours)
+    service.step()
+    replayer.Replayer(ours).step()
+    assert attempts == [ANNA, BEN, ANNA] and not replay_requests.pending(ours)
+    (report,) = Kept.of(ours).refusals()
+    assert f"to <{BEN}> was refused: Mailbox is full" in report and os.path.exists(report.split()[-1])
+
+
+def test_copies_stay_for_open_requests_and_degraded_nodes(ours, monkeypatch):
+    peer = types.SimpleNamespace(member=types.SimpleNamespace(name="mail2"), ask=lambda *_: b"1000")
+    monkeypatch.setattr(retention, "is_redundant", lambda: True)
+    assert retention.needed_since(ours, [peer]) == 5
+    os.unlink(ours.requests)
+    assert retention.needed_since(ours, [peer]) == 1000
+    assert retention.needed_since(ours, []) > time.time() - 60
+    monkeypatch.setattr(retention, "is_redundant", lambda: False)
+    Kept.of(ours).note_redundant("mail1", 2000)
+    assert retention.needed_since(ours, []) == 2000
+
+
+def test_only_lack_of_space_evicts_copies(ours):
+    retention.evict(ours)
+    assert Kept.of(ours).names(QUEUE, "delivered")
+    retention.evict(dataclasses.replace(ours, reserve=1 << 60))
+    assert not Kept.of(ours).names(QUEUE, "delivered")
+
+
+@pytest.mark.parametrize(("sender", "expected"), [
+    ("", [b"<>"]), ("a,b@c.test", [b'<"a,b"@c.test>']), ('a"\\b@c.test', [b'<"a\\"\\\\b"@c.test>']),
+    ("\udcff@c.test", [b"<\xff@c.test>", b"<>"])])
+def test_odd_senders_are_delivered(tmp_path, sender, expected):
+    senders = []
+
+    class Dovecot(socketserver.StreamRequestHandler):
+        def handle(self):
+            self.wfile.write(b"220 here\r\n")
+            for line in self.rfile:
+                word = line.split()[0].lower()
+                if word == b"mail":
+                    senders.append(line.split()[1].removeprefix(b"FROM:"))
+                if not word.endswith(b":"):
+                    self.wfile.write((b"354" if word == b"data" else b"250" if line.isascii() else b"500") + b" x\r\n")
+
+    with socketserver.UnixStreamServer(str(tmp_path / "lmtp"), Dovecot) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        message = Message(sender, (), b"Subject: x\r\n")
+        Storing(server.server_address)(NAME, message, Recipient(ANNA, ""), Target(ANNA, "a.test/anna", "seat01"))
+        server.shutdown()
+    assert senders == expected
