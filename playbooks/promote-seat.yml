@@ -51,9 +51,8 @@
     __promote_seats: *seats
     __promote_program: "{{ __replicator_root | default('') }}/usr/local/lib/ha-mail/replicator"
     __promote_states: "{{ (__promote_status.stdout | from_json).seats if __promote_status.rc == 0 else {} }}"
-    __promote_served: >-
-      {{ __promote_states | dict2items | selectattr('value.role', 'defined') | selectattr('value.role', 'eq', 'primary')
-         | selectattr('value.serving') | rejectattr('value.refused') | map(attribute='key') | list }}
+    # Not by its role: a promoted node that reaches no other one serves as a suspect.
+    __promote_served: "{{ __promote_states | dict2items | selectattr('value.serving') | map(attribute='key') | list }}"
     __promote_left: "{{ __promote_seats | reject('in', __promote_served) | list }}"
   tasks:
     - name: Read the state of its seats
@@ -128,8 +127,8 @@
           ansible.builtin.assert:
             that: __promote_left | length == 0
             fail_msg: >-
-              {{ node }} does not serve {{ __promote_left | join(', ') }} after the promotion, expected it to be
-              primary and VRRP master. {{ __promote_states | dict2items | selectattr('key', 'in', __promote_left)
+              {{ node }} does not serve {{ __promote_left | join(', ') }} after the promotion, expected it to accept
+              sessions. {{ __promote_states | dict2items | selectattr('key', 'in', __promote_left)
               | map(attribute='value.refused') | join(' ') }} Look at "journalctl -u ha-mail-replicator -u keepalived"
               there.
             quiet: true

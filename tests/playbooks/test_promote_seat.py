@@ -45,7 +45,8 @@ def test_a_refusal_of_the_replicator_is_final(site):
 
 
 def test_several_seats(site):
-    site.write("mail2/promoted.out", {"seats": dict.fromkeys(["seat1", "seat2", "seat3"], SERVED)})
+    isolated = {**SERVED, "role": "suspect"}
+    site.write("mail2/promoted.out", {"seats": {"seat1": SERVED, "seat2": SERVED, "seat3": isolated}})
     code, output = promote(site, "-e", '{"seat": ["seat1", "seat2", "seat3"], "confirm": "mail2"}')
     assert code == 0 and "mail2 serves seat1, seat2, seat3." in output, output
     forced = [line for line in site.read("mail2/calls").splitlines() if "--force" in line]
