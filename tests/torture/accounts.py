@@ -3,8 +3,10 @@
 import dataclasses
 import ipaddress
 import json
+import os
 import random
 import secrets
+import signal
 import subprocess
 import time
 
@@ -26,13 +28,14 @@ class Account:
     mailbox: str = ""
     former_seats: list[str] = dataclasses.field(default_factory=list)
     removed: bool = False
+    has_alias: bool = False
     process: subprocess.Popen[str] | None = None
 
 
 def sql(node: Node, statement: str, check: bool = True) -> str:
     """Ask a node's database."""
-    return node.run("runuser", "-u", "postgres", "--", "psql", "-XAt", "-v", "ON_ERROR_STOP=1", "-d", "mail", "-c", statement,
-                    check=check, timeout=60).strip()
+    return node.run("runuser", "-u", "postgres", "--", "psql", "-XAt", "-v", "ON_ERROR_STOP=1", "-d", "mail",
+                    "-c", statement, check=check, timeout=60).strip()
 
 
 def database_leader(lab: Lab) -> Node:
@@ -40,7 +43,8 @@ def database_leader(lab: Lab) -> Node:
     leaders: list[Node] = []
 
     def found() -> bool:
-        leaders[:] = [node for node in lab.having("patroni") if node.pid and sql(node, "SELECT pg_is_in_recovery()", False) == "f"]
+        leaders[:] = [node for node in lab.having("patroni")
+                      if node.pid and sql(node, "SELECT pg_is_in_recovery()", False) == "f"]
         return len(leaders) == 1
 
     wait_until(found, 120, "the database has one leader")
@@ -50,14 +54,16 @@ def database_leader(lab: Lab) -> Node:
 def remove_from_directory(lab: Lab) -> None:
     """Remove the accounts of all runs, also of an interrupted one."""
     ours = f"LIKE '%.{PARENT_DOMAIN}'"
-    sql(database_leader(lab), f"""DELETE FROM mail.aliases WHERE domain {ours}; DELETE FROM mail.accounts WHERE domain {ours};
-        DELETE FROM mail.mailboxes WHERE address {ours}; DELETE FROM mail.domains WHERE name {ours}""")
+    sql(database_leader(lab), f"""DELETE FROM mail.aliases WHERE domain {ours};
+        DELETE FROM mail.accounts WHERE domain {ours}; DELETE FROM mail.mailboxes WHERE address {ours};
+        DELETE FROM mail.domains WHERE name {ours}""")
 
 
 def queued(node: Node, suffix: str = f".{PARENT_DOMAIN}") -> list[Record]:
     """The messages in a node's queue with a recipient that ends so."""
     entries = map(json.loads, node.run("postqueue", "-j").splitlines())
-    return [entry for entry in entries if any(recipient["address"].endswith(suffix) for recipient in entry["recipients"])]
+    return [entry for entry in entries
+            if any(recipient["address"].endswith(suffix) for recipient in entry["recipients"])]
 
 
 class Accounts:
@@ -72,7 +78,8 @@ class Accounts:
         mailserver = lab.mailservers[0]
         name = mailserver.run("doveconf", "-h", "hostname").strip()
         vips = sorted({line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()})
-        network = ipaddress.ip_network(mailserver.run("ip", "-4", "-brief", "address", "show", "dmz0").split()[2], False)
+        interface = mailserver.run("ip", "-4", "-brief", "address", "show", "dmz0").split()[2]
+        network = ipaddress.ip_interface(interface).network
         if not all(ipaddress.ip_address(vip) in network for vip in vips):
             raise LabError(f"{name} resolves to {vips} on `outside`, expected addresses in the lab's network {network}")
         self.service = {"name": name, "vips": vips, "ca": mailserver.run("cat", "/etc/ha-mail/tls/ca.crt")}
@@ -84,7 +91,8 @@ class Accounts:
 
     def create(self) -> None:
         """Write the accounts into the directory, and wait until all mailservers know them."""
-        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in self.all)
+        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')"
+                         for account in self.all)
         sql(database_leader(self.lab), f"INSERT INTO mail.domains (name) VALUES ('{self.domain}'); "
                                        f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}")
         for account in self.all:
@@ -94,7 +102,8 @@ class Accounts:
 
     def change(self, **entry: str) -> subprocess.Popen[bytes]:
         """Start accounts.yml for one entry."""
-        return self.lab.playbook("accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[entry])
+        return self.lab.playbook("accounts", mail_domains=[{"name": self.domain}], mail_aliases=[],
+                                 mail_accounts=[entry])
 
     def settings(self, account: Account) -> str:
         """The line that tells a program on `outside` how to log in."""
@@ -105,8 +114,8 @@ class Accounts:
         """Let the user work; the history goes to a file of the run."""
         outside = self.lab.outside
         with open(self.lab.output / f"history-{account.owner}.jsonl", "a", encoding="utf-8") as history:
-            account.process = subprocess.Popen([*outside.enter(), *outside.program("user")], stdin=subprocess.PIPE, text=True,
-                                               stdout=history, start_new_session=True, env=NODE_ENVIRONMENT)
+            account.process = subprocess.Popen([*outside.enter(), *outside.program("user")], stdin=subprocess.PIPE,
+                                               text=True, stdout=history, start_new_session=True, env=NODE_ENVIRONMENT)
         self.tell(account, self.settings(account))
 
     @staticmethod
@@ -121,7 +130,11 @@ class Accounts:
         """Let the user finish the current command and stop."""
         process, account.process = account.process, None
         if process:
-            process.communicate(timeout=180)
+            try:
+                process.communicate(timeout=180)
+            except subprocess.TimeoutExpired:
+                os.killpg(process.pid, signal.SIGKILL)
+                process.wait()
             if process.returncode:
                 raise LabError(f"the process of {account.owner} ended with exit code {process.returncode}, expected 0")
 

@@ -42,7 +42,8 @@ def remove_accounts(lab: Lab) -> None:
         node.run("postsuper", "-d", "-", stdin="".join(f"{entry['queue_id']}\n" for entry in queued(node)))
 
     def remove_stored(node: Node) -> None:
-        node.run("find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune", "-exec", "rm", "-rf", "{}", "+")
+        node.run("find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune",
+                 "-exec", "rm", "-rf", "{}", "+")
         node.run("rm", "-rf", PROGRAMS)
 
     in_parallel(remove_queued, lab.mailservers)

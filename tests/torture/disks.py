@@ -34,8 +34,9 @@ def opened(node: Node, disk: str) -> Iterator[int]:
     try:
         device = os.fstat(descriptor).st_dev
         backing = pathlib.Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/loop/backing_file")
-        if os.major(device) != LOOP_MAJOR or not backing.read_text().strip().endswith(f"/{STATE}/{image(node, disk).name}"):
-            raise LabError(f"{MOUNT_POINTS[disk]} of {node.name} is not mounted from {image(node, disk)}; it was not touched")
+        expected = f"/{STATE}/{image(node, disk).name}"
+        if os.major(device) != LOOP_MAJOR or not backing.read_text().strip().endswith(expected):
+            raise LabError(f"{MOUNT_POINTS[disk]} of {node.name} is not mounted from {expected}; it was not touched")
         yield descriptor
     finally:
         os.close(descriptor)
@@ -109,9 +110,10 @@ def mark_mail_disk(node: Node) -> None:
 def fill(node: Node, disk: str) -> None:
     """Leave no free block on a disk."""
     with opened(node, disk):
-        node.run("sh", "-c", """for size in 256 16 1; do fallocate -l $(($(stat -f -c '%a * %S' "$0") + size * 1048576)) \
-            "$0/torture-filler-$size"; done; dd if=/dev/zero of="$0/torture-filler-0" bs=4k count=8192""",
-                 MOUNT_POINTS[disk], check=False)
+        node.run("sh", "-c", """for spare in 16 1 0; do
+                fallocate -l $(($(stat -f -c '%a * %S' "$0") - spare * 1048576)) "$0/torture-filler-$spare"
+            done
+            dd if=/dev/zero of="$0/torture-filler-rest" bs=4k count=8192""", MOUNT_POINTS[disk], check=False)
     free = int(node.run("stat", "-f", "-c", "%a", MOUNT_POINTS[disk]))
     if free > 256:
         raise LabError(f"the {disk} disk of {node.name} still has {free} free blocks, expected it full")

@@ -10,7 +10,8 @@ tag=x-torture
 
 stop_services() {
     local units
-    [ -e $state/stopped ] || systemctl list-units --plain --no-legend --state=active,activating --type=service,socket,timer,path \
+    [ -e $state/stopped ] || systemctl list-units --plain --no-legend --state=active,activating \
+        --type=service,socket,timer,path \
         'keepalived*' 'dovecot*' 'postfix*' 'mail-store-*' 'ha-mail-dovecot-*' 'ha-mail-queue-*' 'ha-mail-repeats*' \
         'ha-mail-repair*' 'ha-mail-replicator*' | cut -d' ' -f1 >$state/stopped
     mapfile -t units <$state/stopped

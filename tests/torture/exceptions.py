@@ -39,9 +39,16 @@ class Window:
         one_abrupt_fault = len(self.faults) == 1 and self.faults[0]["kind"] in ABRUPT and not self.began_degraded
         return self.unplanned and not one_abrupt_fault
 
+    @property
+    def rolled_back_seconds(self) -> float:
+        """How far before the window the copy that served may have stopped: a second fault can promote a snapshot."""
+        snapshots = [fault["snapshot"] for fault in self.faults if "snapshot" in fault and self.may_diverge]
+        return self.start - min([self.start, *snapshots])
+
 
 class Exceptions:
-    """Answers from the run's events: `fault` (kind, time, done, owners, tokens, degraded) and `redundant` (time)."""
+    """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens or
+    snapshot) and `redundant` (time)."""
 
     def __init__(self, events: list[Record]) -> None:
         self.windows: list[Window] = []
@@ -64,11 +71,13 @@ class Exceptions:
 
     def diverged(self, operation: Record) -> Window | None:
         """The window in which this operation may have run on one of two copies that differed."""
-        return next((window for window in self.windows if window.may_diverge and window.overlaps(operation)), None)
+        return next((window for window in self.windows
+                     if window.may_diverge and window.overlaps(operation, window.rolled_back_seconds)), None)
 
     def unreplicated(self, operation: Record) -> bool:
         """Whether an asynchronous change may have stayed behind on a former primary."""
-        return any(window.unplanned and window.overlaps(operation, ASYNC_SECONDS) for window in self.windows)
+        return any(window.unplanned and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)
+                   for window in self.windows)
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""

@@ -5,6 +5,7 @@ import random
 import signal
 import subprocess
 import threading
+import time
 
 from . import disks, messages
 from .accounts import Account, Accounts, database_leader, sql
@@ -20,7 +21,7 @@ class Injector:
 
     def __init__(self, fault: Fault, lab: Lab, accounts: Accounts) -> None:
         self.fault, self.lab, self.accounts, self.rng = fault, lab, accounts, random.Random(fault.choice)
-        # Goes into the event: `text` for the reader, `tokens` for the verdict.
+        # Goes into the event: `text` for the reader, the rest for the verdict.
         self.details: Record = {}
 
     @property
@@ -51,8 +52,8 @@ class Daemon(Injector):
         daemon, _, how = self.fault.kind.rpartition("-")
         self.unit = f"{UNITS[daemon]}.service"
         # The other fault of the round may have stopped the service already.
-        self.details["text"] = self.node.failure_of("systemctl", "kill", "--signal", "KILL" if how == "killed" else "STOP",
-                                                    self.unit)
+        name = "KILL" if how == "killed" else "STOP"
+        self.details["text"] = self.node.failure_of("systemctl", "kill", "--signal", name, self.unit)
 
     def heal(self) -> None:
         self.node.run("systemctl", "kill", "--signal", "CONT", self.unit, check=False)
@@ -84,7 +85,8 @@ class LinkCut(PacketFilter):
 
     def prepare(self) -> None:
         self.peer = self.rng.choice([node for node in self.lab.mailservers if node is not self.node])
-        self.mac = {node.name: node.run("cat", "/sys/class/net/dmz0/address").strip() for node in (self.node, self.peer)}
+        self.mac = {node.name: node.run("cat", "/sys/class/net/dmz0/address").strip()
+                    for node in (self.node, self.peer)}
         self.details["text"] = f"to {self.peer.name}"
 
     def inject(self) -> None:
@@ -154,6 +156,7 @@ class Rollback(PowerCut):
     """The node comes back with the mail and queue disks of a snapshot."""
 
     def prepare_early(self) -> None:
+        self.details["snapshot"] = time.time()
         disks.snapshot(self.node, self.fault.choice)
 
     def heal(self) -> None:
@@ -232,7 +235,8 @@ class Maintenance(Playbook):
         # The gate is right to refuse `enter` while another fault lasts, so only `exit` has to succeed.
         self.thread.join()
         self.details["text"] = "" if any(self.results) else "(enter had failed or was refused)"
-        if not any(self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="exit")) for _try in range(4)):
+        if not any(self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="exit"))
+                   for _try in range(4)):
             raise LabError(f"{self.fault.node} did not leave maintenance; see {self.lab.output}/playbooks.log")
 
 
@@ -242,20 +246,25 @@ class AccountMoved(Playbook):
     def prepare(self) -> None:
         account = self.account = self.rng.choice(self.accounts.current)
         account.former_seats.append(account.seat)
-        holders = self.lab.seats[account.seat]
-        account.seat = self.rng.choice([seat for seat in sorted(self.lab.seats) if self.lab.seats[seat] != holders])
+        others = sorted(set(self.lab.seats) - {account.seat})
+        elsewhere = [seat for seat in others if set(self.lab.seats[seat]) != set(self.lab.seats[account.seat])]
+        account.seat = self.rng.choice(elsewhere or others)
         self.details["text"] = f"{account.owner} from {account.former_seats[-1]} to {account.seat}"
 
     def attempt(self) -> bool:
         account = self.account
-        return self.succeeds(self.accounts.change(address=account.address, seat=account.seat, password=account.password))
+        return self.succeeds(self.accounts.change(address=account.address, seat=account.seat,
+                                                  password=account.password))
 
 
 class AccountRenamed(Playbook):
     """An account gets another address; the old one stays as an alias."""
 
     def prepare(self) -> None:
-        self.account = self.rng.choice(self.accounts.current)
+        # One account stays without an alias, for NewOwner.
+        spared = next(account for account in self.accounts.current if not account.has_alias)
+        self.account = self.rng.choice([account for account in self.accounts.current if account is not spared])
+        self.account.has_alias = True
         self.address = f"{self.account.owner}.{self.fault.choice}@{self.accounts.domain}"
         self.details["text"] = f"{self.account.owner} to {self.address}"
 
@@ -273,9 +282,7 @@ class NewOwner(Playbook):
     """An account is removed, and its address is given to another person on the same seat."""
 
     def prepare(self) -> None:
-        # An account with an alias cannot simply be removed.
-        never_renamed = [account for account in self.accounts.current if "." not in account.address.split("@")[0]]
-        self.former = self.rng.choice(never_renamed or self.accounts.current)
+        self.former = self.rng.choice([account for account in self.accounts.current if not account.has_alias])
         self.heir = Account(f"user{len(self.accounts.all) + 1}", self.former.address, self.former.seat)
         self.details["text"] = f"{self.former.address} from {self.former.owner} to {self.heir.owner}"
         # Mail that is still queued for the address would rightly reach the new owner.
@@ -294,11 +301,12 @@ class NewOwner(Playbook):
 
     def heal(self) -> None:
         super().heal()
-        self.heir.mailbox = sql(database_leader(self.lab), f"SELECT mailbox FROM mail.accounts WHERE address = '{self.heir.address}'")
+        self.heir.mailbox = sql(database_leader(self.lab),
+                                f"SELECT mailbox FROM mail.accounts WHERE address = '{self.heir.address}'")
 
 
 INJECTORS: dict[str, type[Injector]] = {
     **dict.fromkeys(DAEMON_KINDS, Daemon), "link-cut": LinkCut, "node-isolated": Isolated, "database-lag": DatabaseLag,
-    "node-frozen": Frozen, "power-cut": PowerCut, "power-cut-all": PowerCut, "empty-disk": EmptyDisk, "rollback": Rollback,
-    "files-removed": FilesRemoved, "disk-full": DiskFull, "maintenance": Maintenance, "account-moved": AccountMoved,
-    "account-renamed": AccountRenamed, "new-owner": NewOwner}
+    "node-frozen": Frozen, "power-cut": PowerCut, "power-cut-all": PowerCut, "empty-disk": EmptyDisk,
+    "rollback": Rollback, "files-removed": FilesRemoved, "disk-full": DiskFull, "maintenance": Maintenance,
+    "account-moved": AccountMoved, "account-renamed": AccountRenamed, "new-owner": NewOwner}

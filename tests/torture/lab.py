@@ -30,7 +30,8 @@ def run(*command: str, stdin: str = "", timeout: float = 120, check: bool = True
     except subprocess.TimeoutExpired:
         result = subprocess.CompletedProcess(command, 124, "", f"no answer within {timeout} s")
     if check and result.returncode:
-        raise LabError(f"{' '.join(command)[:300]}: exit code {result.returncode}: {(result.stdout + result.stderr)[-1500:]}")
+        output = (result.stdout + result.stderr)[-1500:]
+        raise LabError(f"{' '.join(command)[:300]}: exit code {result.returncode}: {output}")
     return result
 
 
@@ -72,11 +73,12 @@ class Node:
 
     def run(self, *command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> str:
         """Standard output of a command."""
-        return run(*self.enter(), *command, stdin=stdin, timeout=timeout, check=check).stdout
+        return run(*self.enter(), "timeout", str(timeout), *command, stdin=stdin, timeout=timeout + 5,
+                   check=check).stdout
 
     def failure_of(self, *command: str, timeout: float = 120) -> str:
         """What a command says if it fails; empty if it succeeds."""
-        result = run(*self.enter(), *command, timeout=timeout, check=False)
+        result = run(*self.enter(), "timeout", str(timeout), *command, timeout=timeout + 5, check=False)
         output = (result.stdout + result.stderr).strip()[-1000:]
         return f"{self.name}: {output or f'exit code {result.returncode}'}" if result.returncode else ""
 
@@ -130,9 +132,10 @@ class Lab:
             raise LabError(f"found no lab {self.name!r} with a node `outside`; run `make lab` first")
         self.nodes = dict(zip(names, in_parallel(lambda name: Node(self.name, name), names), strict=True))
         self.outside = self.nodes["outside"]
-        self.mailservers = [node for node in self.nodes.values() if (node.layer / "etc/ha-mail/replicator.json").exists()]
+        self.mailservers = [node for node in self.nodes.values()
+                            if (node.layer / "etc/ha-mail/replicator.json").exists()]
         if len(self.mailservers) < 2:
-            raise LabError(f"lab {self.name!r} has no replicated mail store; use the lab of `make lab` without LAYOUT=shared")
+            raise LabError(f"lab {self.name!r} has no replicated mail store; use one made by plain `make lab`")
         settings = json.loads((self.mailservers[0].layer / "etc/ha-mail/replicator.json").read_text())
         self.seats: dict[str, list[str]] = settings["seats"]
         self.further: list[str] = sorted(settings["further"])

@@ -8,8 +8,9 @@ HEADER = "X-Torture"
 RECENTLY_DELETED = "Recently deleted"
 STANDARD_FOLDERS = ("INBOX", "Archive", "Drafts", "Junk", "Sent", "Trash", RECENTLY_DELETED)
 # Names that have been taken for options, patterns, lock files, line ends or paths. {} is a serial number.
-AWKWARD_NAMES = ("plain{}", "two words {}", "-Old{}", "*Tax{}", "100%{}", "yarn{}.lock", "Entwürfe{}", "受信{}", "R&D{}",
-                 'say "{}"', "back\\slash{}", "line\u2028end{}", "it's $(x{})", ".hidden{}", "u.{}", "Projects/p{}")
+AWKWARD_NAMES = ("plain{}", "two words {}", "-Old{}", "*Tax{}", "100%{}", "yarn{}.lock", "Entwürfe{}", "受信{}",
+                 "R&D{}", 'say "{}"', "back\\slash{}", "line\u2028end{}", "it's $(x{})", ".hidden{}", "u.{}",
+                 "Projects/p{}")
 
 
 def owner_of(token: str) -> str:

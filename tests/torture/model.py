@@ -57,6 +57,8 @@ class Model:
         acknowledged = operation["outcome"] == "ok"
         lasting = acknowledged and not self.exceptions.unreplicated(operation)
         folder_lasting = acknowledged and not self.exceptions.diverged(operation)
+        if self.exceptions.diverged(operation):
+            self._allow_other_copy(operation)
         if name in ("create", "delete"):
             self._set("folder", operation["folder"], True if name == "create" else None, folder_lasting)
         elif name == "rename":
@@ -71,6 +73,16 @@ class Model:
                 self._set("script", script, text, lasting)
             if "active" in operation:
                 self._set("active", "", operation["active"], lasting)
+
+    def _allow_other_copy(self, operation: Record) -> None:
+        """The other copy may have deleted or renamed a folder that this operation uses."""
+        if operation["op"] in ("append", "copy", "move"):
+            self._set("folder", operation["to"], True, certain=False)
+        elif operation["op"] in ("rename", "delete"):
+            affected = {self.first_name.get(name, name) for name in operation.get("names", [operation.get("folder")])}
+            for name, first_name in self.first_name.items():
+                if first_name in affected:
+                    self._set("folder", name, None, certain=False)
 
     def _set(self, kind: str, name: str, value: Any, certain: bool) -> None:
         self.settings[kind, name] = {value} if certain else self.settings[kind, name] | {value}

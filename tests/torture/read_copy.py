@@ -13,7 +13,8 @@ def read_files(home: pathlib.Path) -> dict[str, Any]:
     """What is on disk, read without Dovecot, whose index may list what is gone and hide what is there."""
     root, folders = home / "mail/mailboxes", {}
     for directory in root.rglob("dbox-Mails"):
-        contents = {int(file.suffix[1:]): file.read_bytes() for file in directory.glob("u.*") if file.suffix[1:].isdigit()}
+        contents = {int(file.suffix[1:]): file.read_bytes()
+                    for file in directory.glob("u.*") if file.suffix[1:].isdigit()}
         folders[str(directory.parent.relative_to(root))] = [
             {"token": messages.token_in(raw), "uid": uid, "intact": messages.is_intact(raw)}
             for uid, raw in sorted(contents.items())]

@@ -66,15 +66,12 @@ class Run:
             return sorted(serving) == sorted(self.lab.seats)
 
         wait_until(all_served, self.recovery_seconds, "one mailserver serves each seat")
-        if self.needs_scrub:
-            self.needs_scrub = False
-            self.scrub()
+        # A replicator without epochs has no scrub. The first scrub may miss a copy that is still catching up.
+        if self.needs_scrub and any("epoch" in state for seats in self.statuses() for state in seats.values()):
+            for command in (["scrub"], ["wait", "20"], ["scrub"]):
+                self.until_success(REPLICATOR, *command)
+        self.needs_scrub = False
         self.until_success(REPLICATOR, "wait", "20")
-
-    def scrub(self) -> None:
-        """Have the copies read and repaired now, where the replicator can do that."""
-        if "scrub" in self.lab.mailservers[0].run("sh", "-c", f"{REPLICATOR} --help 2>&1", check=False):
-            self.until_success(REPLICATOR, "scrub")
 
     def recover(self) -> None:
         """Close the window of the faults so far."""
@@ -107,8 +104,8 @@ class Run:
         try:
             injector.inject()
         finally:
-            self.note("fault", f"{fault} {injector.details.get('text', '')}", kind=fault.kind, time=began, done=time.time(),
-                      degraded=degraded, owners=owners, tokens=injector.details.pop("tokens", []))
+            self.note("fault", f"{fault} {injector.details.pop('text', '')}", kind=fault.kind, time=began,
+                      done=time.time(), degraded=degraded, owners=owners, **injector.details)
             injector.details.clear()
 
     def play(self, steps: list[schedule.Step]) -> None:
@@ -154,7 +151,8 @@ class Run:
         holders = [self.lab.nodes[name] for name in dict.fromkeys(self.lab.seats[account.seat] + self.lab.further)
                    if name in self.lab.nodes]
         # Files first: Dovecot may rebuild an index that it finds damaged, and so hide the damage.
-        files = {f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}") for node in holders}
+        files = {f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}")
+                 for node in holders}
         if account.removed:
             return files
         return {"client": read(self.lab.outside, "read_client", stdin=self.accounts.settings(account)), **files,

@@ -228,7 +228,7 @@ class User:
                 sieve.command(command)
 
     def send(self, submission: bool) -> None:
-        """Send a message to this user. A failed one is never repeated, so any second instance is the service's doing."""
+        """Send a message to this user. A failed one is never repeated, so a duplicate is the service's doing."""
         address, token = self.account.address, self.new_token()
         with contextlib.closing(self.account.smtp(submission)) as smtp:
             if smtp.mail(address if submission else "sender@foreign.test")[0] != 250 or smtp.rcpt(address)[0] != 250:

@@ -16,7 +16,8 @@ def test_the_seed_decides():
 
 
 def test_every_kind_is_drawn_and_can_be_injected():
-    assert {step.fault.kind for steps in rounds(1, 45) for step in steps} == set(schedule.KINDS) == set(faults.INJECTORS)
+    drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
+    assert drawn == set(schedule.KINDS) == set(faults.INJECTORS)
 
 
 def test_kinds_can_be_restricted():

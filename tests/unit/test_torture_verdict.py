@@ -1,4 +1,4 @@
-"""The model and the verdict of `make torture`: each kind of defect is caught, and each exception holds only where stated."""
+"""The verdict of `make torture`: each kind of defect is caught, and each exception holds only where stated."""
 
 import pytest
 
@@ -110,7 +110,8 @@ def test_a_message_may_be_lost_only_with_its_only_disk(name, at, events, expecte
 
 
 @pytest.mark.parametrize(("at", "fault", "expected"), [
-    (98, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}), (105, "maintenance", {"flags"})])
+    (98, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}),
+    (105, "maintenance", {"flags"})])
 def test_flags_may_be_lost_only_around_an_unplanned_failover(at, fault, expected):
     history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
     assert kinds(history, view({"INBOX": [M]}), window(fault)) == expected
@@ -145,3 +146,12 @@ def test_a_damaged_body_is_noticed():
     raw = b"\x01\x02N 0000\nReceived: here\n" + messages.compose(M)
     assert messages.token_in(raw) == M and messages.is_intact(raw)
     assert not messages.is_intact(raw[:-8])
+
+
+@pytest.mark.parametrize(("faults", "at", "expected"), [
+    (("rollback", "power-cut"), 70, set()), (("rollback", "power-cut"), 20, {"flags"}), (("rollback",), 70, {"flags"})])
+def test_flags_since_a_snapshot_may_be_lost_only_if_it_may_have_served(faults, at, expected):
+    events = window(*faults)
+    events[1]["snapshot"] = 60
+    history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
+    assert kinds(history, view({"INBOX": [M]}), events) == expected
