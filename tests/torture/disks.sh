@@ -80,6 +80,8 @@ detach() {
             nsenter --target "$pid" --mount umount --lazy $mail $postfix $journal $state/queue || true
         fi
     done
+    # chrony mounts /var/spool over itself, which hides its copy of the queue's mount from umount.
+    [ ! -e "$queue_image" ] || systemctl try-restart chrony
     if mountpoint -q $mail && [ -e "$mail_image" ]; then
         echo "$mail is still mounted, expected it unmounted; run this again" >&2
         exit 1

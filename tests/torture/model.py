@@ -60,11 +60,12 @@ class Model:
         if self.exceptions.diverged(operation):
             self._allow_other_copy(operation)
         if name in ("create", "delete"):
-            self._set("folder", operation["folder"], True if name == "create" else None, folder_lasting)
+            returns = name == "delete" and self._may_return(operation, operation["folder"])
+            self._set("folder", operation["folder"], True if name == "create" else None, folder_lasting and not returns)
         elif name == "rename":
             for old, new in operation["names"].items():
                 self.first_name[new] = self.first_name.get(old, old)
-                self._set("folder", old, None, folder_lasting)
+                self._set("folder", old, None, folder_lasting and not self._may_return(operation, old))
                 self._set("folder", new, True, folder_lasting)
         elif name == "subscribe":
             self._set("subscription", operation["folder"], operation["value"] or None, lasting)
@@ -73,6 +74,11 @@ class Model:
                 self._set("script", script, text, lasting)
             if "active" in operation:
                 self._set("active", "", operation["active"], lasting)
+
+    def _may_return(self, operation: Record, name: str) -> bool:
+        """Whether a former primary may bring a folder back, with a message that it stored without answering."""
+        return not self.exceptions.is_calm(operation) and any(
+            instances.most > instances.least for instances in self.folder(name).values())
 
     def _allow_other_copy(self, operation: Record) -> None:
         """The other copy may have deleted or renamed a folder that this operation uses."""

@@ -14,7 +14,7 @@ from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
 from .results import Results
 
 WARM_UP_SECONDS = 8
-VERDICT_ATTEMPTS = 4
+VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
 
 
 class Run:
@@ -177,7 +177,7 @@ class Run:
                 return
             previous = views
             self.note("rereading", "the views differ from the model")
-            time.sleep(10)
+            time.sleep(REREAD_SECONDS)
 
     def clean_up(self, keep_disks: bool) -> None:
         """Leave the lab as `make lab` made it."""

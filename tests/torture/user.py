@@ -181,8 +181,9 @@ class User:
         inbox = self.rng.random() < 0.2 and len(own) <= MAX_OWN_FOLDERS
         old, new = "INBOX" if inbox else self.rng.choice(own), self.new_folder_name()
         names = {name: new + name.removeprefix(old) for name in imap.folders() if f"{name}/".startswith(f"{old}/")}
-        with self.operation("rename", folder=old, names=names):
-            imap.ok(imap.rename(quote(old), quote(new)))
+        if self.abandoned_folders.isdisjoint(names):
+            with self.operation("rename", folder=old, names=names):
+                imap.ok(imap.rename(quote(old), quote(new)))
 
     def subscribe(self, imap: Imap) -> None:
         """Subscribe to a folder, or end a subscription."""

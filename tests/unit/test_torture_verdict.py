@@ -155,3 +155,10 @@ def test_flags_since_a_snapshot_may_be_lost_only_if_it_may_have_served(faults, a
     events[1]["snapshot"] = 60
     history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
     assert kinds(history, view({"INBOX": [M]}), events) == expected
+
+
+def test_a_deleted_folder_may_return_after_a_power_cut_only_with_an_unanswered_message():
+    history = [STORED, op("create", 2, folder="a"), op("delete", 110, folder="a")]
+    assert kinds(history, view({"INBOX": [M], "a": []}), window("power-cut")) == {"folder"}
+    history.append(op("append", 100, N, to="a", outcome="unknown"))
+    assert kinds(history, view({"INBOX": [M], "a": [N]}), window("power-cut")) == set()
