@@ -11,8 +11,7 @@ import types
 import pytest
 from ha_mail import Problem
 from ha_mail_replicator import seats, settings, stores
-from ha_mail_replicator.accounts import Accounts
-from ha_mail_replicator.mailboxes import Place
+from ha_mail_replicator.directory import Place, Placement
 
 ANNA = "example.org/anna"
 
@@ -97,7 +96,7 @@ def fixture_program(tmp_path, monkeypatch, load):
     monkeypatch.setattr(program.settings, "read", lambda: said)
     monkeypatch.setattr(program.directory, "places", lambda: known)
     monkeypatch.setattr(program.pwd, "getpwnam", lambda _name: types.SimpleNamespace(pw_uid=os.getuid(), pw_gid=os.getgid()))
-    monkeypatch.setattr(seats, "served", lambda _folder, seat: (seat == "seat01", 0.0))
+    monkeypatch.setattr(seats, "read_vrrp", lambda _folder, seat: ("MASTER", 1.0) if seat == "seat01" else ("BACKUP", 0.0))
     for number, one in enumerate(known):
         work(tmp_path / ("own" if one.moved else "shared") / one.mailbox, random.Random(number), number)
 
@@ -132,10 +131,10 @@ def test_the_list_is_what_end_sessions_takes(program, capsys):
 
 
 def test_the_replicator_hears_of_who_has_arrived():
-    known = {"anna@example.org": "seat01"}
-    accounts = Accounts(lambda: dict(known), arriving=True)
-    accounts.refresh(0)
-    assert accounts.moved == set(), "at the start all are compared anyway"
-    known["ben@example.org"] = "seat02"
-    accounts.refresh(0)
-    assert accounts.moved == {"ben@example.org"}
+    known, arrived = {"example.org/anna": "seat01"}, []
+    placement = Placement(lambda: dict(known), arrived.append)
+    placement.refresh(0)
+    assert arrived == [], "at the start all are compared anyway"
+    known["example.org/ben"] = "seat02"
+    placement.refresh(0)
+    assert arrived == ["example.org/ben"]

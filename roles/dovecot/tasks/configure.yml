@@ -22,6 +22,16 @@
         mode: '0600'
       no_log: true
 
+    # Each session loads it, so a change needs no reload.
+    - name: Install the hook of the replicator
+      ansible.builtin.template:
+        src: replicator.lua.j2
+        dest: /etc/dovecot/replicator.lua
+        owner: root
+        group: root
+        mode: '0644'
+      when: dovecot_replicator_port > 0
+
     - name: Configure how others hear of changes
       ansible.builtin.template:
         src: replicator.conf.j2

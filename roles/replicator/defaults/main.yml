@@ -1,3 +1,5 @@
 replicator_shared_path: ''
-replicator_packages: [stunnel4, socat, python3-psycopg2]
+replicator_packages: [stunnel4, python3-psycopg2]
 replicator_workers: 4
+replicator_boot_wait: 60
+replicator_scrub_days: 7

@@ -1,9 +1,9 @@
 argument_specs:
   main:
-    short_description: A second copy of every mailbox, some milliseconds behind
+    short_description: A replica of every mailbox, and the election of each seat's primary
     description:
-      - Hears from Dovecot which mailbox has changed, and has Dovecot bring the change to the other holder of the seat.
-      - Tells keepalived whether this node may take a seat back.
+      - Copies the changes of each mailbox from the primary of its seat to the other holder, and makes writes wait for that.
+      - Decides which holder serves a seat, and tells keepalived.
     author: [ha-mail]
     options:
       replicator_members:
@@ -38,6 +38,9 @@ argument_specs:
             type: str
             required: true
             description: Name of the seat, as keepalived and the directory have it.
+          address:
+            type: str
+            description: Address of the seat.
           holders:
             type: list
             elements: str
@@ -73,12 +76,21 @@ argument_specs:
         description: Port where mailservers bring each other changes. Only who has a certificate of a mailserver gets in.
       replicator_questions_port:
         type: int
-        required: true
-        description: Port where they compare their copies.
+        description: Not used any more.
       replicator_packages:
         type: list
         elements: str
         description: Debian packages.
       replicator_workers:
         type: int
-        description: Changes that are brought to one mailserver at a time.
+        description: Syncs to one mail server at a time. Half of them may be comparisons of whole mailboxes.
+      replicator_sync_timeout:
+        type: float
+        required: true
+        description: Seconds for which a write waits for the replica before the primary goes on alone. With 0 no write waits.
+      replicator_boot_wait:
+        type: int
+        description: Seconds for which a node that has just booted waits for a silent holder, which may have the newer copy.
+      replicator_scrub_days:
+        type: int
+        description: Days after which the files of a mailbox are read again on all copies.

@@ -20,6 +20,14 @@
     group: root
     mode: '0755'
 
+# One task for each file would take a minute on a slow control node, so only those that differ are copied.
+- name: Compare the installed modules
+  ansible.builtin.find:
+    paths: /usr/local/lib/ha-mail/ha_mail_replicator
+    patterns: '*.py'
+    get_checksum: true
+  register: __replicator_installed
+
 - name: Install the package
   ansible.builtin.copy:
     src: "{{ item }}"
@@ -31,6 +39,14 @@
   loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/ha_mail_replicator/*.py') | sort }}"
   loop_control:
     label: "{{ item | basename }}"
+  when: >-
+    ['/usr/local/lib/ha-mail/ha_mail_replicator/' ~ item | basename, lookup('ansible.builtin.file', item, rstrip=false) | checksum]
+    not in __replicator_installed.files | map(attribute='path') | zip(__replicator_installed.files | map(attribute='checksum')) | map('list')
+
+- name: Remove the modules of the previous release
+  ansible.builtin.command:
+    argv: "{{ ['rm', '-f'] + __replicator_old_modules | map('regex_replace', '^', '/usr/local/lib/ha-mail/ha_mail_replicator/') | list }}"
+    removes: /usr/local/lib/ha-mail/ha_mail_replicator/waiting.py
 
 - name: Install the programs
   ansible.builtin.copy:

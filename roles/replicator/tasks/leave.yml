@@ -1,4 +1,4 @@
-- name: Remove the mailboxes that other mailservers have now
+- name: Retire the copies of mailboxes that both new holders have
   ansible.builtin.command:
     argv: [/usr/local/lib/ha-mail/replicator, leave]
     stdin: "{{ __replicator_about }}"

@@ -6,14 +6,12 @@ __replicator_settings:
   port: "{{ replicator_port }}"
   workers: "{{ replicator_workers }}"
   witnesses: "{{ replicator_witnesses | product([replicator_witness_port]) }}"
+  members: "{{ __replicator_peers | map(attribute='name') | list }}"
+  sync_timeout_seconds: "{{ replicator_sync_timeout | float }}"
+  boot_wait_seconds: "{{ replicator_boot_wait | int }}"
+  scrub_days: "{{ replicator_scrub_days | int }}"
   mark: "{{ replicator_mail_path }}/.copy"
   shared: "{{ replicator_shared_path }}"
   further: "{{ replicator_seats | selectattr('further_copies', 'defined') | items2dict(key_name='name', value_name='further_copies') }}"
-# As this node was set up last; nothing on a new one.
-__replicator_before: "{{ __replicator_present.content | default('e30=') | b64decode | from_json }}"
-__replicator_held: "{{ __replicator_before.seats | default({}) }}"
-__replicator_moves: >-
-  {{ __replicator_held != {}
-     and (__replicator_held != __replicator_settings.seats or __replicator_before.further | default({}) != __replicator_settings.further) }}
-# Seconds without progress.
-__replicator_patience: 300
+# waiting.py goes last: it tells that the others may be there.
+__replicator_old_modules: [accounts.py, answers.py, dovecot.py, further.py, mailboxes.py, memory.py, peer.py, whole.py, waiting.py]

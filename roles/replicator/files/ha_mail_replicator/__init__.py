@@ -1,1 +1,1 @@
-"""Keeps two copies of every mailbox the same, by Dovecot's own dsync."""
+"""Replicates mailboxes from the primary of a seat to its other copies. The role's README has the design."""

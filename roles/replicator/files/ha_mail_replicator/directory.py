@@ -1,57 +1,83 @@
-"""Asking the directory. Any database will do, the replica on this node first."""
+"""Which mailbox belongs to which seat, from the directory database."""
 
 from __future__ import annotations
 
 import os
-from typing import Any
+import threading
+import time
+from collections.abc import Callable
+from typing import NamedTuple
 
-import psycopg2
 from ha_mail import Problem
 
-from ha_mail_replicator.mailboxes import Place
+from ha_mail_replicator import log
 
-# How it is reached (role dovecot).
 os.environ.setdefault("PGSERVICEFILE", "/etc/ha-mail/pg_service.conf")
 
+# With disabled accounts, and with what removed accounts left.
+QUERY = "SELECT mailbox, address, seat_name, moved, active FROM mail.stored_mailboxes WHERE seat_name IS NOT NULL"
+LEADER, ANY_DATABASE = "mail", "mail-any"
 
-# With disabled accounts, and with what removed ones left (mail.name_of_kept).
-QUESTION = "SELECT {} FROM mail.stored_mailboxes WHERE seat_name IS NOT NULL"
+
+class Place(NamedTuple):
+    """Where the directory has a mailbox."""
+
+    mailbox: str  # its id, and its path below the root of the store
+    address: str
+    seat: str
+    moved: bool = True  # whether migrate-store.yml has moved it from a shared store
+    active: bool = True  # whether the user may log in
 
 
-def _ask(columns: str, service: str = "mail-any") -> list[tuple[Any, ...]]:
-    """These columns of all mailboxes."""
+def places(service: str = LEADER) -> list[Place]:
+    """All mailboxes. A replica of the database may not know the latest changes.
+
+    :raises Problem: no database answers
+    """
+    import psycopg2  # noqa: PLC0415 - most commands need no database, and the import takes 0.1 s
+
     try:
-        link = psycopg2.connect(f"service={service}")
+        connection = psycopg2.connect(f"service={service} tcp_user_timeout=10000 options=-cstatement_timeout=30s")
         try:
-            with link.cursor() as cursor:
-                cursor.execute(QUESTION.format(columns))
-                rows: list[tuple[Any, ...]] = cursor.fetchall()
-                return rows
+            with connection.cursor() as cursor:
+                cursor.execute(QUERY)
+                return sorted(Place(*row) for row in cursor)
         finally:
-            link.close()
+            connection.close()
     except psycopg2.Error as error:
         raise Problem(f"no database answers: {' '.join(str(error).split())}") from None
 
 
-def seats() -> dict[str, str]:
-    """{who has a mailbox: his seat}.
+class Placement:
+    """``{mailbox: seat}``. While no database answers, the last list stays in use."""
 
-    :raises Problem: no database answers
-    """
-    return dict(_ask("address, seat_name"))
+    def __init__(self, query: Callable[[], dict[str, str]], on_change: Callable[[str], None]) -> None:
+        """:param on_change: called with each mailbox that is new or has another seat"""
+        self._query, self._on_change = query, on_change
+        self._lock = threading.Lock()
+        self.seats: dict[str, str] = {}
+        self.loaded = self._failing = False
+        self._read_at = float("-inf")
 
+    def refresh(self, max_age_seconds: float) -> bool:
+        """Read the list unless it is new enough, and return whether there is one."""
+        requested = time.monotonic()
+        with self._lock:
+            if requested - self._read_at > max_age_seconds:
+                started = time.monotonic()
+                try:
+                    seats = self._query()
+                except Problem as problem:
+                    if not self._failing:
+                        log.warning(f"the list of mailboxes cannot be updated: {problem}")
+                    self._failing = True
+                    return self.loaded
+                changed = [name for name, seat in seats.items() if self.loaded and self.seats.get(name) != seat]
+                self.seats, self.loaded, self._failing, self._read_at = seats, True, False, started
+                for name in changed:
+                    self._on_change(name)
+        return self.loaded
 
-def seats_of_moved() -> dict[str, str]:
-    """As :func:`seats`, without those whose mailboxes all mailservers share.
-
-    :raises Problem: no database answers
-    """
-    return {address: seat for address, seat, moved in _ask("address, seat_name, moved") if moved}
-
-
-def places() -> list[Place]:
-    """Where each mailbox lies, as the leader has it: another database may not have heard of a move.
-
-    :raises Problem: the leader does not answer
-    """
-    return sorted(Place(*row) for row in _ask("mailbox, address, seat_name, moved, active", "mail"))
+    def of_seat(self, seat: str) -> list[str]:
+        """The mailboxes of a seat."""
+        return [name for name, its_seat in self.seats.items() if its_seat == seat]

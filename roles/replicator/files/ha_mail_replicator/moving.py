@@ -1,103 +1,111 @@
-"""Mailboxes that get other mailservers: with an account that gets another seat, or with a seat when a mailserver comes or goes.
-
-Accounts that get another seat are paused meanwhile: nobody reads or writes.
-
-An account is an entry of what mail.ha.mail_directory returns as disturbed: {address, mailbox, new_address, seat}, with the seat that it gets.
-"""
+"""Mailboxes that get other nodes: with an account that gets another seat, or with a seat that gets other holders."""
 
 from __future__ import annotations
 
 import os
-import shutil
 import time
-from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
 
 from ha_mail import Problem
 
-from ha_mail_replicator import mailboxes
-from ha_mail_replicator.accounts import Accounts
-from ha_mail_replicator.dovecot import Dovecot, Failure
-from ha_mail_replicator.settings import Settings
+from ha_mail_replicator import disk, opening, quarantine
+from ha_mail_replicator.mailbox import Mailbox
+from ha_mail_replicator.observe import authority_of, observe
+from ha_mail_replicator.quarantine import Kept
 
-Account = dict[str, str]
-# Seconds. A mailbox that is older could bring back what was deleted since.
-LATELY = 86400
+if TYPE_CHECKING:
+    from ha_mail_replicator.service import Service
 
-
-def coming(settings: Settings, accounts: Accounts, disturbed: Iterable[Account]) -> list[tuple[str, list[str]]]:
-    """Accounts whose mailboxes this node is to have and has not: [(address, who has it)]."""
-    found = []
-    for account in disturbed:
-        old = settings.seats.get(accounts.seat_of(account["address"]), [])
-        new = settings.seats.get(account["seat"], [])
-        if old and settings.node in new and settings.node not in old:
-            found.append((account["address"], old))
-    return found
+PRIMARY_WAIT_SECONDS = 10
+VERIFY_BATCH = 50
 
 
-def take(settings: Settings, accounts: Accounts, disturbed: Iterable[Account]) -> list[str]:
-    """Fetch these mailboxes, before the directory has the new seat -> whose they are.
-
-    What this node still had of them goes: it may be years old, and what was deleted since would come back.
-
-    :raises Problem: neither of those who have one answers
-    """
-    here, taken = Dovecot(settings.dovecot), []
-    for address, donors in coming(settings, accounts, disturbed):
-        answered, words = 0, ""
-        for donor in donors:
-            # The first one's copy exactly as it is, and then what only the other one has.
-            one_way = {} if answered else {"reverseSync": True}
-            try:
-                here.ask("sync" if answered else "backup", mailboxes.LONG, user=address, destination=[f"tcp:{settings.tunnels}/{donor}"], fullSync=True,
-                         lockTimeout=mailboxes.LOCK, timeout=mailboxes.LONG, **one_way)
-                answered += 1
-            except Failure as failure:
-                words = str(failure)
-        if not answered:
-            raise Problem(f"the mailbox of {address} is on {' and '.join(donors)}, and neither gives it: {words}")
-        taken.append(address)
-    return taken
+def push(service: Service, mailbox: str, seat: str, target: str) -> None:
+    """On the primary: make any node's copy of a mailbox equal to ours, after taking over what only that one has."""
+    service.placement.refresh(0)
+    if service.has_moved(mailbox, seat):
+        raise Problem(f"{service.settings.node} has {mailbox} at another seat than {seat}; its database lags")
+    if target != service.settings.node:
+        service.sync(mailbox, seat, target, compare=True)
 
 
-def leave(settings: Settings, store: str, disturbed: Iterable[Account]) -> list[str]:
-    """Remove the mailboxes that others have now -> their names."""
-    left = []
-    for account in disturbed:
-        place = os.path.join(store, account["mailbox"])
-        if account["seat"] and not settings.keeps(account["seat"]) and os.path.isdir(place):
-            shutil.rmtree(place)
-            left.append(account["mailbox"])
-    return left
+def _ask_primary_to_push(service: Service, mailbox: str, seat: str, target: str) -> None:
+    deadline = time.monotonic() + PRIMARY_WAIT_SECONDS
+    while not (primary := service.seats.primary_of(seat)):
+        if time.monotonic() > deadline:
+            raise Problem(f"{mailbox} is on {' and '.join(service.settings.seats[seat])}, and neither answers as the "
+                          f"primary of {seat}. Run this again when \"replicator status\" shows one")
+        time.sleep(0.2)
+    arguments = {"mailbox": mailbox, "seat": seat, "target": target}
+    if primary == service.settings.node:
+        push(service, **arguments)
+    else:
+        service.links[primary].member.client.call("push", arguments, timeout=None)
 
 
-def _changed(path: str) -> float:
-    """When anything in a mailbox was changed last: Dovecot's indexes have it all."""
-    return max((os.stat(os.path.join(folder, name)).st_mtime for folder, _folders, names in os.walk(path) for name in names
-                if name.startswith("dovecot.")), default=0.0)
+def take(service: Service, mailbox: str, new_seat: str) -> bool:
+    """Get a mailbox from its primary before the directory gives it a seat of this node; whether that was needed."""
+    if service.settings.node not in service.settings.seats.get(new_seat, []):
+        return False
+    if not service.placement.refresh(0):
+        raise Problem(f"no database answers, so the present seat of {mailbox} is not known")
+    seat = service.placement.seats.get(mailbox, new_seat)
+    if seat == new_seat or seat not in service.settings.seats:
+        return False
+    _ask_primary_to_push(service, mailbox, seat, service.settings.node)
+    return True
 
 
-def tidy(settings: Settings, store: str, places: Iterable[mailboxes.Place]) -> list[str]:
-    """Remove what this node still has of seats that others hold -> the names of the mailboxes. For when both holders are known to have all of it.
+def hand_in(service: Service, mailbox: str, seat: str) -> None:
+    """Give the holders what only this copy has: messages, deletions, folders and Sieve scripts."""
+    for target in (service.settings.node, *service.settings.seats[seat]):
+        _ask_primary_to_push(service, mailbox, seat, target)
 
-    Should such a seat come back one day, old mailboxes would bring back what was deleted since. So what has not changed lately just goes. The rest may have
-    been served here until keepalived gave the seat to the others, and goes to them first.
 
-    :param places: all mailboxes
-    :raises Problem: one cannot be brought to them. It stays
-    """
-    here, left = Dovecot(settings.dovecot), []
-    for place in sorted(places):
-        path = os.path.join(store, place.mailbox)
-        if place.seat not in settings.seats or settings.keeps(place.seat) or not os.path.isdir(path):
-            continue
-        for holder in settings.seats[place.seat] if time.time() - _changed(path) < LATELY else ():
-            try:
-                _state, different = mailboxes.make_same(here, Dovecot(f"{settings.tunnels}/{holder}-http"), f"tcp:{settings.tunnels}/{holder}", place.address)
-            except Failure as failure:
-                raise Problem(f"the mailbox of {place.address} is to go from here, and cannot be compared with that on {holder}: {failure}") from failure
-            if different:
-                raise Problem(f"the mailbox of {place.address} is to go from here, and differs from that on {holder} in {', '.join(different)}.")
-        shutil.rmtree(path)
-        left.append(place.mailbox)
-    return left
+def _inventory(copy: Mailbox) -> tuple[list[Kept], str]:
+    """Every message of this copy, and a digest that changes if any does."""
+    with copy.locked():
+        authority = authority_of(copy)
+        observe(copy, authority, full=True)
+        opening.set_strays_aside(copy, authority)
+        for name, guid in copy.unreadable.items():
+            quarantine.keep(copy, guid, name, copy.home.uids(name))
+        folders = copy.catalog.folders()
+        entries = [Kept("", folders[row.folder].name, row.folder, row.uid, row.guid, row.id, 0, [], [])
+                   for row in copy.catalog.rows("1") if row[:2] not in copy.missing]
+        return entries + quarantine.entries(copy.home), copy.home.scan().digest()
+
+
+def _lacking(service: Service, mailbox: str, holder: str, entries: list[Kept]) -> int:
+    requests: list[dict[str, Any]] = [{"mailbox": mailbox, "entries": entries[start:start + VERIFY_BATCH]}
+                                      for start in range(0, len(entries), VERIFY_BATCH)]
+    return sum(service.links[holder].member.client.call("lacking", request)[0] for request in requests)
+
+
+def retire(service: Service, mailbox: str, seat: str) -> bool:
+    """Rename this node's copy away once both holders have read each of its messages; whether there was one."""
+    settings = service.settings
+    service.placement.refresh(0)
+    if seat not in settings.seats or settings.node in settings.keepers(seat):
+        return False
+    with service.store.use(mailbox) as copy:
+        if not os.path.isdir(copy.home.path):
+            return False
+        if service.seats.primary_of(seat) == settings.node:
+            raise Problem(f"{settings.node} is still the primary of {seat}, so {mailbox} stays here")
+        service.sessions.end_mailbox(mailbox)
+        hand_in(service, mailbox, seat)
+        entries, digest = _inventory(copy)
+        for holder in settings.seats[seat]:
+            if count := _lacking(service, mailbox, holder, entries):
+                raise Problem(f"{holder} lacks {count} of the {len(entries)} messages that {mailbox} has on "
+                              f"{settings.node}, so it stays here. Run \"replicator scrub\" on the primary of {seat}")
+        with copy.locked():
+            if copy.home.scan().digest() != digest:
+                raise Problem(f"{mailbox} changed on {settings.node} while it was verified; run this again")
+            copy.close()
+            retired = f"{settings.root}/.replication/retired"
+            disk.make_directory(retired)
+            os.rename(copy.home.path, f"{retired}/{time.time_ns()}.{mailbox.replace('/', ':')}")
+            disk.sync(retired)
+    return True

@@ -1,283 +1,238 @@
-"""The service: hears of changes, has them copied, and compares whole seats where something may have been missed."""
+"""The service: connects the election, Dovecot's hook and the syncs. A thread that fails ends the process."""
 
 from __future__ import annotations
 
-import concurrent.futures
-import itertools
-import math
+import collections
+import contextlib
 import os
-import queue
 import signal
-import sys
 import threading
 import time
 import traceback
+from collections.abc import Callable, Iterator
+from typing import Any
 
-from ha_mail import Problem, files, sockets
+from ha_mail import Problem, files
 
-from ha_mail_replicator import mailboxes, seats
-from ha_mail_replicator.accounts import Accounts
-from ha_mail_replicator.dovecot import NO_USER, Dovecot, Failure
-from ha_mail_replicator.further import Further
-from ha_mail_replicator.memory import Memory
-from ha_mail_replicator.peer import Peer
-from ha_mail_replicator.seats import Progress, Seat
+from ha_mail_replicator import disk, hook_api, log, opening, peer_api, scrubber, wire
+from ha_mail_replicator.directory import Placement
+from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
+from ha_mail_replicator.home import Home
+from ha_mail_replicator.link import Link
+from ha_mail_replicator.mailbox import Mailbox, Store
+from ha_mail_replicator.membership import Member, Membership
+from ha_mail_replicator.observe import Authority, observe
+from ha_mail_replicator.replays import Replays
+from ha_mail_replicator.replica import Reply
+from ha_mail_replicator.seats import Seats
+from ha_mail_replicator.sessions import Sessions
 from ha_mail_replicator.settings import Settings
-from ha_mail_replicator.waiting import Change
+from ha_mail_replicator.sync import Host, Sync
 
-# Seconds between two looks at keepalived, and between two questions whether a peer is there.
-LOOK, ASK = 0.3, 1.0
-# Mailboxes that are compared at a time, for each peer; and seconds before what failed is tried again.
-COMPARED, LATER = 2, 5.0
-# Mailboxes that are lined up for that at once: each takes 2 kB while it waits.
-BATCH = 1000
-# Seconds after which a loop without work looks whether the service ends.
-TURN = 1.0
-# Hours after which a copy that nobody had reason to doubt is compared again.
-AGAIN = 24
+PLACEMENT_SECONDS = 20
+# ManageSieve has no hook after a command, so mailboxes with such a session are polled.
+SIEVE_POLL_SECONDS = 0.05
 
 
-class Replicator:
-    """All of it. Each loop runs in a thread of its own; the first that fails ends the service, which systemd then starts again."""
+class Service:
+    """One per mail server."""
 
-    def __init__(self, settings: Settings, accounts: Accounts, memory: Memory) -> None:
-        self.settings, self.accounts, self.memory = settings, accounts, memory
-        self.here = Dovecot(settings.dovecot)
-        self.copy = files.read_word(settings.mark)
-        if not self.copy:
-            raise Problem(f"{settings.mark} is not there, expected the mark of this node's copy. Is the disk of the mailboxes mounted? "
-                          "Where it is a new one, run site.yml with --tags mail_store.")
-        self.seats = {name: Seat(name, peer, filled=memory.filled(name, self.copy) or not peer, good=not peer) for name, peer in settings.peers().items()}
-        self.peers = {name: Peer(name, settings) for name in sorted(set(settings.peers().values()) - {""})}
-        self.further = {name: Further(name, settings, self.seats, accounts, memory)
-                        for name in sorted({name for seat in self.seats for name in settings.further.get(seat, [])})}
-        self.lock = threading.Lock()
-        self.different: dict[str, list[str]] = {}  # accounts whose copies differ whatever is done, and in which folders
-        self.cut_off = False
-        self.started = time.time()
-        self.ending = threading.Event()
+    def __init__(self, settings: Settings, query: Callable[[], dict[str, str]]) -> None:
+        """:param query: returns ``{mailbox: seat}``"""
+        mark = files.read_word(settings.mark)
+        if not mark:
+            raise Problem(f"{settings.mark} is not there, expected the mark of this node's mail disk. Is the disk "
+                          "mounted? If it is a new one, run site.yml with --tags mail_store.")
+        self.settings, self.stopping = settings, threading.Event()
+        self.instance = os.urandom(6).hex()
+        # Sessions that began under an earlier process go on using its secret.
+        previous = (disk.read(f"{settings.run}/hook") or b"").decode().split()
+        self.secret = previous[1] if previous[1:] else os.urandom(16).hex()
+        self.counters = collections.Counter[str]()
+        self.store, self.sessions = Store(settings.root), Sessions(settings.run)
+        self.placement = Placement(query, lambda mailbox: self.enqueue(mailbox, self.placement.seats[mailbox], True))
+        self.replays = Replays(f"{settings.state}/replays.json", f"{settings.run}/replays.json")
+        self.membership = Membership(settings, self._heard)
+        self.links = {name: Link(self, member) for name, member in self.membership.members.items()}
+        self.seats = Seats(self, mark)
 
-    # ---- changes
+    def _heard(self, member: Member) -> None:
+        """Most heartbeats change nothing, and can wait for the next tick."""
+        if any(state.role not in (Role.REPLICA, Role.PRIMARY) or (state.master_since and state.role is Role.REPLICA)
+               or (seat in member.states and member.states[seat].epoch != state.epoch)
+               for seat, state in self.seats.states.items()):
+            self.seats.wake.set()
 
-    def changed(self, user: str, full: bool = False) -> None:
-        """Dovecot tells that a mailbox has changed."""
-        if not self.accounts.known(user):
+    def targets(self, seat: str) -> list[Link]:
+        """The other copies of a seat, the holders last."""
+        return [self.links[name] for name in reversed(self.settings.keepers(seat)) if name in self.links]
+
+    def enqueue(self, mailbox: str, seat: str, compare: bool = False) -> None:
+        """Have a mailbox synced if this node is its primary."""
+        if seat in self.seats.states and self.seats.states[seat].role not in RECEIVING:
+            for link in self.targets(seat):
+                link.queue.add(mailbox, seat, compare)
+
+    def changed(self, mailbox: str, seat: str, wait: bool) -> None:
+        """Dovecot has committed a change, and answers its client when this returns."""
+        if self.seats.states[seat].role in RECEIVING:
+            primary = self.seats.primary_of(seat)
+            if wait and primary in self.links:
+                with contextlib.suppress(wire.Unavailable, wire.Failed):
+                    self.links[primary].member.client.call("touched", {"mailbox": mailbox, "seat": seat}, timeout=1)
             return
-        name = self.accounts.seat_of(user)
-        seat = self.seats.get(name)
-        if seat and seat.peer:
-            self.peers[seat.peer].waiting.changed(user, full)
-        elif not seat and name and seats.served(self.settings.vrrp, name)[0]:
-            # Others are to have this seat, and keepalived has not heard of it yet: both need what is stored here until then.
-            for holder in self.settings.seats.get(name, []):
-                self._peer(holder).waiting.changed(user, full)
-        for further in self.further.values():
-            further.changed(user, full)
+        targets = self.targets(seat)
+        confirmed = [link.replicate(mailbox, seat, wait) for link in targets]
+        if wait and not any(confirmed):
+            # The tombstones have to be on this disk at least.
+            with self.store.use(mailbox) as copy, copy.locked():
+                self._prepare(copy, seat, (*SERVING, Role.CLOSING))
+                observe(copy, Authority.PRIMARY)
 
-    def _peer(self, name: str) -> Peer:
-        """A peer, also one with which this node shares no seat."""
-        with self.lock:
-            if name not in self.peers:
-                peer = Peer(name, self.settings)
-                self.peers = {**self.peers, name: peer}
-                for thread in self._threads(peer):
-                    thread.daemon = True
-                    thread.start()
-            return self.peers[name]
+    def open(self, mailbox: str, seat: str) -> None:
+        """Prepare a mailbox for sessions."""
+        with self.store.use(mailbox) as copy, copy.locked():
+            self._prepare(copy, seat, SERVING)
 
-    def bring_all(self, peer: Peer) -> None:
-        """Bring what comes."""
-        def copy(change: Change) -> None:
-            state = "" if change.full else self.memory.state(change.user, peer.name)
-            self.memory.copied(change.user, peer.name, mailboxes.copy(self.here, peer.destination, change.user, state))
+    def _prepare(self, copy: Mailbox, seat: str, roles: tuple[Role, ...]) -> None:
+        state = self.seats.states[seat]
+        if state.role not in roles:
+            raise wire.Unavailable(f"{self.settings.node} is not the primary of {seat}")
+        if self.sessions.opened(copy.name) == (seat, state.term) and copy.catalog.get("served"):
+            return
 
-        while not self.ending.is_set():
-            change = peer.waiting.take(TURN)
-            if change:
-                peer.bring(change, copy)
+        def ask_replica(folder: str) -> Any:
+            for link in reversed(self.targets(seat)):
+                with contextlib.suppress(wire.Unavailable, wire.Failed):
+                    if link.is_up(time.monotonic()):
+                        return self._call(link, copy.name, seat, ("flags", {"folder": folder}, []))[0]
+            return None
 
-    def ask(self, peer: Peer) -> None:
-        """Ask a peer once a second whether it is there."""
-        while not self.ending.wait(ASK):
-            if peer.ask():
-                self.doubt_copies(peer.name)
+        opening.open_mailbox(copy, f"{seat} {state.floor}", ask_replica)
+        self.sessions.set_opened(copy.name, seat, state.term)
 
-    def bring_further(self, further: Further) -> None:
-        """Keep further copies up to date."""
-        while not self.ending.is_set():
-            further.work(TURN)
+    def _call(self, link: Link, mailbox: str, seat: str, request: tuple[str, dict[str, Any], list[bytes]]) -> Reply:
+        operation, arguments, contents = request
+        state = self.seats.states[seat]
+        if state.role not in SENDING:
+            raise wire.Unavailable(f"{self.settings.node} is not the primary of {seat}")
+        envelope = {"operation": operation, "mailbox": mailbox, "seat": seat, "epoch": state.epoch}
+        reply = link.member.client.call("mailbox", envelope | arguments, contents)
+        self.count_progress(operation)
+        return reply
 
-    def ask_further(self, further: Further) -> None:
-        """Who comes back may have a new disk."""
-        while not self.ending.wait(ASK):
-            if further.peer.ask():
-                further.doubt()
+    def count_progress(self, operation: str) -> None:
+        """Only transfers and comparisons count: ordinary traffic must not make a stalled catch-up look alive."""
+        if operation in ("stage", "fetch", "rows"):
+            self.counters["catch_up_requests"] += 1
 
-    # ---- whole seats
-
-    def compare(self, peer: Peer, name: str) -> bool:
-        """Make all mailboxes of a seat the same on both nodes -> whether they are now, and nobody else has served it meanwhile."""
-        seat = self.seats[name]
-        losses, progress, began = seat.losses, seat.progress, time.monotonic()
-        self.accounts.refresh(0)
-        users = self.accounts.by_seat()[name]
-        left = [user for user in users if user not in progress.same]
-        seat.done, seat.of = len(users) - len(left), len(users)
-        for gone in self.different.keys() - self.accounts.seats.keys():
-            self.different.pop(gone, None)
-        if not self.accounts.read or (peer.waiting.away and users):
-            return False
-
-        def one(user: str) -> bool:
-            if self.ending.is_set() or peer.waiting.away:
-                return False
+    @contextlib.contextmanager
+    def syncing(self, mailbox: str, seat: str, peer: str) -> Iterator[Sync]:
+        """A sync that is ready to run."""
+        with self.store.use(mailbox) as copy:
+            host = Host(lambda: self._prepare(copy, seat, SENDING), lambda: self.sessions.end_mailbox(mailbox))
+            sync = Sync(copy, peer, lambda *request: self._call(self.links[peer], mailbox, seat, request), host)
             try:
-                state, different = mailboxes.make_same(self.here, peer.dovecot, peer.destination, user)
-            except Failure as failure:
-                return failure.code == NO_USER
-            self.memory.copied(user, peer.name, state)
-            if different:
-                self.different[user] = different
-                print(f"<3>the copies of {user} on {self.settings.node} and {peer.name} differ in {', '.join(different)}", flush=True)
-            else:
-                self.different.pop(user, None)
-                seat.done += 1
-            return not different
+                yield sync
+            finally:
+                self.counters.update(salvaged=sync.salvaged, repaired=sync.repaired, lost=len(sync.lost))
+                if sync.lost:
+                    self.replays.add(os.urandom(6).hex(), seat, 0)
+                if sync.salvaged or sync.repaired or sync.lost:
+                    for link in self.targets(seat):
+                        if link.name != peer:
+                            link.queue.add(mailbox, seat, compare=True)
 
-        with concurrent.futures.ThreadPoolExecutor(COMPARED) as pool:
-            batches = (left[start:start + BATCH] for start in range(0, len(left), BATCH))
-            same = [user for batch in batches for user in itertools.compress(batch, pool.map(one, batch))]
-        ended = time.monotonic()
-        progress.add(same, began, ended)
-        if same != left or seat.losses != losses:
-            return False
-        seat.progress = Progress()
-        if progress.old(ended):
-            return self.compare(peer, name)
-        self.memory.fill(name, self.copy)
-        seat.compared = time.time()
-        seat.filled = seat.good = True
-        return True
+    def has_moved(self, mailbox: str, seat: str) -> bool:
+        """Whether the directory has a mailbox at another seat."""
+        if self.placement.seats.get(mailbox, seat) != seat:
+            self.placement.refresh(0.2)
+        return self.placement.seats.get(mailbox, seat) != seat
 
-    def compare_all(self, peer: Peer) -> None:
-        """Compare the seats that are in doubt, one after the other, until they are the same."""
-        while not self.ending.is_set():
-            try:
-                name = peer.compare.get(timeout=TURN)
-            except queue.Empty:
-                continue
-            started = time.monotonic()
-            if self.compare(peer, name):
-                print(f"<5>{name}: {self.seats[name].of} mailboxes are the same here and on {peer.name}, after {time.monotonic() - started:.1f} s", flush=True)
-            elif not self.ending.wait(TURN if peer.waiting.away else LATER):
-                peer.to_compare(name)
+    def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> None:
+        """Bring one copy of a mailbox up to date."""
+        if self.has_moved(mailbox, seat):
+            return
+        if not os.path.isdir(f"{self.settings.root}/{mailbox}") and self.links[peer].member.client.call(
+                "tokens", {"mailboxes": [mailbox]})[0] == ["absent"]:
+            return
+        with self.syncing(mailbox, seat, peer) as sync:
+            sync.run(compare)
 
-    def doubt(self, seat: Seat) -> None:
-        """Have all of a seat compared."""
-        seat.progress = Progress()
-        if seat.peer:
-            self.peers[seat.peer].to_compare(seat.name)
+    def authorize(self, sender: str, mailbox: str, seat: str, epoch: tuple[int, str]) -> None:
+        """Raise unless the sender may overwrite this node's copy of a mailbox."""
+        state = self.seats.states.get(seat)
+        if not state or state.role not in RECEIVING or state.epoch != epoch or epoch[1] != sender:
+            raise wire.Unavailable(f"{self.settings.node} does not take {sender} for the primary of {seat}")
+        if seat in self.seats.draining:
+            raise wire.Unavailable(f"{self.settings.node} is still ending the sessions of {seat}")
+        # An account that got another seat: its former primary may not know yet.
+        served_under = self.sessions.opened(mailbox)[0]
+        if served_under not in ("", seat):
+            self.placement.refresh(0)
+        if self.has_moved(mailbox, seat):
+            raise wire.Failed(f"{self.settings.node} has {mailbox} at another seat than {seat}")
+        if served_under not in ("", seat):
+            self.sessions.end_mailbox(mailbox)
 
-    def doubt_copies(self, *peers: str) -> None:
-        """What these could not bring while they or this node were away is missing here."""
-        for seat in self.seats.values():
-            if seat.peer in peers and not seat.serving:
-                seat.good = False
-                self.doubt(seat)
+    def spawn(self, target: Callable[..., None], *arguments: object) -> None:
+        """Start a thread."""
+        threading.Thread(target=target, args=arguments, daemon=True).start()
 
-    def look(self) -> None:
-        """Follow keepalived: who has served a seat, and what that means for the copies."""
-        for seat in self.seats.values():
-            serving, since = seats.served(self.settings.vrrp, seat.name)
-            if serving != seat.serving and seat.peer:
-                if serving and not seat.good and since > self.started:
-                    print(f"<4>{seat.name} is served here by a copy that was behind; {seat.peer} has the rest", flush=True)
-                self.memory.forget(self.accounts.by_seat()[seat.name])
-            if seat.follow(serving, since, time.monotonic(), self.cut_off):
-                self.doubt(seat)
-            seats.tell(self.settings.copies, seat.name, seat.weight())
-        for further in self.further.values():
-            further.look()
+    def _follow_directory(self) -> None:
+        while not self.stopping.wait(1):
+            self.placement.refresh(PLACEMENT_SECONDS)
 
-    def look_always(self) -> None:
-        """Look three times a second, and have everything compared at the start, for changes may have gone unheard, and once a day."""
-        compared = -math.inf
-        while not self.ending.is_set():
-            self.look()
-            if time.monotonic() - compared > AGAIN * 3600:
-                compared = time.monotonic()
-                for seat in self.seats.values():
-                    self.doubt(seat)
-                for further in self.further.values():
-                    further.doubt()
-            self.ending.wait(LOOK)
+    def _exchange_replays(self) -> None:
+        while not self.stopping.wait(0.5):
+            for member in self.membership.members.values():
+                if member.is_direct(time.monotonic()) and member.report["replays"] != self.replays.digest:
+                    with contextlib.suppress(wire.Unavailable, wire.Failed):
+                        self.replays.merge(member.client.call("replays", {}, timeout=2)[0])
+            with contextlib.suppress(OSError):  # a full disk: the list is tried again, and the others have it
+                self.replays.save()
 
-    def alone(self) -> bool:
-        """Whether none of the other nodes answers. Whoever is cut off goes on serving, but must not be copied from when the others are back."""
-        for witness in list(self.settings.witnesses):
-            if sockets.answers(witness, 0.3):
-                # It is asked first the next time.
-                self.settings.witnesses.remove(witness)
-                self.settings.witnesses.insert(0, witness)
-                return False
-        return bool(self.settings.witnesses)
+    def _watch_sessions(self) -> None:
+        """Notice changed Sieve scripts, and sessions that died before they could report their last change."""
+        stamps: dict[str, dict[str, str]] = {}
+        checked_at = time.monotonic()
+        while not self.stopping.wait(SIEVE_POLL_SECONDS):
+            seats = {session.mailbox: session.seat for session in self.sessions.running(("sieve",))}
+            with contextlib.suppress(OSError):
+                previous, stamps = stamps, {name: Home(f"{self.settings.root}/{name}").scan().files for name in seats}
+                for name in (name for name in stamps if stamps[name] != previous.get(name)):
+                    self.enqueue(name, seats[name])
+            if time.monotonic() - checked_at > 10:
+                checked_at = time.monotonic()
+                for session in self.sessions.running():
+                    if not session.program():
+                        disk.remove(session.path)
+                        self.enqueue(session.mailbox, session.seat)
 
-    def read_accounts(self) -> None:
-        """Read the list of accounts now and then, however long the databases take."""
-        while not self.ending.wait(TURN):
-            self.accounts.refresh()
-            # What they changed since then went to the peer of the old seat, or to nobody.
-            while self.accounts.moved:
-                self.changed(self.accounts.moved.pop(), full=True)
-
-    def watch(self) -> None:
-        """Find out whether this node is cut off; save what was noted; tell systemd that all is well."""
-        while not self.ending.wait(TURN):
-            alone = self.alone()
-            if alone != self.cut_off:
-                print(f"<4>{'no other node answers: this one is cut off' if alone else 'other nodes answer again'}", flush=True)
-                self.cut_off = alone
-                if not alone:
-                    self.doubt_copies(*self.peers)
-            self.memory.save()
-            sockets.tell_systemd("READY=1\nWATCHDOG=1")
-
-    # ---- all together
-
-    def state(self) -> dict[str, object]:
-        """For people, checks and metrics."""
-        return {
-            "node": self.settings.node, "cut_off": self.cut_off, "different": self.different,
-            "peers": {name: peer.state() for name, peer in self.peers.items()},
-            "further": {name: further.state() for name, further in self.further.items()},
-            "seats": {seat.name: {"peer": seat.peer, "serving": seat.serving, "copy": seats.WORDS[seat.weight()],
-                                  "done": seat.done, "of": seat.of, "compared": seat.compared} for seat in self.seats.values()},
-        }
-
-    def loops(self) -> list[threading.Thread]:
-        """What has to run side by side."""
-        found = [threading.Thread(target=self.look_always), threading.Thread(target=self.watch), threading.Thread(target=self.read_accounts)]
-        found += [threading.Thread(target=loop, args=(further,)) for further in self.further.values()
-                  for loop in [self.ask_further] + [self.bring_further] * COMPARED]
-        return found + [thread for peer in self.peers.values() for thread in self._threads(peer)]
-
-    def _threads(self, peer: Peer) -> list[threading.Thread]:
-        """What has to run for a peer."""
-        return [threading.Thread(target=loop, args=(peer,)) for loop in [self.ask, self.compare_all] + [self.bring_all] * self.settings.workers]
+    def start(self) -> None:
+        """Start all threads."""
+        hooks, peers = hook_api.server(self), peer_api.server(self)
+        self.seats.start()
+        for target in (hooks.serve_forever, peers.serve_forever, self.seats.run, self.seats.save,
+                       self._follow_directory, self._exchange_replays, self._watch_sessions):
+            self.spawn(target)
+        self.spawn(self.membership.ask_witnesses, self.stopping)
+        self.spawn(scrubber.run, self)
+        for link in self.links.values():
+            self.spawn(self.membership.beat, link.member, self.stopping)
+            for target in [link.sweep] + [link.work] * self.settings.workers:
+                self.spawn(target)
 
     def run(self) -> None:
-        """Until somebody ends it."""
-        def failed(what: threading.ExceptHookArgs) -> None:
-            traceback.print_exception(what.exc_type, what.exc_value, what.exc_traceback)
+        """Until SIGTERM."""
+        def failed(details: threading.ExceptHookArgs) -> None:
+            log.error("a thread failed, so the service restarts")
+            traceback.print_exception(details.exc_value)
             os._exit(1)
 
         threading.excepthook = failed
-        signal.signal(signal.SIGTERM, lambda *_: self.ending.set())
-        self.accounts.refresh(0)
-        threads = self.loops()
-        for thread in threads:
-            thread.daemon = True
-            thread.start()
-        self.ending.wait()
-        self.memory.save()
-        sys.stdout.flush()
+        signal.signal(signal.SIGTERM, lambda *_: self.stopping.set())
+        os.umask(0o077)
+        self.start()
+        self.stopping.wait()
+        os._exit(0)  # every step is safe against a crash, so nothing has to be finished

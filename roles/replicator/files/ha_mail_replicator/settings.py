@@ -1,52 +1,65 @@
-"""What the configuration says."""
+"""The configuration, as vars/main.yml of the role writes it."""
 
 from __future__ import annotations
 
 import dataclasses
 import json
+import os
 
 CONFIGURATION = "/etc/ha-mail/replicator.json"
 
 
 @dataclasses.dataclass(frozen=True)
 class Settings:
-    """As vars/main.yml of role replicator writes it."""
+    """Paths have defaults so that tests can move them."""
 
     node: str
-    # {seat: the two mailservers that have its mailboxes, the preferred one first}
+    # {seat: its two holders, the preferred one first}
     seats: dict[str, list[str]]
-    # Loopback port where Dovecot tells of changes, and where this program is asked for its state.
+    # On the loopback interface, for Dovecot's hook, the status and the metrics.
     port: int
-    # Copies under way at a time, for each peer.
+    # Syncs at a time, for each other mail server.
     workers: int
-    # Other nodes of any kind, as (address, port): who reaches none of them is cut off.
+    # (address, port) of the agents of all other nodes. A node that reaches none of them is isolated.
     witnesses: list[tuple[str, int]]
-    # Sockets: Dovecot's here, and one of each peer for dsync and one for questions (role replicator, tunnel.conf.j2).
-    dovecot: str = "/run/dovecot/doveadm-http"
+    # The other mail servers.
+    members: list[str] = dataclasses.field(default_factory=list)
+    # {seat: mail servers that have an additional copy, and never serve it}
+    further: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    # How long a write waits for the replica; 0: not at all.
+    sync_timeout_seconds: float = 0
+    # How long a node that has just booted waits for a silent peer, which may have the newer copy.
+    boot_wait_seconds: float = 60
+    scrub_days: float = 7
+    # Names the mail disk: another content means another disk.
+    mark: str = "/srv/mail/.copy"
+    # Where the mailboxes are that migrate-store.yml has not moved here yet; empty if there are none.
+    shared: str = ""
+    run: str = "/run/ha-mail-replicator"
+    state: str = "/var/lib/ha-mail-replicator"
     tunnels: str = "/run/ha-mail-replicator-tunnel"
-    # Where keepalived's state is found, and where it finds how good the copies are.
+    # Where keepalived writes its state, and where it reads the weight of each seat.
     vrrp: str = "/run/ha-mail/vrrp"
     copies: str = "/run/ha-mail/copies"
-    memory: str = "/var/lib/ha-mail-replicator/memory.sqlite"
-    # Names the disk that the mailboxes are on: another name means another copy.
-    mark: str = "/srv/mail/.copy"
-    # Where the mailboxes lie that have not moved here yet (migrate-store.yml); nothing where none does.
-    shared: str = ""
-    # {seat: mailservers that have a copy of its mailboxes too, and never serve them}
-    further: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
-    def keeps(self, seat: str) -> bool:
-        """Whether the mailboxes of a seat belong on this node."""
-        return self.node in self.seats[seat] + self.further.get(seat, [])
+    @property
+    def root(self) -> str:
+        """The directory of the mailboxes."""
+        return os.path.dirname(self.mark)
 
-    def peers(self) -> dict[str, str]:
-        """{seat that this node may hold: the other holder, or nothing where there is none}."""
-        return {seat: next((name for name in holders if name != self.node), "") for seat, holders in self.seats.items() if self.node in holders}
+    @property
+    def socket(self) -> str:
+        """Where the service listens for other mail servers and for the command line."""
+        return f"{self.run}/socket"
+
+    def keepers(self, seat: str) -> list[str]:
+        """The nodes on which the mailboxes of a seat belong."""
+        return self.seats.get(seat, []) + self.further.get(seat, [])
 
 
 def read(path: str = CONFIGURATION) -> Settings:
-    """Read it."""
+    """Read the configuration."""
     with open(path, encoding="utf-8") as file:
-        said = json.load(file)
-    return Settings(**{**said, "witnesses": [(address, int(port)) for address, port in said["witnesses"]],
-                       "seats": {seat: holders[:2] for seat, holders in said["seats"].items()}})
+        values = json.load(file)
+    return Settings(**{**values, "witnesses": [(address, int(port)) for address, port in values["witnesses"]],
+                       "seats": {seat: holders[:2] for seat, holders in values["seats"].items()}})

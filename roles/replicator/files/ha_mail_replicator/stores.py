@@ -16,6 +16,8 @@ import shutil
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME, remove
 
+from ha_mail_replicator.home import STATE
+
 MESSAGE = re.compile(r"u\.[0-9]+")
 # Where what is not complete lies, below the root of a store; and how the copy of a file is called until it was compared.
 COMING, HALF = ".coming", ".half"
@@ -47,7 +49,9 @@ def copy_file(source: str, goal: str) -> None:
 
 def copy_messages(source: str, goal: str) -> None:
     """Copy the messages of a mailbox that are not there yet, while people may read and delete them."""
-    for folder, _, names in os.walk(source):
+    for folder, folders, names in os.walk(source):
+        if folder == source and STATE in folders:
+            folders.remove(STATE)
         messages = [name for name in names if MESSAGE.fullmatch(name)]
         if not messages:
             continue
@@ -66,6 +70,8 @@ def make_same(source: str, goal: str) -> None:
         there = os.path.normpath(os.path.join(goal, os.path.relpath(folder, source)))
         os.makedirs(there, mode=0o700, exist_ok=True)
         known = set(os.listdir(there))
+        if folder == source and STATE in folders:
+            folders.remove(STATE)  # it describes one copy, and would be wrong for any other
         for name in known.difference(folders, names):
             path = os.path.join(there, name)
             if os.path.isdir(path) and not os.path.islink(path):

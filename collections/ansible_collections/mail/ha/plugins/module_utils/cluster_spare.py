@@ -55,6 +55,9 @@ def _store(answers, expected, host):
             told['%d bricks of the mail store would be left online, expected %d or more.' % (left, needed)] = None
         if found.get('pending') and any(brick['online'] and brick['name'].startswith(own) for brick in found.get('bricks', [])):
             told['%d files of the mail store wait to be healed, perhaps from its copy.' % found['pending']] = None
+    for name, found in _of(answers, 'mail_store', None).items():
+        if name != host and 'copies' in found and not found['copies']:
+            told['the replicator of %s does not answer, so it could not take over.' % name] = None
     return list(told) + mail_copies.only_here(host, {name: found['copies'] for name, found in _of(answers, 'mail_store', None).items() if found.get('copies')})
 
 

@@ -1,6 +1,6 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What role replicator says of the two copies of each mailbox. Pure functions over its state (ha_mail_replicator.service.Replicator.state)."""
+"""What role replicator says of the two copies of each mailbox. Pure functions over its state (ha_mail_replicator.status.collect)."""
 
 from __future__ import annotations
 
@@ -22,12 +22,14 @@ def problems(state: State) -> list[str]:
         elif peer['oldest'] > LATE:
             told.append(f'{peer["waiting"]} mailboxes have changes that are on this node only, the oldest for {peer["oldest"]:.0f} s, '
                         f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".')
-    behind = [(name, seat) for name, seat in state['seats'].items() if seat['copy'] != SAME]
-    if behind:
-        done, of = (sum(seat[key] for _name, seat in behind) for key in ('done', 'of'))
-        told.append(f'its copies of {", ".join(name for name, _seat in behind)} are behind or new; {done} of {of} mailboxes are compared so far.')
-    told += [f'the copies of {user} differ in {", ".join(folders)}, whatever is done; see roles/replicator/README.md.'
-             for user, folders in state['different'].items()]
+    seats = state['seats']
+    told += [f'{name} is not served here: {seat["refused"]}; see promote-seat.yml.' for name, seat in seats.items() if seat.get('refused')]
+    if behind := [name for name, seat in seats.items() if seat['copy'] != SAME]:
+        told.append(f'its copies of {", ".join(behind)} are behind or new.')
+    if degraded := [name for name, seat in seats.items() if seat.get('degraded')]:
+        done, of = (sum(seats[name][key] for name in degraded) for key in ('done', 'of'))
+        told.append(f'degraded: it serves {", ".join(degraded)} without a replica that is in sync; {done} of {of} mailboxes are compared so far.')
+    told += [f'{mailbox} is not replicated ({"; ".join(reasons)}); see roles/replicator/README.md.' for mailbox, reasons in state['different'].items()]
     # A node that waits for its upgrade says nothing of them.
     for name, peer in state.get('further', {}).items():
         if peer['last']:
@@ -56,6 +58,9 @@ def only_here(host: str, reports: Mapping[str, State]) -> list[str]:
                     if seat['peer'] == host and seat['copy'] != SAME})
     if alone:
         told.append(f'the other copies of {", ".join(alone)} are behind or new.')
+    degraded = [name for name, seat in (own or {}).get('seats', {}).items() if seat.get('degraded') and name not in alone]
+    if degraded:
+        told.append(f'the replicas of {", ".join(degraded)} are not in sync.')
     return told
 
 

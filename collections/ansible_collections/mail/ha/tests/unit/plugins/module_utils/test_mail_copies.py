@@ -35,8 +35,11 @@ def test_each_problem_is_a_sentence():
     assert mail_copies.problems(state(peer_there=False, peer_waiting=3)) == ['mail2 does not answer, and 3 mailboxes have changes that are on this node only.']
     assert mail_copies.problems(state(peer_waiting=3, peer_oldest=20)) == []
     assert 'the oldest for 31 s, expected less than 30' in mail_copies.problems(state(peer_waiting=3, peer_oldest=31))[0]
-    assert mail_copies.problems(state(seat02_copy='behind', seat02_done=1)) == ['its copies of seat02 are behind or new; 1 of 4 mailboxes are compared so far.']
-    assert 'the copies of anna@example.org differ in Sent' in mail_copies.problems(state(different={'anna@example.org': ['Sent']}))[0]
+    assert mail_copies.problems(state(seat02_copy='behind', seat02_done=1)) == ['its copies of seat02 are behind or new.']
+    assert mail_copies.problems(state(seat01_degraded=True, seat01_done=1)) == [
+        'degraded: it serves seat01 without a replica that is in sync; 1 of 3 mailboxes are compared so far.']
+    assert 'seat02 is not served here: no other node answers' in mail_copies.problems(state(seat02_refused='no other node answers'))[0]
+    assert 'example.org/anna is not replicated (to mail2: why)' in mail_copies.problems(state(different={'example.org/anna': ['to mail2: why']}))[0]
 
 
 def test_a_node_is_not_spared_while_it_has_something_alone():
@@ -46,6 +49,7 @@ def test_a_node_is_not_spared_while_it_has_something_alone():
     assert mail_copies.only_here('mail1', {'mail1': GOOD, 'mail2': other}) == []
     assert mail_copies.only_here('mail1', {'mail1': state(peer_waiting=1, peer_oldest=2), 'mail2': other}) == [
         '1 mailboxes have changes that are on this node only.']
+    assert mail_copies.only_here('mail1', {'mail1': state(seat01_degraded=True)}) == ['the replicas of seat01 are not in sync.']
     other['seats']['seat01']['copy'] = 'behind'
     assert mail_copies.only_here('mail1', {'mail1': GOOD, 'mail2': other}) == ['the other copies of seat01 are behind or new.']
     assert mail_copies.only_here('mail2', {'mail1': GOOD, 'mail2': other}) == [], 'what mail2 lacks, mail1 has'

@@ -1,0 +1,255 @@
+"""Brings the catalog up to date with the files of a mailbox, while Dovecot may be changing them.
+
+A message that is gone gets a tombstone only if Dovecot recorded its expunge, or the deletion of its folder, on a
+copy that served. Any other disappearance is a loss, and the other copies return the message.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import enum
+import hashlib
+import os
+import time
+
+from ha_mail_replicator import disk, index, index_writer, message
+from ha_mail_replicator.catalog import ARRIVING, RESTORED, Folder, Register, Row
+from ha_mail_replicator.home import SUBSCRIPTIONS, Listing
+from ha_mail_replicator.mailbox import Mailbox
+
+# How long a folder may look damaged or gone because Dovecot is in the middle of creating, renaming or deleting it.
+SETTLE_SECONDS = 1.0
+MAX_PASSES = 50
+# Dovecot dates a deletion by the start of the command.
+DELETION_SLACK_SECONDS = 600
+FOLDER, FILE, SUBSCRIPTION, UIDVALIDITY = "folder:", "file:", "subscription:", "uidvalidity"
+
+
+class Busy(Exception):
+    """The mailbox changed too fast for a consistent view; the next attempt has less to do."""
+
+
+class _Unsettled(Exception):
+    pass
+
+
+class Authority(enum.Enum):
+    """What local changes mean."""
+
+    PRIMARY = enum.auto()  # users made them
+    FORMER_PRIMARY = enum.auto()  # users made them, before this node lost the seat
+    REPLICA = enum.auto()  # damage, or an interrupted sync
+
+
+def authority_of(mailbox: Mailbox) -> Authority:
+    """For a copy that does not serve now."""
+    return Authority.FORMER_PRIMARY if mailbox.catalog.get("served") else Authority.REPLICA
+
+
+def file_hash(content: bytes | None) -> str | None:
+    """The value of a small file's register."""
+    return None if content is None else hashlib.sha256(content).hexdigest()[:32]
+
+
+def observe(mailbox: Mailbox, authority: Authority, full: bool = False) -> None:
+    """Afterwards the catalog is a consistent cut: with the expunge of a MOVE it also has the copy.
+
+    :param full: read every index and list every folder, instead of only the new records of changed logs
+    """
+    deadline = time.monotonic() + (SETTLE_SECONDS if authority is Authority.PRIMARY else 0)
+    passes = 0
+    while passes < MAX_PASSES:
+        one = _Pass(mailbox, authority, full, wait=time.monotonic() < deadline)
+        try:
+            one.run()
+        except _Unsettled:
+            time.sleep(0.02)
+            continue
+        if one.deleted:
+            mailbox.catalog.flush()
+        if not one.needs_another:
+            if mailbox.missing and mailbox.catalog.has_peers():
+                with mailbox.catalog.transaction():
+                    mailbox.forget_peers()
+            return
+        full, passes = False, passes + 1
+    raise Busy(f"messages were expunged during each of {MAX_PASSES} reads")
+
+
+class _Pass:
+    """One scan of the mailbox."""
+
+    def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, wait: bool) -> None:
+        self.mailbox, self.catalog, self.home = mailbox, mailbox.catalog, mailbox.home
+        self.authority, self.full, self.wait = authority, full, wait
+        self.before = self.catalog.folders()
+        self.observed_at = self.catalog.get("observed")
+        # A copy from before the catalog may differ from its peer in any way. Both are united, by plain keys.
+        self.first = self.observed_at is None
+        self.arriving = self.catalog.get(ARRIVING, {})
+        self.folders: dict[str, Folder] = {}
+        self.unreadable: dict[str, str] = {}
+        self.deleted = self.lost = self.needs_another = False
+
+    def run(self) -> None:
+        listing = self.home.scan()
+        changed = self._read_folders(listing)
+        gone = self.before.keys() - self.folders.keys()
+        deletions = self._deletions(gone)
+        if changed or gone or self.full or self.first or listing.files != self.catalog.get("files", {}):
+            with self.catalog.transaction():
+                # Removals first, and INBOX next, so that every copy gives a delivery id to the same message.
+                for guid in gone:
+                    self._remove(self.catalog.rows("folder = ?", guid), guid in deletions)
+                    self.mailbox.missing -= {entry for entry in self.mailbox.missing if entry[0] == guid}
+                    self.lost |= guid not in deletions
+                for guid in sorted(changed, key=lambda guid: (self.folders[guid].name != "INBOX", guid)):
+                    self._update_messages(guid, *changed[guid])
+                if self.authority is not Authority.REPLICA or self.first:
+                    self._update_registers(listing, deletions)
+                self.catalog.set("folders", self.folders)
+                self.catalog.set("files", listing.files)
+                self.catalog.set("observed", time.time())
+                if self.lost:
+                    self.mailbox.forget_peers()
+        self.mailbox.listing, self.mailbox.unreadable = listing, self.unreadable
+
+    def _read_folders(self, listing: Listing) -> dict[str, tuple[index.Index, bool]]:
+        """``{GUID: (index, whether it is the whole index or only its changes)}`` of the folders that changed."""
+        by_name, changed = {folder.name: guid for guid, folder in self.before.items()}, {}
+        for name, stamp in sorted(listing.folders.items(), key=lambda item: item[0] not in by_name):
+            guid, directory = by_name.get(name, ""), self.home.folder(name)
+            known = None if self.full else self.before.get(guid)
+            if known and known.stamp == stamp and guid not in self.folders:
+                self.folders[guid] = known
+                continue
+            changes = index.read_changes(directory, known.position) if known else None
+            if known and changes and guid not in self.folders:
+                uidvalidity = changes.uidvalidity or known.uidvalidity
+                self.folders[guid], changed[guid] = Folder(name, uidvalidity, changes.position, stamp), (changes, False)
+                continue
+            try:
+                index_writer.finish_install(directory)
+                state = index.read(directory)
+                if state.guid in self.folders:
+                    raise index.Unreadable("another folder has the same GUID")
+            except index.Unreadable:
+                if guid or self.home.uids(name):
+                    self.unreadable[name] = guid
+                continue
+            self.folders[state.guid] = Folder(name, state.uidvalidity, state.position, stamp)
+            self.mailbox.next_uids[state.guid], changed[state.guid] = state.next_uid, (state, True)
+        for name, guid in list(self.unreadable.items()):
+            if self.wait and name not in self.mailbox.unreadable:
+                raise _Unsettled
+            if not os.path.isdir(self.home.folder(name)):
+                del self.unreadable[name]
+            elif guid in self.folders:
+                self.unreadable[name] = ""
+            elif guid:
+                self.folders[guid] = self.before[guid]._replace(stamp="", position=index.Position(0, 0, 0))
+        return changed
+
+    def _deletions(self, gone: set[str]) -> set[str]:
+        if not gone or self.authority is Authority.REPLICA:
+            return set()
+        recorded, registers = self.home.deleted_folders(), self.catalog.registers()
+        deletions = {guid for guid in gone & recorded.keys()
+                     if recorded[guid] + DELETION_SLACK_SECONDS >= registers.get(FOLDER + guid, Register(None, 0)).at}
+        if deletions != gone and self.wait:
+            raise _Unsettled
+        self.deleted = self.needs_another = bool(deletions)
+        return deletions
+
+    def _remove(self, rows: list[Row], expunged: bool) -> None:
+        if not rows:
+            return
+        if expunged and self.authority is not Authority.REPLICA:
+            self.catalog.bury(rows)
+            self.deleted = True
+        else:
+            self.catalog.drop(rows)
+            self.lost = True
+
+    def _update_messages(self, guid: str, state: index.Index, whole: bool) -> None:
+        name, missing = self.folders[guid].name, self.mailbox.missing
+        known = self.catalog.uids(guid) if whole else frozenset()
+        gone = known - state.flags.keys() if whole else state.expunged
+        rows = [row for uid in gone if (row := self.catalog.row(guid, uid))]
+        self._remove([row for row in rows if row.uid in state.expunged], expunged=True)
+        self._remove([row for row in rows if row.uid not in state.expunged], expunged=False)
+        self.needs_another |= bool(state.expunged) and self.authority is Authority.PRIMARY
+        missing -= {entry for entry in missing if entry[0] == guid and (whole or entry[1] in state.expunged)}
+        absent = set(known & state.flags.keys()) - self.home.uids(name) if whole else set()
+        for uid in sorted(state.flags.keys() - known):
+            try:
+                self._add(guid, uid, message.read(self.home.message(name, uid), checksum=not self.first))
+            except message.Damaged:
+                absent.add(uid)
+        missing |= {(guid, uid) for uid in absent}
+        # Usually the message was expunged after the index was read, which the next pass sees.
+        self.needs_another |= bool(absent) and self.authority is Authority.PRIMARY
+
+    def _add(self, folder: str, uid: int, found: message.Message) -> None:
+        present = self.catalog.row(folder, uid)
+        if present and present.guid == found.guid:
+            return  # a salvaged message: its row is written first
+        row = Row(folder, uid, found.guid, "", found.checksum)
+        if row.key in self.arriving.get("ids", {}):
+            identity = self.arriving["ids"][row.key]
+        elif self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
+            identity = f"{RESTORED}{os.urandom(12).hex()}"
+        elif (found.delivery and not self.first and not self.catalog.has_tombstone(found.delivery)
+              and not self.catalog.rows("id = ?", found.delivery)):
+            identity = found.delivery
+        else:
+            identity = row.key
+        self.lost |= present is not None
+        self.catalog.add([row._replace(id=identity)])
+
+    def _update_registers(self, listing: Listing, deletions: set[str]) -> None:
+        stamps = self.catalog.get("files", {})
+        names = {guid: folder.name for guid, folder in self.folders.items()}
+        if not self.full and stamps == listing.files and names == {guid: one.name for guid, one in self.before.items()}:
+            return
+        registers = self.catalog.registers()
+        values: dict[str, object] = {FOLDER + guid: name for guid, name in names.items()}
+        values |= dict.fromkeys(FOLDER + guid for guid in deletions)
+        highest = [folder.uidvalidity for folder in self.folders.values()]
+        values[UIDVALIDITY] = max([registers.get(UIDVALIDITY, Register(0, 0)).value, *highest])
+        lost = [FOLDER + guid for guid in self.before.keys() - names.keys() - deletions]
+        # Dovecot never removes the subscription file or the Sieve directory, so without them nothing was deleted.
+        has_scripts = os.path.isdir(f"{self.home.path}/sieve")
+        for name in {key.removeprefix(FILE) for key in registers if key.startswith(FILE)} | listing.files.keys():
+            if name in listing.files:
+                if listing.files[name] != stamps.get(name) or FILE + name not in registers:
+                    values[FILE + name] = file_hash(self.home.read_file(name))
+                    with contextlib.suppress(FileNotFoundError):
+                        if name.endswith(".sieve"):
+                            disk.sync(f"{self.home.path}/{name}")
+            elif name.endswith(".sieve") and has_scripts:
+                values[FILE + name] = None
+            elif registers[FILE + name].value is not None:
+                lost.append(FILE + name)
+        subscribed = self.home.subscriptions()
+        earlier = [key for key in registers if key.startswith(SUBSCRIPTION)]
+        if subscribed is None:
+            lost += earlier
+        else:
+            values |= dict.fromkeys(earlier) | dict.fromkeys((SUBSCRIPTION + line for line in subscribed), True)
+        self.lost |= bool(lost)
+        self.catalog.drop_registers(lost)
+        self.catalog.set_registers({
+            key: Register(value, self._change_time(key, registers.get(key))) for key, value in values.items()
+            if key not in registers or registers[key].value != value})
+
+    def _change_time(self, key: str, previous: Register | None) -> float:
+        if self.first:
+            # Nothing is known about the order of changes on two such copies, except from the dates of files.
+            with contextlib.suppress(OSError):
+                if key.startswith(FILE) and key != FILE + SUBSCRIPTIONS:
+                    return os.lstat(f"{self.home.path}/{key.removeprefix(FILE)}").st_mtime
+            return 1.0
+        # A former primary finds its last changes late. They must not win over what users did since.
+        at = time.time() if self.authority is Authority.PRIMARY else self.observed_at
+        return float(max(at, previous.at + 0.001 if previous else 0))

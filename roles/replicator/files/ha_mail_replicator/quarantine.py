@@ -1,0 +1,165 @@
+"""Messages that leave a copy without a tombstone. They stay here until the primary has them or a tombstone comes.
+
+    .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
+    .replication/kept/BATCH/u.UID          hard links to their files
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+import time
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from ha_mail_replicator import disk, index, message
+from ha_mail_replicator.catalog import ARRIVING, Register, Row
+from ha_mail_replicator.home import MESSAGE_FILE, MOVING_PREFIX, Home
+from ha_mail_replicator.mailbox import Mailbox
+from ha_mail_replicator.observe import FOLDER
+
+UNKNOWN_FOLDER = "0" * 32
+
+
+class Kept(NamedTuple):
+    """One message in the quarantine."""
+
+    batch: str
+    folder_name: str
+    folder: str
+    uid: int
+    guid: str
+    id: str
+    flags: int
+    keywords: list[str]
+    siblings: list[int]  # UIDs of other copies of the same message that the folder had at the time
+
+    @property
+    def row(self) -> Row:
+        """As it was in the catalog."""
+        return Row(self.folder, self.uid, self.guid, self.id, None)
+
+
+def path_of(home: Home, batch: str, uid: int) -> str:
+    """The file of a kept message."""
+    if not re.fullmatch("[0-9]+", batch):
+        raise ValueError(f"found {batch!r}, expected the name of a batch")
+    return f"{home.state}/kept/{batch}/u.{int(uid)}"
+
+
+def entries(home: Home) -> list[Kept]:
+    """All kept messages, in the order in which they were in their folders."""
+    found = []
+    for batch in sorted(disk.names(f"{home.state}/kept")):
+        about = disk.read_json(f"{home.state}/kept/{batch}/folder.json") or {}
+        files = map(MESSAGE_FILE.fullmatch, disk.names(f"{home.state}/kept/{batch}"))
+        for uid in sorted(int(file[1]) for file in files if file):
+            details = about.get("messages", {}).get(str(uid))
+            with contextlib.suppress(message.Damaged):
+                guid = message.read(path_of(home, batch, uid), checksum=False).guid
+                folder = about.get("folder", UNKNOWN_FOLDER)
+                details = details or [f"{folder}.{uid}.{guid}", 0, [], []]
+                found.append(Kept(batch, about.get("name", "INBOX"), folder, uid, guid, *details))
+    return found
+
+
+def _id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
+    """A file that the catalog never had is the delivery itself only if no other copy of it is or was known."""
+    catalog = mailbox.catalog
+    query = "SELECT 1 FROM tombstones WHERE id LIKE ? LIMIT 1"
+    if not delivery or catalog.rows("guid = ?", row.guid):
+        return row.key
+    return row.key if catalog.database.execute(query, (f"%.{row.guid}",)).fetchone() else delivery
+
+
+def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -> None:
+    """Link files of a folder into the quarantine, durably. The caller may remove the originals afterwards."""
+    home, uids = mailbox.home, sorted(uids)
+    if not uids:
+        return
+    arriving = mailbox.catalog.get(ARRIVING, {})
+    folder = folder or arriving.get("folders", {}).get(folder_name, UNKNOWN_FOLDER)
+    try:
+        state = index.read(home.folder(folder_name))
+    except index.Unreadable:
+        state = index.Index()
+    already = {entry.row.key for entry in entries(home)}
+    details, deliveries = {}, set()
+    for uid in uids:
+        path = home.message(folder_name, uid)
+        try:
+            found = message.read(path, checksum=False)
+        except message.Damaged:
+            with contextlib.suppress(FileNotFoundError):
+                os.link(path, home.removed_path(f"damaged.u.{uid}"))
+            continue
+        row = mailbox.catalog.row(folder, uid)
+        if not row or row.guid != found.guid:
+            row = Row(folder, uid, found.guid, "", None)
+            # Two files of one delivery are two messages, so only one of them gets its id.
+            delivery = "" if found.delivery in deliveries else found.delivery
+            row = row._replace(id=arriving.get("ids", {}).get(row.key) or _id_of_unlisted(mailbox, row, delivery))
+            deliveries.add(found.delivery)
+        if row.key not in already:
+            twins = mailbox.catalog.rows("guid = ? AND +folder = ? AND uid <> ?", row.guid, folder, uid)
+            details[uid] = [row.id, state.flags.get(uid, 0), state.keywords_of(uid), [twin.uid for twin in twins]]
+    if not details:
+        return
+    batch = str(time.time_ns())
+    directory = f"{home.state}/kept/{batch}"
+    disk.make_directory(directory)
+    name = folder_name
+    if name.startswith(MOVING_PREFIX):
+        name = mailbox.catalog.registers().get(FOLDER + folder, Register(None, 0)).value or "INBOX"
+    disk.write_json(f"{directory}/folder.json", {"folder": folder, "name": name, "messages": details})
+    for uid in details:
+        os.link(home.message(folder_name, uid), path_of(home, batch, uid))
+    disk.sync(directory)
+
+
+def is_present(mailbox: Mailbox, entry: Kept, names: dict[str, str]) -> bool:
+    """Whether the mailbox has this message in a readable file.
+
+    :param names: of its folders, by GUID
+    """
+    def is_same(row: Row) -> bool:
+        if row.id == entry.id or row.key == entry.row.key:
+            return True
+        # The folder was rebuilt under another GUID, or an earlier release renumbered the message.
+        in_place = row.folder == entry.folder or (entry.folder not in names and names[row.folder] == entry.folder_name)
+        salvaged = row.id != row.key and row.id.endswith(row.guid)
+        return in_place and not salvaged and not (row.folder == entry.folder and row.uid in entry.siblings)
+
+    for row in mailbox.catalog.rows("id = ? OR guid = ?", entry.id, entry.guid):
+        with contextlib.suppress(message.Damaged):
+            if row.folder in names and is_same(row):
+                found = message.read(mailbox.home.message(names[row.folder], row.uid))
+                if found.guid == row.guid and row.checksum in (None, found.checksum):
+                    return True
+    return False
+
+
+def release(mailbox: Mailbox) -> int:
+    """Remove what has a tombstone or is in the mailbox again, and return how many messages remain.
+
+    For a copy that has just been made equal to another one, so that two disks have each message.
+    """
+    home, remaining = mailbox.home, set()
+    if not disk.names(f"{home.state}/kept"):
+        return 0
+    names = {guid: folder.name for guid, folder in mailbox.catalog.folders().items()}
+    mailbox.catalog.flush()
+    for entry in entries(home):
+        if mailbox.catalog.is_deleted(entry.row) or is_present(mailbox, entry, names):
+            disk.remove(path_of(home, entry.batch, entry.uid))
+        else:
+            remaining.add((entry.batch, entry.uid))
+    for batch in set(disk.names(f"{home.state}/kept")) - {batch for batch, _uid in remaining}:
+        directory = f"{home.state}/kept/{batch}"
+        if any(map(MESSAGE_FILE.fullmatch, disk.names(directory))):
+            os.rename(directory, home.removed_path("damaged"))
+        else:
+            shutil.rmtree(directory)
+    return len(remaining)

@@ -1,0 +1,59 @@
+"""Reads message files to find damage that no listing shows, and forgets old deletions."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from typing import Any
+
+from ha_mail_replicator import disk, message
+from ha_mail_replicator.mailbox import Mailbox
+
+# One step holds the lock of the mailbox, so it has to stay well below the timeout of a waiting write.
+STEP_BYTES, STEP_FILES = 4 << 20, 200
+# Longer than the queue journal keeps mail, and than a snapshot that may be restored.
+RETENTION_SECONDS = 35 * 86400
+
+
+def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str, Any]:
+    """Check the files that follow ``(folder GUID, UID)``. Needs the lock.
+
+    :returns: ``damaged``, as such pairs; ``bytes`` read; ``last``, to continue from, or None at the end
+    """
+    catalog, size, last = mailbox.catalog, 0, None
+    names = {guid: folder.name for guid, folder in catalog.folders().items()}
+    damaged, completed = [], []
+    for row in catalog.rows("(folder, uid) > (?, ?) ORDER BY folder, uid LIMIT ?", *after, STEP_FILES):
+        if size > STEP_BYTES:
+            break
+        last = row[:2]
+        try:
+            path = mailbox.home.message(names[row.folder], row.uid)
+            found = message.read(path)
+            size += os.path.getsize(path)
+        except (KeyError, FileNotFoundError, message.Damaged):
+            damaged.append(last)
+            continue
+        if found.guid != row.guid or row.checksum not in (None, found.checksum):
+            damaged.append(last)
+        elif row.checksum is None and fill_checksums:
+            completed.append(row._replace(checksum=found.checksum))
+    if completed:
+        with catalog.transaction():
+            catalog.add(completed)
+    return {"damaged": damaged, "bytes": size, "last": last}
+
+
+def purge(mailbox: Mailbox, before: float) -> None:
+    """Forget tombstones and removed files from before a time. Only when every copy is in sync. Needs the lock."""
+    with mailbox.catalog.transaction():
+        mailbox.catalog.purge(before)
+    expire(f"{mailbox.home.state}/removed", before)
+
+
+def expire(directory: str, before: float) -> None:
+    """Delete the entries of a directory whose names start with an earlier time, in nanoseconds."""
+    for name in disk.names(directory):
+        created, path = name.partition(".")[0], f"{directory}/{name}"
+        if created.isdecimal() and int(created) < before * 1e9:
+            (shutil.rmtree if os.path.isdir(path) else os.unlink)(path)

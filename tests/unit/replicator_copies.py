@@ -1,0 +1,129 @@
+"""Copies of one mailbox in a temporary directory, and a stand-in that changes their files as Dovecot does."""
+
+import json
+import os
+import shutil
+import struct
+import time
+
+from ha_mail_replicator import index, index_writer, message, opening
+from ha_mail_replicator.mailbox import Mailbox
+from ha_mail_replicator.observe import Authority, observe
+from ha_mail_replicator.replica import Replica
+from ha_mail_replicator.sync import Host, Sync
+
+NAME = "example.org/anna"
+
+
+def message_file(guid, queue_id="", body=b"text"):
+    head = (f"Return-Path: <a@example.net>\nDelivered-To: Anna@example.org\nReceived: from client\n"
+            f"\tby mail1.example.org (Postfix) with ESMTP id {queue_id}\n") if queue_id else ""
+    text = f"{head}Subject: {guid}\n\n".encode() + body
+    return b"2 M1e C1\n\x01\x02N          %016X\n" % len(text) + text + f"\n\x01\x03\nR1\nG{guid}\n\n".encode()
+
+
+def through_json(value):
+    return json.loads(json.dumps(value))
+
+
+class Copy:
+    """One node's copy."""
+
+    def __init__(self, root, node):
+        self.root, self.node, self.floor = f"{root}/{node}", node, ""
+        os.makedirs(self.root)
+        self.mailbox = Mailbox(self.root, NAME)
+        self.home = self.mailbox.home
+        self.requests = []
+
+    def restart(self):
+        self.mailbox.close()
+        self.mailbox = Mailbox(self.root, NAME)
+
+    def open(self, floor=None):
+        self.floor = floor or self.floor
+        with self.mailbox.locked():
+            opening.open_mailbox(self.mailbox, self.floor, lambda _folder: None)
+        return self
+
+    def observe(self):
+        with self.mailbox.locked():
+            observe(self.mailbox, Authority.PRIMARY)
+
+    def syncing(self, other):
+        def call(operation, arguments, contents):
+            self.requests.append((operation, sum(map(len, contents))))
+            replica = Replica(other.mailbox, self.node, lambda: None)
+            result, parts = replica.handle(operation, through_json(arguments), contents)
+            return through_json(result), parts
+
+        return Sync(self.mailbox, other.node, call, Host(lambda: None, lambda: None))
+
+    def sync(self, other, compare=False):
+        self.syncing(other).run(compare)
+
+    def create(self, name):
+        if name not in self.folders():
+            counter = f"{self.home.path}/mail/dovecot-uidvalidity"
+            with open(counter, "a+") as file:
+                file.seek(0)
+                uidvalidity = int(file.read() or "1", 16) + 1
+                file.truncate(0)
+                file.write(f"{uidvalidity:08x}")
+            os.makedirs(self.home.folder(name))
+            with open(f"{self.home.folder(name)}/{index.LOG}", "wb") as file:
+                file.write(index_writer.new_log(os.urandom(16).hex(), uidvalidity))
+
+    def _add(self, name, place, flags=0, keywords=()):
+        self.create(name)
+        with index_writer.locked(self.home.folder(name)) as locked:
+            uid = locked.index.next_uid
+            place(self.home.message(name, uid))
+            locked.commit(index_writer.append([(uid, flags, keywords)]))
+        return uid
+
+    def append(self, name, guid=None, queue_id="", flags=0, keywords=(), body=b"text"):  # noqa: PLR0917
+        guid = guid or os.urandom(16).hex()
+
+        def write(path):
+            with open(path, "xb") as file:
+                file.write(message_file(guid, queue_id, body))
+
+        return self._add(name, write, flags, keywords)
+
+    def copy(self, name, uid, target):
+        return self._add(target, lambda path: os.link(self.home.message(name, uid), path))
+
+    def expunge(self, name, uid):
+        with index_writer.locked(self.home.folder(name)) as locked:
+            locked.commit(index_writer.expunge([uid]))
+        if os.path.exists(self.home.message(name, uid)):
+            os.unlink(self.home.message(name, uid))
+
+    def move(self, name, uid, target):
+        self.copy(name, uid, target)
+        self.expunge(name, uid)
+
+    def delete(self, name):
+        guid = index.read(self.home.folder(name)).guid
+        shutil.rmtree(self.home.folder(name))
+        with open(f"{self.home.path}/mail/dovecot.mailbox.log", "ab") as file:
+            file.write(struct.pack(">B3x16sI", 1, bytes.fromhex(guid), int(time.time())))
+
+    def folders(self):
+        return sorted(self.home.scan().folders)
+
+    def contents(self):
+        """{folder: {UID: GUID}} as a client would see it; None for a message whose file is bad."""
+        def guid(name, uid):
+            try:
+                return message.read(self.home.message(name, uid)).guid
+            except message.Damaged:
+                return None
+
+        return {name: {uid: guid(name, uid) for uid in index.read(self.home.folder(name)).flags}
+                for name in self.folders()}
+
+    def guids(self, name=None):
+        return sorted(guid for folder, messages in self.contents().items() if name in (None, folder)
+                      for guid in messages.values())

@@ -1,0 +1,198 @@
+"""The election of a seat's primary: two holders and a witness, VRRP, and seeded faults, on a simulated clock."""
+
+import dataclasses
+import os
+import random
+
+import pytest
+from ha_mail_replicator import election
+from ha_mail_replicator.election import BEHIND, FAULT, READY, SENDING, SERVING, Inputs, Role, State, View
+
+HOLDERS, TICK = ("a", "b"), 0.1
+PRIORITY = {"a": 254, "b": 204}
+
+
+class Site:
+    """Reports take one tick. A replica needs half a second to catch up."""
+
+    def __init__(self):
+        self.now, self.states = 100.0, {node: State() for node in "abw"}
+        self.down, self.isolated, self.link_cut, self.penalty = set(), set(), False, dict.fromkeys(HOLDERS, 0)
+        self.master, self.alone_since = dict.fromkeys("abw", 0.0), {}
+        self.heard = {node: {} for node in "abw"}
+        self.booted, self.paired_since, self.forced = dict.fromkeys("abw", 0.0), {}, set()
+        self.run(4)
+
+    def reaches(self, one, other):
+        return not {one, other} & (self.down | self.isolated) and not (self.link_cut and {one, other} == set(HOLDERS))
+
+    def crash(self, node, empty=False):
+        old = self.states[node]
+        self.states[node] = State(epoch=old.epoch) if empty else State(
+            epoch=old.epoch, own=old.own, filled=old.filled, complete_until=old.complete_until, floor=old.floor)
+        self.down.add(node)
+        self.master[node], self.heard[node] = 0.0, {}
+
+    def boot(self, node):
+        self.down.discard(node)
+        self.booted[node] = self.now
+
+    def priority(self, node):
+        weight = self.states[node].weight
+        return 0 if node in self.down or weight == FAULT else max(1, PRIORITY[node] + weight + self.penalty[node])
+
+    def vrrp(self):
+        for node, other in (HOLDERS, HOLDERS[::-1]):
+            rival = self.priority(other) if self.master[other] and self.reaches(node, other) else 0
+            if not self.priority(node) or (self.master[node] and (rival, other) > (self.priority(node), node)):
+                self.master[node] = 0.0
+            if self.master[node] or not self.priority(node) or rival >= self.priority(node):
+                self.alone_since.pop(node, None)
+            elif self.now - self.alone_since.setdefault(node, self.now) > 1.4 - self.priority(node) / 1280:
+                self.master[node] = self.now
+
+    def in_sync(self, primary, replica):
+        state = self.states[primary]
+        if state.role not in SENDING or not self.reaches(primary, replica) or self.states[replica].epoch != state.epoch:
+            self.paired_since.pop(primary, None)
+            return False
+        return self.now - self.paired_since.setdefault(primary, self.now) > 0.5
+
+    def tick(self):
+        self.now += TICK
+        self.vrrp()
+        before = dict(self.states)
+        synced = {node for node, other in (HOLDERS, HOLDERS[::-1]) if self.in_sync(node, other)}
+        for node in set("abw") - self.down:
+            for other in set("abw") - {node}:
+                direct = self.reaches(node, other)
+                if direct or (self.reaches(node, "w") and self.reaches("w", other)):
+                    confirms = other in synced and node != "w"
+                    self.heard[node][other] = View(before[other], direct, self.now - TICK, confirms,
+                                                   self.now if confirms else 0)
+            views = {name: view for name, view in self.heard[node].items() if self.now - view.asked_at < 1}
+            others = frozenset(set(HOLDERS) - {node})
+            self.states[node] = election.step(before[node], Inputs(
+                node, HOLDERS, self.now, self.now, views,
+                silent=others - views.keys() if self.now - self.booted[node] > 1 else frozenset(),
+                master_since=self.master[node], connected=bool(views), keeper=node != "w",
+                booting=self.now - self.booted[node] < 60, stored_epoch=before[node].epoch, forced=node in self.forced,
+                in_sync=others if node in synced else frozenset(), flushed=others if node in synced else frozenset()))
+
+    def run(self, seconds):
+        for _tick in range(round(seconds / TICK)):
+            self.tick()
+            primaries = [node for node in self.serving() if self.states[node].role is Role.PRIMARY]
+            assert len({self.states[node].epoch for node in primaries}) == len(primaries)
+            assert all(self.states[node].filled for node in self.serving())
+        return self.serving()
+
+    def serving(self):
+        return [node for node in HOLDERS if node not in self.down and self.states[node].role in SERVING]
+
+
+def test_a_new_seat_starts_on_the_preferred_holder_and_fills_the_other():
+    site = Site()
+    assert site.serving() == ["a"]
+    assert (site.states["b"].filled, site.states["b"].weight) == (True, READY)
+
+
+def test_a_death_is_an_unplanned_promotion_and_the_failback_is_a_handover():
+    site = Site()
+    first = site.states["a"].floor
+    site.crash("a")
+    assert site.run(1.8) == ["b"]
+    second = site.states["b"].floor
+    site.boot("a")
+    assert site.run(6) == ["a"]
+    assert first != second == site.states["a"].floor
+
+
+def test_with_only_the_link_cut_the_primary_stays_and_the_replica_gives_the_address_up():
+    site = Site()
+    epoch = site.states["a"].epoch
+    site.link_cut = True
+    assert site.run(20) == ["a"]
+    assert (site.states["a"].epoch, site.master["b"], site.states["b"].refused) == (epoch, 0, "a is the primary")
+
+
+def test_an_isolated_primary_yields_when_it_is_back():
+    site = Site()
+    site.isolated.add("a")
+    site.run(3)
+    assert (site.states["a"].role, site.states["b"].role) == (Role.SUSPECT, Role.PRIMARY)
+    site.isolated.clear()
+    assert site.run(0.3) == ["b"]
+
+
+def test_after_a_power_cut_of_both_the_newer_copy_serves_first():
+    site = Site()
+    site.crash("a")
+    site.run(3)
+    site.crash("b")
+    site.boot("a")
+    assert site.run(30) == []
+    assert "waits for b" in site.states["a"].refused
+    site.boot("b")
+    while not site.run(TICK):
+        assert site.now < 200
+    assert site.serving() == ["b"]
+
+
+def test_a_stale_copy_serves_once_it_has_waited_for_the_other():
+    site = Site()
+    for node in HOLDERS:
+        site.crash(node)
+    site.boot("b")
+    assert site.run(62) == ["b"]
+
+
+@pytest.mark.parametrize("other_is_empty", [False, True])
+def test_an_empty_disk_serves_only_by_force(other_is_empty):
+    site = Site()
+    site.crash("a", empty=True)
+    site.crash("b", empty=other_is_empty)
+    for node in HOLDERS[:1 + other_is_empty]:
+        site.boot(node)
+    assert site.run(90) == []
+    site.forced.add("a")
+    assert site.run(3) == ["a"]
+
+
+def test_a_replica_that_is_behind_has_the_lowest_priority():
+    primary = State(role=Role.PRIMARY, epoch=(5, "a"), own=True, filled=True, eligible=True)
+    inputs = Inputs("b", HOLDERS, 10, 10, {"a": View(primary)})
+    assert election.step(State(epoch=(5, "a"), filled=True), inputs).weight == BEHIND
+
+
+def test_a_node_that_no_longer_keeps_a_seat_forgets_that_it_was_filled():
+    views = {node: View(State(filled=True)) for node in HOLDERS}
+    inputs = Inputs("w", HOLDERS, 10, 10, views, keeper=False)
+    assert not election.step(State(filled=True), inputs).filled
+    assert election.step(State(filled=True), dataclasses.replace(inputs, views={"a": views["a"]})).filled
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("SEEDS", "25"))))
+def test_after_any_faults_the_preferred_holder_serves_and_the_other_is_in_sync(seed):
+    site, chance = Site(), random.Random(seed)
+    for _fault in range(12):
+        node, other = chance.sample(HOLDERS, 2)
+        fault = chance.choice(["crash", "empty", "boot", "boot", "isolate", "link", "check"])
+        if fault in ("crash", "empty"):
+            site.crash(node, empty=fault == "empty" and site.states[other].filled)
+        elif fault == "boot" and node in site.down:
+            site.boot(node)
+        elif fault == "isolate":
+            site.isolated ^= {node}
+        elif fault == "link":
+            site.link_cut = not site.link_cut
+        elif fault == "check":
+            site.penalty[node] = -150 - site.penalty[node]
+        site.run(chance.choice([0.1, 0.5, 1.3, 2, 5]))
+    site.isolated, site.link_cut, site.penalty = set(), False, dict.fromkeys(HOLDERS, 0)
+    for node in list(site.down):
+        site.boot(node)
+    assert site.run(20) == ["a"]
+    epoch = site.states["a"].epoch
+    assert site.run(10) == ["a"]
+    assert (site.states["b"].epoch, site.states["b"].weight) == (epoch, READY)

@@ -1,0 +1,300 @@
+"""Syncs between copies of a mailbox: single cases, and seeded histories with crashes, failovers and damage."""
+
+import collections
+import os
+import random
+import shutil
+
+import pytest
+from ha_mail_replicator import disk, index, observe, quarantine, sync
+from ha_mail_replicator.mailbox import sync_token
+from replicator_copies import Copy
+
+M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
+
+
+@pytest.fixture(autouse=True)
+def quick(monkeypatch):
+    monkeypatch.setattr(observe, "SETTLE_SECONDS", 0)
+    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
+    monkeypatch.setattr(os, "fdatasync", lambda _descriptor: None)
+
+
+@pytest.fixture
+def pair(tmp_path):
+    """A primary and its replica, in sync, with one message."""
+    primary, replica = Copy(tmp_path, "a").open("first"), Copy(tmp_path, "b")
+    primary.append("INBOX", M1, flags=8, keywords=["$Label1"])
+    primary.sync(replica)
+    primary.requests.clear()
+    return primary, replica
+
+
+def test_a_new_message_takes_one_request_and_a_move_sends_no_message(pair):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2, body=b"x" * 50_000)
+    primary.sync(replica)
+    primary.move("INBOX", uid, "Work/*Tax\udcff")
+    primary.sync(replica)
+    assert [operation for operation, _size in primary.requests] == ["apply", "apply"]
+    assert primary.requests[1][1] < 1000
+    assert replica.contents() == primary.contents() == {"INBOX": {1: M1}, "Work/*Tax\udcff": {1: M2}}
+    assert sync_token(primary.home, "b") == sync_token(replica.home, "a") is not None
+
+
+def test_a_large_message_travels_in_pieces(pair):
+    primary, replica = pair
+    primary.append("INBOX", M2, body=os.urandom(9 << 20))
+    primary.sync(replica)
+    assert replica.guids() == [M1, M2]
+    assert max(size for _operation, size in primary.requests) <= 5 << 20
+
+
+def test_a_deleted_folder_stays_deleted_and_leaves_nothing_in_the_quarantine(pair):
+    primary, replica = pair
+    primary.append("Old", M2)
+    primary.sync(replica)
+    primary.delete("Old")
+    primary.sync(replica, compare=True)
+    assert replica.contents() == primary.contents() == {"INBOX": {1: M1}}
+    assert not quarantine.entries(replica.home)
+
+
+def test_a_folder_that_vanishes_without_a_record_returns_with_its_flags(pair):
+    primary, replica = pair
+    shutil.rmtree(primary.home.folder("INBOX"))
+    primary.sync(replica)
+    state = index.read(primary.home.folder("INBOX"))
+    assert primary.guids() == replica.guids() == [M1]
+    assert [(flags, state.keywords_of(uid)) for uid, flags in state.flags.items()] == [(8, ["$Label1"])]
+
+
+@pytest.mark.parametrize("side", [0, 1])
+@pytest.mark.parametrize("damage", [lambda _content: None, lambda content: content[:-20],
+                                    lambda content: content.replace(b"text", b"tExt")])
+def test_the_scrub_repairs_a_file_on_either_copy_under_its_uid(pair, side, damage):
+    primary, replica = pair
+    path = pair[side].home.message("INBOX", 1)
+    good = disk.read(path)
+    os.unlink(path)
+    if damage(good):
+        disk.write(path, damage(good))
+    primary.syncing(replica).scrub(lambda _size: None)
+    assert disk.read(primary.home.message("INBOX", 1)) == disk.read(replica.home.message("INBOX", 1)) == good
+
+
+def test_a_message_that_no_copy_has_is_reported_and_holds_nothing_back(pair):
+    primary, replica = pair
+    for copy in pair:
+        os.unlink(copy.home.message("INBOX", 1))
+    primary.append("INBOX", M2)
+    run = primary.syncing(replica)
+    run.run(compare=True)
+    assert len(run.lost) == 1
+    assert primary.guids() == replica.guids() == [M2]
+
+
+def test_a_damaged_index_is_rebuilt_with_the_flags_of_the_replica(pair):
+    primary, replica = pair
+    before = index.read(primary.home.folder("INBOX"))
+    disk.write(f"{primary.home.folder('INBOX')}/{index.LOG}", bytes(500))
+    primary.sync(replica)
+    after = index.read(primary.home.folder("INBOX"))
+    assert (after.guid, after.uidvalidity, after.flags, after.keywords) == (
+        before.guid, before.uidvalidity, {1: 8}, {"$Label1": {1}})
+
+
+def test_an_expunge_on_the_replica_has_no_say(pair):
+    primary, replica = pair
+    replica.expunge("INBOX", 1)
+    primary.sync(replica, compare=True)
+    assert primary.contents() == replica.contents() == {"INBOX": {1: M1}}
+
+
+def test_after_a_power_cut_the_log_is_trimmed_and_a_file_without_a_record_is_shown(pair):
+    primary, _replica = pair
+    log = f"{primary.home.folder('INBOX')}/{index.LOG}"
+    durable = disk.read(log)
+    primary.append("INBOX", M2)
+    disk.write(log, durable + bytes(len(disk.read(log)) - len(durable)))
+    primary.restart()
+    primary.open("second")
+    state = index.read(primary.home.folder("INBOX"))
+    assert primary.guids() == [M1, M2]
+    assert state.flags[1] == 8
+    assert state.position.offset == os.path.getsize(log)
+
+
+def test_a_former_primary_is_salvaged_and_its_other_changes_count(pair):
+    former, successor = pair
+    former.create("Old")
+    former.home.write_file("sieve/gone.sieve", b"keep;")
+    former.sync(successor)
+    lost_uid = former.append("INBOX", M2)
+    former.expunge("INBOX", 1)
+    former.home.rename_folder("Old", "New")
+    former.home.write_file("sieve/gone.sieve", None)
+    former.home.write_file("sieve/new.sieve", b"stop;")
+    former.home.write_file("mail/subscriptions", b"V\t2\n\nNew\n")
+    successor.open("second")
+    assert successor.append("INBOX", M3) > lost_uid + 9000
+    successor.sync(former)
+    for copy in pair:
+        assert (copy.guids("INBOX"), copy.folders()) == ([M2, M3], ["INBOX", "New"])
+        assert (os.listdir(f"{copy.home.path}/sieve"), copy.home.subscriptions()) == (["new.sieve"], ["New"])
+
+
+@pytest.mark.parametrize("purged", [False, True])
+def test_a_replayed_delivery_and_its_original_are_one_message(pair, purged):
+    former, successor = pair
+    former.append("INBOX", M2, queue_id="4Q")
+    uid = successor.open("second").append("INBOX", M3, queue_id="4Q")
+    successor.observe()
+    if purged:
+        successor.expunge("INBOX", uid)
+    successor.sync(former)
+    assert former.guids() == successor.guids() == ([M1] if purged else [M1, M3])
+    assert successor.mailbox.catalog.has_tombstone("d:4Q:anna@example.org") == purged
+
+
+def test_copies_of_the_previous_release_are_united_even_if_a_uid_names_two_messages(tmp_path):
+    first, second = Copy(tmp_path, "a"), Copy(tmp_path, "b")
+    os.makedirs(f"{first.home.path}/mail")
+    first.append("INBOX", M1)
+    shutil.copytree(first.home.path, second.home.path)
+    uidvalidity = index.read(first.home.folder("INBOX")).uidvalidity
+    first.append("INBOX", M2)
+    first.expunge("INBOX", 1)
+    second.append("INBOX", M3)
+    first.open("first").sync(second)
+    assert first.contents() == second.contents()
+    assert first.guids() == [M1, M2, M3]
+    assert index.read(second.home.folder("INBOX")).uidvalidity != uidvalidity
+
+
+def test_a_move_during_a_sync_never_leaves_the_replica_with_neither_copy(pair, monkeypatch):
+    primary, replica = pair
+    primary.create("Archive")
+    primary.sync(replica)
+    primary.append("INBOX", M2)
+    read_changes = index.read_changes
+
+    def move_first(directory, position):  # after the scan has found Archive unchanged
+        monkeypatch.setattr(index, "read_changes", read_changes)
+        primary.move("INBOX", 1, "Archive")
+        return read_changes(directory, position)
+
+    monkeypatch.setattr(index, "read_changes", move_first)
+    primary.sync(replica)
+    assert replica.guids("Archive") == [M1]
+
+
+class Crash(BaseException):
+    pass
+
+
+class History:
+    """Users, syncs and faults at random. Any copy may become the primary, however stale."""
+
+    FOLDERS = ("INBOX", "A", "A/B", "-C")
+
+    def __init__(self, root, seed, monkeypatch):
+        self.random, self.steps_left = random.Random(seed), None
+        self.copies = [Copy(root, node) for node in "abc"]
+        self.primary, self.promotions = self.copies[0].open("0"), 0
+        self.stored, self.expunged, self.moved = set(), set(), set()
+        for module, name in ((os, "link"), (os, "rename"), (os, "replace"), (os, "unlink"), (disk, "sync")):
+            monkeypatch.setattr(module, name, self.crashing(getattr(module, name)))
+
+    def crashing(self, function):
+        def call(*arguments, **options):
+            if self.steps_left is not None:
+                self.steps_left -= 1
+                if self.steps_left < 0:
+                    raise Crash
+            return function(*arguments, **options)
+        return call
+
+    def interrupted(self, action):
+        self.steps_left = self.random.randrange(40) if self.random.random() < 0.4 else None
+        try:
+            action()
+        except Crash:
+            for copy in self.copies:
+                copy.restart()
+            return True
+        finally:
+            self.steps_left = None
+        return False
+
+    def work(self):
+        copy, choose = self.primary, self.random.choice
+        contents = copy.contents()
+        messages = [(name, uid, guid) for name, uids in contents.items() for uid, guid in uids.items() if guid]
+        action, folder = choose(["append"] * 4 + ["expunge", "move", "rename", "delete"]), choose(self.FOLDERS)
+        if action == "append" or not messages:
+            guid = f"{len(self.stored):032x}"
+            copy.append(folder, guid, queue_id=choose(["", f"Q{guid}"]))
+            self.stored.add(guid)
+        elif action == "expunge":
+            name, uid, guid = choose(messages)
+            copy.expunge(name, uid)
+            self.expunged.add(guid)
+        elif action == "move":
+            name, uid, guid = choose(messages)
+            copy.move(name, uid, folder)
+            self.moved.add(guid)
+        elif action == "rename" and folder not in contents:
+            copy.home.rename_folder(choose(sorted(contents)), folder)
+        elif action == "delete" and folder in contents and folder != "INBOX" and all(contents[folder].values()):
+            copy.delete(folder)
+            self.expunged |= set(contents[folder].values())
+        copy.observe()
+
+    def promote(self):
+        self.primary, self.promotions = self.random.choice(self.copies), self.promotions + 1
+        while self.interrupted(lambda: self.primary.open(str(self.promotions))):
+            pass
+
+    def lose_a_file(self):
+        """Only one that another copy has under the same UID."""
+        victim, other = self.random.sample(self.copies, 2)
+        try:
+            shared = [(name, uid) for name, uids in victim.contents().items() for uid, guid in uids.items()
+                      if guid and other.contents().get(name, {}).get(uid) == guid and guid not in self.moved]
+        except index.Unreadable:
+            return
+        if shared:
+            name, uid = self.random.choice(shared)
+            self.moved.add(victim.contents()[name][uid])  # so that it is not lost twice
+            os.unlink(victim.home.message(name, uid))
+
+    def sync(self):
+        other = self.random.choice([copy for copy in self.copies if copy is not self.primary])
+        if not self.interrupted(lambda: self.primary.sync(other)):
+            assert {name: uids.keys() for name, uids in other.contents().items()} == {
+                name: uids.keys() for name, uids in self.primary.contents().items()}
+        elif self.random.random() < 0.5:
+            self.promote()
+        else:
+            self.primary.sync(other)
+
+    def run(self):
+        for _step in range(40):
+            self.random.choices([self.work, self.sync, self.promote, self.lose_a_file], [12, 6, 2, 1])[0]()
+        for other in [copy for copy in self.copies if copy is not self.primary] * 2:
+            self.primary.sync(other, compare=True)
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("SEEDS", "12"))))
+def test_random_histories_converge_and_lose_nothing(tmp_path, monkeypatch, seed):
+    monkeypatch.setattr(sync.log, "notice", lambda _text: None)
+    history = History(tmp_path, seed, monkeypatch)
+    history.run()
+    first, *others = history.copies
+    counts = collections.Counter(first.guids())
+    assert all(other.contents() == first.contents() for other in others)
+    assert history.stored - history.expunged <= counts.keys()
+    for guid in history.stored - history.moved:
+        assert counts[guid] == (guid not in history.expunged), guid
+    assert not any(quarantine.entries(copy.home) for copy in history.copies)
