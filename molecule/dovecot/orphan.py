@@ -66,17 +66,29 @@ def deliver(account):
             time.sleep(1)
 
 
-def main(account, inbox):
-    """Make one orphan beside a session that is none."""
-    with readable_configuration() as configuration:
-        witness, orphan = Session(configuration, account), Session(configuration, account)
+def make_orphan(configuration, account, inbox):
+    """Return a session that has not noticed its client's end, or None.
+
+    Dovecot looks at a folder half a second after it changed. The lock comes too late if the delivery waits longer than that for the replica.
+    """
+    orphan = Session(configuration, account)
     with open(f"{inbox}/dovecot.index.log", "r+b") as log:
         deliver(account)
         fcntl.lockf(log, fcntl.LOCK_EX)
         time.sleep(2)
         orphan.close()
     time.sleep(1)
-    if orphan.process.poll() is not None:
+    return orphan if orphan.process.poll() is None else None
+
+
+def main(account, inbox):
+    """Make one orphan beside a session that is none."""
+    # The sessions below bypass the replicator's hook, so a delivery has to open the mailbox after a failover.
+    deliver(account)
+    with readable_configuration() as configuration:
+        witness = Session(configuration, account)
+        orphan = next(filter(None, (make_orphan(configuration, account, inbox) for _attempt in range(3))), None)
+    if not orphan:
         sys.exit("Dovecot has noticed the client's end by itself: dovecot-orphans is of no more use, or this test is of none")
     orphan.process.wait(40)
     if witness.process.poll() is not None:

@@ -27,6 +27,17 @@
   vars:
     __ports: "{{ dovecot_ports }}"
   tasks:
+    # After an earlier failover the journal repeats deliveries, and each one that has to wait is a warning in Dovecot's log.
+    - name: Let replays that are under way finish
+      ansible.builtin.command:
+        argv: [journalctl, --quiet, --unit=ha-mail-queue-replay, --since=-10s, --output=cat]
+      register: __verify_replays
+      changed_when: false
+      failed_when: false # the log is judged below in any case
+      until: __verify_replays.stdout == ''
+      retries: 30
+      delay: 2
+
     - name: Remember where the journal ends
       ansible.builtin.command: journalctl -n 0 --show-cursor --no-pager -q
       register: __verify_cursor
@@ -518,13 +529,30 @@
             password: nobody-logs-in
             seat: "{{ mail_seats[0].name }}"
 
-        # What doveadm does is copied to the other holder together with the next message.
-        - name: Give it a mailbox, with a message
-          ansible.builtin.shell:
-            cmd: >-
-              set -o pipefail; doveadm mailbox create -u {{ __verify_account }} Kept &&
-              printf 'Subject: verify\n\nverify\n' | /usr/lib/dovecot/dovecot-lda -d {{ __verify_account }}
-            executable: /bin/bash
+        # Both reach the node that serves the seat, wherever that is after the faults above.
+        - name: Give it a mailbox
+          ansible.builtin.command: doveadm mailbox create -u {{ __verify_account }} Kept
+          register: __verify_made
+          until: __verify_made.rc == 0 or 'already exists' in __verify_made.stderr
+          failed_when: __verify_made.rc != 0 and 'already exists' not in __verify_made.stderr
+          retries: 10
+          delay: 1
+          changed_when: true
+
+        - name: Deliver a message to it
+          ansible.builtin.command:
+            argv:
+              - python3
+              - -c
+              - |
+                import smtplib, sys
+                with smtplib.LMTP("/run/dovecot/lmtp-postfix", timeout=20) as peer:
+                    peer.sendmail("", sys.argv[1], "Subject: verify\r\n\r\nverify\r\n")
+              - "{{ __verify_account }}"
+          register: __verify_delivered
+          until: __verify_delivered.rc == 0
+          retries: 10
+          delay: 1
           changed_when: true
 
         - name: Ask where it is

@@ -16,13 +16,25 @@ RUNS = int(os.environ.get("RUNS") or 1)
 REPLICATOR, TUNNEL = "ha-mail-replicator", "ha-mail-replicator-tunnel"
 # Seconds for which a fault lasts.
 LASTS = 8
+# For a node: starts the replicator, and cuts the network at the first transfer of its catch-up.
+CUT_WHILE_CATCHING_UP = f"""
+import contextlib, json, subprocess, time, urllib.request
+port = json.load(open("/etc/ha-mail/replicator.json"))["port"]
+subprocess.run(["systemctl", "start", "--no-block", "{REPLICATOR}"], check=True)
+while True:
+    with contextlib.suppress(OSError):
+        if json.load(urllib.request.urlopen(f"http://127.0.0.1:{{port}}/"))["counters"]["catch_up_requests"]:
+            break
+    time.sleep(0.02)
+subprocess.run(["ip", "link", "set", "dmz0", "down"], check=True)
+"""
 
 
 def caught_up():
     """Whether all copies follow within a moment: some change is always on its way."""
     found = states()
     return len(found) == len(MAILSERVERS) and all(
-        all(seat["copy"] == "the same" and seat["compared"] for seat in state["seats"].values())
+        all(seat["copy"] == "the same" and not seat["degraded"] for seat in state["seats"].values())
         and all(peer["there"] and peer["oldest"] < 2 for peer in state["peers"].values()) for state in found)
 
 
@@ -67,7 +79,7 @@ def peer_frozen(node):
 
 
 def cut_with_mail_on_both_sides(node):
-    """It goes on delivering from its queue, while the others serve the same mailboxes."""
+    """It tries to deliver from its queue, while the others serve the same mailboxes."""
     on(node, "pkill", "-STOP", "-x", "qmgr")
     time.sleep(LASTS)
     on(node, "nft", "table netdev cut { " + "".join(
@@ -81,9 +93,7 @@ def lost_while_comparing(node):
     """It has mail that the other holders lack, and they take more before it is back."""
     on(node, "systemctl", "stop", REPLICATOR)
     time.sleep(LASTS)
-    # At the first connection by which it asks another one what he has.
-    on(node, "timeout", "30", "bash", "-c", f"systemctl start --no-block {REPLICATOR}; "
-       f"until grep -q ' 03 .*{TUNNEL}/.*-http' /proc/net/unix; do :; done; ip link set dmz0 down")
+    on(node, "timeout", "30", "python3", "-c", CUT_WHILE_CATCHING_UP)
     lose(node)
 
 
@@ -109,7 +119,7 @@ def lost_for_good(node):
 
 @pytest.fixture(autouse=True)
 def fixture_without_old_copies():
-    """A ledger ends by deleting its mail without a trace, so the next replay would store all of it again, for minutes."""
+    """The next replay would hand all of a ledger's mail to Dovecot again, which takes minutes to find that it was deleted."""
     yield
     for node in MAILSERVERS:
         on(node, "find", "/var/lib/ha-mail-queue-journal/delivered", "-type", "f", "-delete", check=False)

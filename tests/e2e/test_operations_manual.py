@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMMANDS = re.findall(r"(?m)^    (ansible-playbook .*?)(?: +#.*)?$", (ROOT / "docs/operations.md").read_text(encoding="utf-8"))
 # In this cluster nothing has failed, and nothing is new.
 REFUSED = {"rebuild-node.yml": "mail3 is set up as a node of a cluster, expected a new machine", "add-node.yml": "were set up before, expected a new machine",
-           "remove-node.yml": "node: found 'mail4', expected one or more of"}
+           "remove-node.yml": "node: found 'mail4', expected one or more of", "promote-seat.yml": "cannot be promoted on mail2"}
 
 
 def test_there_are_commands():

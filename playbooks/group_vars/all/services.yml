@@ -27,10 +27,10 @@ mail_cluster_ports:
   login_guard: 10102
   # at the seats: where backup hosts fetch copies of mailboxes, and where doveadm on any mailserver finds them
   doveadm: 24245
-  # between mailservers, where each mailbox lies on two of them: the changes, and questions about the copies. Who hears of changes listens only on the node
+  # between mailservers, where each mailbox lies on two of them: Dovecot's hook and the status (only on the node itself), and replication
   replicator: 10103
   replicator_copies: 24246
-  replicator_questions: 24247
+  replicator_questions: 24247 # unused and closed; the rules of a site may still name it
   # between mailservers: copies of what each has in its queue
   queue_journal: 24248
   # databases
@@ -66,8 +66,7 @@ __flows_of_the_cluster:
   - {name: wrong passwords, from: [mailservers], to: [mailservers], protocol: udp, ports: ["{{ mail_ports.login_guard }}"]}
   - {name: shared store, from: [mailservers], to: [mailservers],
      ports: ["{{ mail_ports.gluster }}", "{{ mail_ports.gluster_bricks }}"]}
-  - {name: second copies of mailboxes, from: [mailservers], to: [mailservers],
-     ports: ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.replicator_questions }}"]}
+  - {name: second copies of mailboxes, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.replicator_copies }}"]}
   - {name: copies of accepted mail, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.queue_journal }}"]}
   - {name: administration of mailboxes, from: [backups, mailservers], to: [mailservers], ports: ["{{ mail_ports.doveadm }}"]}
   - {name: directory, from: [mailservers, databases, monitors, backups], to: [databases], ports: ["{{ mail_ports.postgresql }}"]}

@@ -33,7 +33,7 @@ argument_specs:
         choices: [shared, replicated]
         description:
           - C(shared) is one file system mounted on all mailservers, see C(mail_store_engine).
-          - With C(replicated) each mailbox lies on the disks of two mailservers, and role C(replicator) keeps the second copy some milliseconds behind.
+          - With C(replicated) each mailbox lies on the disks of two mailservers, and role C(replicator) copies each change from the primary to the replica.
       mail_store_engine:
         type: str
         choices: [glusterfs, mounted]

@@ -396,7 +396,7 @@ argument_specs:
           holders:
             type: list
             elements: str
-            description: Mailservers that may hold it, in order of preference. By default calculated from the order in the inventory.
+            description: Mailservers that may hold it, in order of preference. By default calculated once and then stored (docs/operations.md).
           further_copies:
             type: list
             elements: str
