@@ -98,8 +98,8 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in playbook("check-health", inventory=GROWN)
-        said = playbook("remove-node", "-e", "node=mail1", inventory=GROWN, code=2)
-        assert ("expected the last mailserver of the inventory, mail4" if REPLICATED else "mail1 has one of the three copies of the mail") in said
+        said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
+        assert ("expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail") in said
         cut_short("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("site")
