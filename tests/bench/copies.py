@@ -1,86 +1,239 @@
-"""How long a new disk takes to be filled, and a seat to be compared: lab/enter python tests/bench/copies.py ACCOUNTS [MEGABYTES]
+"""Benchmarks of the replicated store, for a lab (LAB) that is up and otherwise idle.
 
-For a lab (LAB) that is up and otherwise idle. The accounts get one seat and a message each; the megabytes are messages of 100 kB in ten of them.
-All are removed at the end.
+    lab/enter python tests/bench/copies.py latency
+        what waiting for the replica adds to an APPEND, and the replication lag at 20 messages a second
+    lab/enter python tests/bench/copies.py restart [MAILBOXES CHANGED]
+        how long a node takes to be fully redundant again, and the replicators' memory; 2000 and 20 by default
+
+Each makes its own accounts, and removes them with their mail.
 """
 
+import collections
+import concurrent.futures
+import contextlib
 import json
+import secrets
+import statistics
 import sys
 import time
 
-from nodes import bring_clients, load, on
+from nodes import MAILSERVERS, REPLICATOR, bring_clients, load, on, seats, status, wait_until, wait_until_settled
 
-SEAT, DOMAIN = "seat01", "copies.test"
-MAILSERVERS = ("mail1", "mail2", "mail3")
-UNIT = "ha-mail-replicator"
-# For bash on a node: so many messages, of so many random bytes, to so many accounts in turn.
-FILL = f"""for ((n = 0; n < $1; n++)); do
-    (printf 'Subject: bench\\n\\n'; head -c $2 /dev/urandom | base64) | doveadm -o doveadm_port=0 save -u u$((n % $3))@{DOMAIN} || exit
-done"""
+PARENT_DOMAIN = "copies.test"
+DOMAIN, PASSWORD = f"run{int(time.time())}.{PARENT_DOMAIN}", secrets.token_hex(12)
+UNIT, CONFIGURATION, SAVED = "ha-mail-replicator", "/etc/ha-mail/replicator.json", "/run/bench-replicator.json"
+SITE = "bench-site.json"
+ROUNDS, APPENDS = 2, 100
+LAG_ACCOUNTS, LAG_MESSAGES, LAG_RATE = 6, 600, 20
+RESTARTED, TEMPLATE_MESSAGES = "mail3", 3
+# For a holder, as vmail: clones the first mailbox of each seat, and marks the clones as in sync with the other holder.
+# Replicating each for real would take several minutes.
+CLONE = """
+import contextlib, json, os, shutil, sqlite3, sys, tempfile
+sys.path.insert(0, "/usr/local/lib/ha-mail")
+from ha_mail_replicator.mailbox import Mailbox
+for peer, (template, *names) in json.load(sys.stdin):
+    with tempfile.TemporaryDirectory() as work:
+        home, catalog = f"/srv/mail/{template}", ".replication/catalog.sqlite"
+        shutil.copytree(home, f"{work}/home", ignore=shutil.ignore_patterns("catalog.sqlite*", "synced.*"))
+        with (contextlib.closing(sqlite3.connect(f"{home}/{catalog}")) as source,
+              contextlib.closing(sqlite3.connect(f"{work}/home/{catalog}")) as target):
+            source.backup(target)
+        for name in names:
+            clone = Mailbox("/srv/mail", name)
+            shutil.copytree(f"{work}/home", clone.home.path)
+            clone.mark_synced(peer, "cloned", clone.home.scan().digest())
+"""
 
 
 def sql(statements):
-    leader = next(member["Member"] for member in json.loads(on("mail1", "patronictl", "list", "--format", "json")) if member["Role"] == "Leader")
-    on(leader, "runuser", "-u", "postgres", "--", "psql", "-h", "/run/postgresql", "mail", "-c", statements)
+    """The rows, from the leader."""
+    members = json.loads(on("mail1", "patronictl", "list", "--format", "json"))
+    leader = next(member["Member"] for member in members if member["Role"] == "Leader")
+    rows = on(leader, "runuser", "-u", "postgres", "--", "psql", "-XAtq", "-d", "mail", "-c", statements)
+    return [line.split("|") for line in rows.splitlines()]
 
 
-def state(node):
-    return json.loads(on(node, "/usr/local/lib/ha-mail/replicator", "status", "--json"))["seats"][SEAT]
+def address(number):
+    return f"u{number}@{DOMAIN}"
 
 
-def compared(node, patience):
-    """Start a node's replicator anew -> seconds until it has compared the seat, and its memory at most, in MB."""
-    began = time.time()
-    on(node, "systemctl", "restart", UNIT)
-    while not (ended := state(node)["compared"]):
-        if time.time() - began > patience:
-            sys.exit(f"{SEAT} was not compared within {patience} s")
-        time.sleep(5)
-    return ended - began, int(on(node, "sh", "-c", f"grep VmHWM /proc/$(systemctl show -P MainPID {UNIT})/status").split()[1]) // 1024
+def create_accounts(numbers, seat_names):
+    """Account n gets the nth seat, counted round."""
+    for start in range(0, len(numbers), 500):
+        rows = ", ".join(f"('{address(number)}', '{{PLAIN}}{PASSWORD}', '{seat_names[number % len(seat_names)]}')"
+                         for number in numbers[start:start + 500])
+        sql(f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}")
+    for node in MAILSERVERS:
+        wait_until(lambda node=node: on(node, "sh", "-c", f"doveadm user -f home {address(numbers[-1])} || true"),
+                   f"{node} knows the accounts")
 
 
-def beside_mail(first, second):
-    """Fill a holder once more, while as much mail is sent as the lab takes."""
-    def rate():
-        return load("deliver", 10, 300)["delivered_per_second"]
-
-    bring_clients()
-    compared(first, 3600)
-    usual = rate()
-    on(second, "sh", "-c", f"systemctl stop {UNIT} && rm -r /srv/mail/{DOMAIN} && systemctl start {UNIT}")
-    beside = rate()
-    if state(second)["compared"]:
-        print("It was filled before the mail was through; give more megabytes to see what that does to mail.")
-        return
-    compared(second, 3600)
-    print(f"messages a second: {usual} before, {beside} while a holder is filled, {rate()} afterwards", flush=True)
+def save(node, numbers):
+    """Store a message for each of these accounts, on its primary."""
+    on(node, "sh", "-ec", r"""for user; do printf 'Subject: bench\n\ntext\n' | doveadm save -u "$user"; done""", "sh",
+       *map(address, numbers))
 
 
-def main(accounts, megabytes=0):
-    first, second = json.loads(on("mail1", "cat", "/etc/ha-mail/replicator.json"))["seats"][SEAT]
+@contextlib.contextmanager
+def replicators_stopped():
+    """No seat moves meanwhile, and mailboxes that were opened before stay usable."""
     try:
-        for node in (first, second):
-            on(node, "systemctl", "stop", UNIT)
-        sql(f"INSERT INTO mail.domains (name) VALUES ('{DOMAIN}')")
-        for start in range(0, accounts, 2000):
-            sql(f"INSERT INTO mail.accounts (address, password, seat) SELECT 'u' || n || '@{DOMAIN}', '{{CRYPT}}!', '{SEAT}' "
-                f"FROM generate_series({start}, {min(accounts, start + 2000) - 1}) n")
-        for numbers in ((accounts, 3000, accounts), (10 * megabytes, 74000, min(10, accounts))):
-            on(first, "bash", "-c", FILL, "bash", *map(str, numbers))
-        for what in ("filled", "compared"):
-            seconds, memory = compared(second, 120 + accounts + megabytes)
-            print(f"{what} in {seconds:.0f} s: {accounts / seconds:.1f} mailboxes and {megabytes / seconds:.1f} MB a second, memory {memory} MB", flush=True)
-        assert len(on(second, "find", f"/srv/mail/{DOMAIN}", "-name", "u.*").splitlines()) == accounts + 10 * megabytes
-        beside_mail(first, second)
-    finally:
-        sql(f"DELETE FROM mail.accounts WHERE domain = '{DOMAIN}'; DELETE FROM mail.mailboxes WHERE name LIKE '{DOMAIN}/%'; "
-            f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'")
         for node in MAILSERVERS:
-            on(node, "systemctl", "restart", UNIT)
-            on(node, "rm", "-rf", f"/srv/mail/{DOMAIN}")
+            on(node, "systemctl", "stop", UNIT)
+        yield
+    finally:
+        for node in MAILSERVERS:
+            on(node, "systemctl", "start", UNIT)
+    wait_until_settled()
+
+
+@contextlib.contextmanager
+def without_waiting(node):
+    """As with an rpo.mailbox above 0."""
+    changed = json.dumps({**json.loads(on(node, "cat", CONFIGURATION)), "sync_timeout_seconds": 0})
+    on(node, "cp", "-p", CONFIGURATION, SAVED)
+    try:
+        on(node, "sh", "-ec", f"cat >{CONFIGURATION}; systemctl restart {UNIT}", stdin=changed)
+        wait_until_settled()
+        yield
+    finally:
+        on(node, "sh", "-ec", f"cp -p {SAVED} {CONFIGURATION}; rm {SAVED}; systemctl restart {UNIT}")
+    wait_until_settled()
+
+
+@contextlib.contextmanager
+def own_domain():
+    """At the end, what an interrupted run has left is removed too."""
+    wait_until_settled()
+    sql(f"INSERT INTO mail.domains (name) VALUES ('{DOMAIN}')")
+    try:
+        yield
+    finally:
+        ours = f"LIKE '%.{PARENT_DOMAIN}'"
+        with replicators_stopped():
+            sql(f"DELETE FROM mail.accounts WHERE domain {ours}; DELETE FROM mail.mailboxes WHERE address {ours}; "
+                f"DELETE FROM mail.domains WHERE name {ours}")
+            for node in MAILSERVERS:
+                on(node, "sh", "-c", f"rm -rf /srv/mail/*.{PARENT_DOMAIN}")
+
+
+def sync_counts():
+    """Of all nodes: how many syncs there were, and how many ended within each bound."""
+    counts = collections.Counter()
+    for node in MAILSERVERS:
+        for peer in status(node)["peers"].values():
+            counts.update(peer["within"], all=peer["copied"], unprotected=peer["unprotected_writes"])
+    return counts
+
+
+def measure_append(primary):
+    modes = {"waiting for the replica": contextlib.nullcontext, "not waiting": lambda: without_waiting(primary),
+             "replicators stopped": replicators_stopped}
+    times = collections.defaultdict(list)
+    for _round in range(ROUNDS):
+        for name, mode in modes.items():
+            with mode():
+                time.sleep(4)  # the hook takes 3 s to notice a stopped replicator
+                times[name] += load("append", APPENDS, site=SITE)["milliseconds"]
+    medians = {name: statistics.median(values) for name, values in times.items()}
+    for name, values in times.items():
+        print(f"APPEND, {name}: median {medians[name]:.1f} ms, p90 {statistics.quantiles(values, n=10)[-1]:.1f} ms")
+    waiting = medians.pop("waiting for the replica")
+    for name, median in medians.items():
+        print(f"added to the median, against {name}: {waiting - median:.1f} ms", flush=True)
+
+
+def measure_lag():
+    before = sync_counts()
+    rates = load("deliver", 10, LAG_MESSAGES, LAG_RATE, site=SITE)
+    wait_until_settled()
+    counts = sync_counts()
+    counts.subtract(before)
+    total, unprotected = counts.pop("all"), counts.pop("unprotected")
+    shares = sorted((float(bound) * 1000, count / total) for bound, count in counts.items())
+    p99 = next((f"at most {bound:.0f}" for bound, share in shares if share >= 0.99), f"above {shares[-1][0]:.0f}")
+    print(f"lag at {rates['delivered_per_second']} messages a second: p99 {p99} ms; of {total} syncs "
+          + ", ".join(f"{share:.1%} within {bound:.0f} ms" for bound, share in shares)
+          + f"; {unprotected} writes acknowledged without the replica", flush=True)
+
+
+def latency():
+    bring_clients()
+    seat_names, numbers = sorted(seats()), range(LAG_ACCOUNTS)
+    site = json.loads(on("outside", "cat", "/root/e2e/site.json"))
+    site["passwords"] = dict.fromkeys(map(address, numbers), PASSWORD)
+    with own_domain():
+        create_accounts(numbers, seat_names)
+        save("mail1", numbers)
+        on("outside", "sh", "-c", f"cat >/root/e2e/{SITE}", stdin=json.dumps(site))
+        try:
+            measure_append(seats()[seat_names[0]][0])
+            measure_lag()
+        finally:
+            on("outside", "rm", f"/root/e2e/{SITE}")
+
+
+def create_mailboxes(count, held):
+    """Spread them over these seats, ``{seat: holders}``, each with the same messages on both holders."""
+    create_accounts(range(len(held)), list(held))
+    save("mail1", list(range(len(held))) * TEMPLATE_MESSAGES)
+    wait_until_settled()
+    # A running replicator would compare every new mailbox in full.
+    with replicators_stopped():
+        create_accounts(range(len(held), count), list(held))
+        rows = {row[0]: row[1] for row in sql(f"SELECT address, mailbox FROM mail.accounts WHERE domain = '{DOMAIN}'")}
+        work = collections.defaultdict(list)
+        for first, pair in enumerate(held.values()):
+            for node, peer in (pair, pair[::-1]):
+                work[node].append((peer, [rows[address(number)] for number in range(first, count, len(held))]))
+
+        def clone(node):
+            on(node, "runuser", "-u", "vmail", "--", "python3", "-B", "-c", CLONE, stdin=json.dumps(work[node]))
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(clone, work))
+        on("mail1", "sync", "-f", "/srv/mail")
+
+
+def restart(mailboxes=2000, changed=20):
+    held = {seat: pair for seat, pair in seats().items() if RESTARTED in pair}
+    if mailboxes < len(held) + max(changed, 1):
+        sys.exit(f"found {mailboxes} mailboxes, expected at least {len(held) + max(changed, 1)}")
+    others = [node for node in MAILSERVERS if node != RESTARTED]
+    with own_domain():
+        started = time.monotonic()
+        create_mailboxes(mailboxes, held)
+        print(f"set up in {time.monotonic() - started:.0f} s", flush=True)
+        try:
+            on(RESTARTED, "systemctl", "stop", "keepalived")
+            wait_until(lambda: held.keys() <= {name for node in others for name, seat in status(node)["seats"].items()
+                                               if seat["role"] == "primary"}, "the other holders serve")
+            on(RESTARTED, "systemctl", "stop", UNIT)
+            save(others[0], range(mailboxes - changed, mailboxes))
+        finally:
+            started = time.monotonic()
+            on(RESTARTED, "systemctl", "start", UNIT, "keepalived")
+        for node in (RESTARTED, *others):
+            on(node, REPLICATOR, "wait", "120")
+        redundant = time.monotonic() - started
+        files = on(RESTARTED, "find", f"/srv/mail/{DOMAIN}", "-path", "*/dbox-Mails/u.*").splitlines()
+        expected = mailboxes * TEMPLATE_MESSAGES + changed
+        if len(files) != expected:
+            sys.exit(f"found {len(files)} messages on {RESTARTED} after the catch-up, expected {expected}")
+        wait_until_settled()
+        print(f"{RESTARTED} with {mailboxes} mailboxes, {changed} of them changed: fully redundant after "
+              f"{redundant:.1f} s, and with its own seats back after {time.monotonic() - started:.1f} s")
+        for node in MAILSERVERS:
+            peak = on(node, "sh", "-c", f"grep VmHWM /proc/$(systemctl show -P MainPID {UNIT})/status").split()[1]
+            print(f"peak RSS of the replicator on {node}: {int(peak) / 1024:.0f} MB", flush=True)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) not in (2, 3) or not all(word.isdecimal() for word in sys.argv[1:]) or not int(sys.argv[1]):
-        sys.exit(__doc__)
-    main(*map(int, sys.argv[1:]))
+    match sys.argv[1:]:
+        case ["latency"]:
+            latency()
+        case ["restart", *numbers] if len(numbers) in (0, 2) and all(map(str.isdecimal, numbers)):
+            restart(*map(int, numbers))
+        case _:
+            sys.exit(__doc__)

@@ -2,6 +2,7 @@
 
     load.py deliver ADDRESS CONNECTIONS MESSAGES [RATE]   accepted and delivered messages per second through port 25 of ADDRESS; at most RATE
     load.py login ADDRESS CONNECTIONS LOGINS              IMAP logins per second
+    load.py append ADDRESS MESSAGES                       milliseconds of each APPEND of the first account, one at a time
     load.py closed ADDRESS SECONDS                        the longest time in which the first account could not open its inbox
 
 E2E_SITE names the file that describes the site: service_name, ca_file and passwords of the accounts. Prints JSON.
@@ -15,6 +16,7 @@ import json
 import math
 import os
 import pathlib
+import socket
 import sys
 import time
 
@@ -97,6 +99,22 @@ def login(address, connections, logins):
     return {"logins_per_second": round(logins / (time.monotonic() - started), 1)}
 
 
+def append(address, messages):
+    """With pauses, so that an APPEND does not compete with the replication of the one before."""
+    session, milliseconds = imap(address, USERS[0]), []
+    # imaplib sends the line end after a literal separately, which would wait 40 ms for a delayed ACK.
+    session.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    for number in range(messages + 1):
+        started = time.monotonic()
+        status, answer = session.append("INBOX", None, None, f"Subject: {number}\r\n\r\n{BODY}".encode())
+        if status != "OK":
+            sys.exit(f"APPEND failed: {answer}")
+        milliseconds.append(round(1000 * (time.monotonic() - started), 2))
+        time.sleep(0.05)
+    session.logout()
+    return {"milliseconds": milliseconds[1:]}  # the first one opens the folder
+
+
 def closed(address, seconds):
     """Ten new sessions a second, none of which waits for another."""
     opened = [time.monotonic()]
@@ -117,4 +135,4 @@ def closed(address, seconds):
 
 
 if __name__ == "__main__":
-    print(json.dumps({"deliver": deliver, "login": login, "closed": closed}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))))
+    print(json.dumps({"deliver": deliver, "login": login, "append": append, "closed": closed}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))))

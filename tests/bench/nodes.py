@@ -1,18 +1,54 @@
 """How the benchmarks reach the nodes of a lab (LAB)."""
 
+import contextlib
 import json
 import os
 import subprocess
+import sys
+import time
 
 LAB = os.environ["LAB"]
+MAILSERVERS = ("mail1", "mail2", "mail3")
+REPLICATOR = "/usr/local/lib/ha-mail/replicator"
+WAIT_SECONDS = 240
 
 
-def run(*command):
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+def run(*command, stdin=""):
+    return subprocess.run(command, check=True, input=stdin, stdout=subprocess.PIPE, text=True).stdout
 
 
-def on(node, *command):
-    return run("podman", "exec", f"{LAB}-{node}", *command)
+def on(node, *command, stdin=""):
+    return run("podman", "exec", "-i", f"{LAB}-{node}", *command, stdin=stdin)
+
+
+def seats():
+    """{seat: [preferred holder, other holder]}"""
+    return json.loads(on("mail1", "cat", "/etc/ha-mail/replicator.json"))["seats"]
+
+
+def status(node):
+    return json.loads(on(node, REPLICATOR, "status", "--json"))
+
+
+def wait_until(condition, what):
+    """A command that fails, as on a node that is starting, counts as not yet."""
+    deadline = time.monotonic() + WAIT_SECONDS
+    while time.monotonic() < deadline:
+        with contextlib.suppress(subprocess.CalledProcessError):
+            if condition():
+                return
+        time.sleep(1)
+    sys.exit(f"not within {WAIT_SECONDS} s: {what}")
+
+
+def wait_until_settled():
+    def is_settled(node):
+        preferred = {seat for seat, holders in seats().items() if holders[0] == node}
+        state = status(node)["seats"]
+        return all(seat["copy"] == "the same" and not seat["degraded"] and (seat["role"] == "primary") == (name in preferred)
+                   for name, seat in state.items())
+
+    wait_until(lambda: all(map(is_settled, MAILSERVERS)), "each seat is on its preferred holder, and fully redundant")
 
 
 def bring_clients():
@@ -20,7 +56,7 @@ def bring_clients():
     run("podman", "cp", "tests/bench/load.py", f"{LAB}-outside:/root/e2e/load.py")
 
 
-def load(what, *numbers):
+def load(what, *numbers, site="site.json"):
     """What load.py says of the first service address."""
     address = json.loads(on("outside", "cat", "/root/e2e/site.json"))["vips"][0]
-    return json.loads(on("outside", "env", "-C", "/root/e2e", "E2E_SITE=site.json", "python3", "load.py", what, address, *map(str, numbers)))
+    return json.loads(on("outside", "env", "-C", "/root/e2e", f"E2E_SITE={site}", "python3", "load.py", what, address, *map(str, numbers)))

@@ -4,31 +4,20 @@ For a lab (LAB) that is up and otherwise idle. Five runs.
 """
 
 import concurrent.futures
-import json
-import subprocess
-import sys
 import time
 
-from nodes import LAB, bring_clients, load, on, run
+from nodes import LAB, REPLICATOR, bring_clients, load, on, run, seats, wait_until_settled
 
 # Of anna, whose mailbox load.py opens.
 SEAT = "seat01"
 
 
-def wait_until_served(node):
-    for _look in range(100):
-        if subprocess.run(["podman", "exec", f"{LAB}-{node}", "grep", "-qs", "MASTER", f"/run/ha-mail/vrrp/{SEAT}"], check=False).returncode == 0:
-            return
-        time.sleep(2)
-    sys.exit(f"{node} does not serve {SEAT}")
-
-
 def main():
     bring_clients()
-    assert SEAT in on("mail1", "/usr/local/lib/ha-mail/replicator", "status", "anna@alpha.test")
-    node = json.loads(on("mail1", "cat", "/etc/ha-mail/replicator.json"))["seats"][SEAT][0]
+    assert SEAT in on("mail1", REPLICATOR, "status", "anna@alpha.test")
+    node = seats()[SEAT][0]
     for _run in range(5):
-        wait_until_served(node)
+        wait_until_settled()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             watching = pool.submit(load, "closed", 14)
             time.sleep(6)
@@ -37,7 +26,7 @@ def main():
                 run("podman", *step, f"{LAB}-{node}")
         run("podman", "start", f"{LAB}-{node}")
         print(watching.result(), flush=True)
-    wait_until_served(node)
+    wait_until_settled()
 
 
 if __name__ == "__main__":
