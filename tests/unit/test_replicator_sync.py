@@ -189,6 +189,39 @@ def test_a_move_during_a_sync_never_leaves_the_replica_with_neither_copy(pair, m
     assert replica.guids("Archive") == [M1]
 
 
+def test_a_move_of_a_damaged_message_keeps_the_good_file_of_the_replica(pair):
+    primary, replica = pair
+    good = disk.read(primary.home.message("INBOX", 1))
+    disk.write(primary.home.message("INBOX", 1), good.replace(b"text", b"tExt"))
+    primary.move("INBOX", 1, "Archive")
+    primary.sync(replica)
+    primary.syncing(replica).scrub(lambda _size: None)
+    assert disk.read(primary.home.message("Archive", 1)) == disk.read(replica.home.message("Archive", 1)) == good
+
+
+def test_a_delivery_to_two_folders_and_its_replay_are_not_doubled(pair):
+    former, successor = pair
+    former.create("Lists")
+    former.sync(successor)
+    for copy, guid in ((former, M2), (successor.open("second"), M3)):
+        copy.copy("INBOX", copy.append("INBOX", guid, queue_id="4Q"), "Lists")
+    successor.sync(former)
+    assert (former.guids("INBOX"), former.guids("Lists")) == ([M1, M3], [M3])
+
+
+def test_copies_of_a_converted_message_are_not_taken_for_its_delivery(tmp_path):
+    former, successor = Copy(tmp_path, "a"), Copy(tmp_path, "b")
+    os.makedirs(f"{former.home.path}/mail")
+    former.append("INBOX", M1, queue_id="4Q")
+    former.open("first").sync(successor)
+    former.move("INBOX", 1, "Keep")
+    uid = successor.open("second").copy("INBOX", 1, "Trash")
+    successor.observe()
+    successor.expunge("Trash", uid)
+    successor.sync(former)
+    assert successor.guids() == successor.guids("Keep") == [M1]
+
+
 class Crash(BaseException):
     pass
 

@@ -18,6 +18,7 @@ READY, BEHIND, FAULT = 0, -253, -254
 HANDOVER_SECONDS, HANDOVER_UNHEALTHY_SECONDS = 2.0, 1.0
 # How long a node keeps an address for which it is refused, and how long it then stays away.
 REFUSAL_SECONDS, FAULT_SECONDS = 2.0, 3.0
+STORE_SECONDS = 5.0
 # Longer than VRRP's takeover, which a lower priority would delay.
 WEIGHT_HOLD_SECONDS = 2.0
 # Longer than a restarted service needs to hear the others.
@@ -97,6 +98,7 @@ class Inputs:
     stored_epoch: Epoch = NO_EPOCH
     in_sync: frozenset[str] = frozenset()  # nodes that have all but the very last of our changes
     flushed: frozenset[str] = frozenset()  # those that have all of them, with no session left here
+    incomplete: bool = False  # a mailbox could not be synced, so a handover has to count as unplanned
     forced: bool = False
 
     def other_holders(self) -> list[str]:
@@ -189,13 +191,14 @@ def _promote(state: State, inputs: Inputs) -> State:
             _rank(view.state, name, inputs.holders) > mine for name, view in rivals.items()):
         return _enter(state, Role.REPLICA, inputs)
     if not inputs.connected and not inputs.forced:
-        return replace(state, refused="no other node answers, so the other holder may be serving")
+        waited = inputs.now - state.role_since > REFUSAL_SECONDS
+        return replace(state, refused="no other node answers, so the other holder may be serving") if waited else state
     if inputs.booting and inputs.silent and not inputs.forced:
         waited_for = " and ".join(sorted(inputs.silent))
         return replace(state, refused=f"this node has just booted and waits for {waited_for}, which may be newer")
     if rivals or not _have_answers(state, inputs):
         return state
-    handed_over = any(view.state.successor == inputs.node and view.state.epoch == state.epoch
+    handed_over = any(view.state.successor == inputs.node and view.state.epoch == state.epoch and view.state.floor
                       for view in inputs.views.values())
     uninterrupted = state.own and state.intact and not inputs.silent
     state = _new_epoch(state, inputs)
@@ -226,7 +229,8 @@ def _close(state: State, inputs: Inputs) -> State:
                    key=lambda name: -inputs.views[name].state.master_since)
     timeout = HANDOVER_SECONDS if inputs.healthy else HANDOVER_UNHEALTHY_SECONDS
     if ready or not reachable or inputs.now - state.role_since >= timeout:
-        return _enter(replace(state, successor=ready[0] if ready else ""), Role.REPLICA, inputs)
+        floor = "" if inputs.incomplete else state.floor
+        return _enter(replace(state, successor=ready[0] if ready else "", floor=floor), Role.REPLICA, inputs)
     return state
 
 
@@ -269,6 +273,9 @@ def step(state: State, inputs: Inputs) -> State:
             state = _enter(state, Role.REPLICA, inputs)
         elif inputs.stored_epoch == state.epoch:
             state = _enter(replace(state, intact=True), Role.PRIMARY, inputs)
+        elif inputs.now - state.role_since > STORE_SECONDS:
+            state = _enter(replace(state, own=False, refused="the mail disk cannot be written",
+                                   fault_until=inputs.now + FAULT_SECONDS), Role.REPLICA, inputs)
     elif state.role in SERVING:
         state = _serve(state, inputs, had_address_since)
     else:

@@ -23,6 +23,9 @@ LOCAL_FILES = re.compile(r"\.?temp\..*|.*\.(lock|svbin|tmp|log)|.*\.svbin\.[^/]*
                          r"dovecot(\.list\.index|\.mailbox\.log|-uidvalidity|-acl-list).*|subscriptions\..+", re.DOTALL)
 MESSAGE_FILE = re.compile(r"u\.([1-9][0-9]{0,9})")
 FOLDER_DELETED = 1
+# A RENAME of a parent can push a folder past PATH_MAX, where Dovecot cannot use it either. It counts as lost, so its
+# messages return under the former name.
+MAX_PATH_BYTES = 4060
 # Starts the name of a folder that a sync has moved out of the way for a moment.
 MOVING_PREFIX = "ha-mail-moving-"
 LINK = b"\0link\0"
@@ -88,6 +91,8 @@ class Home:
         while parents:
             parent = parents.pop()
             for entry in _entries(f"{self.path}/{FOLDERS}/{parent}"):
+                if len(os.fsencode(entry.path)) > MAX_PATH_BYTES:
+                    continue
                 if entry.name == MESSAGES and parent:
                     listing.folders[parent[:-1]] = " ".join(
                         _stamp(entry.path + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}"))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import contextlib
+import collections
 import dataclasses
 import errno
 import itertools
@@ -67,7 +67,7 @@ class Link:
         self.within = dict.fromkeys(LAG_BOUNDS_SECONDS, 0)
         self._slow: set[str] = set()  # mailboxes whose writes do not wait until their next sync
         self._oldest: dict[str, float] = {}
-        self._bad_by_seat: dict[str, int] = {}
+        self._bad_count = collections.Counter[str]()
         self._sweep_now, self._owed, self._last_error = threading.Event(), set[str](), ""
 
     def is_up(self, now: float) -> bool:
@@ -92,14 +92,15 @@ class Link:
         more, self.ready, self._owed = ready - self.ready, ready, owed
         if more:
             self.queue.wake()
-        self._oldest, self._bad_by_seat, queued = {}, {}, set()
+        oldest, bad_count, queued = dict[str, float](), collections.Counter[str](), set()
         for job in self.queue.jobs() if ready or self.bad else ():
             queued.add(job.mailbox)
             if job.mailbox in self.bad:
-                self._bad_by_seat[job.seat] = self._bad_by_seat.get(job.seat, 0) + 1
+                bad_count[job.seat] += 1
             else:
-                self._oldest[job.seat] = min(job.since, self._oldest.get(job.seat, job.since))
-        for mailbox in self.bad.keys() - queued:
+                oldest[job.seat] = min(job.since, oldest.get(job.seat, job.since))
+        self._oldest, self._bad_count = oldest, bad_count
+        for mailbox in self.bad.copy().keys() - queued:
             self.bad.pop(mailbox, None)
 
     def is_in_sync(self, seat: str) -> bool:
@@ -107,7 +108,7 @@ class Link:
         catch_up = self.catch_ups.get(seat)
         return bool(catch_up and catch_up.finished_at
                     and time.time() - self._oldest.get(seat, time.time()) < MAX_LAG_SECONDS
-                    and self._bad_by_seat.get(seat, 0) <= max(1, catch_up.total // 100))
+                    and self._bad_count[seat] <= max(1, catch_up.total // 100))
 
     def is_idle(self, seat: str) -> bool:
         """Whether no change of a seat is outstanding."""
@@ -117,7 +118,12 @@ class Link:
         """For the report: the process that is in sync, and the time before which it has every change."""
         if not self.is_in_sync(seat):
             return None
-        return str(self.catch_ups[seat].key[1]), int(self._oldest.get(seat, time.time()))
+        complete_until = 0 if self.has_bad_mailbox(seat) else int(self._oldest.get(seat, time.time()))
+        return str(self.catch_ups[seat].key[1]), complete_until
+
+    def has_bad_mailbox(self, seat: str) -> bool:
+        """Whether a mailbox of the seat is stale on the node, although that counts as in sync."""
+        return self._bad_count[seat] > 0
 
     def replicate(self, mailbox: str, seat: str, wait: bool) -> bool:
         """Queue a change, and with ``wait`` return whether the node got it in time."""
@@ -152,7 +158,11 @@ class Link:
 
     def _run(self, job: Job) -> None:
         try:
-            self.service.sync(job.mailbox, job.seat, self.name, job.compare)
+            if not self.service.sync(job.mailbox, job.seat, self.name, job.compare) and job.waiters:
+                # Dovecot knows of a move that our list lacks. The list queues the mailbox again when it has it.
+                if time.time() - job.since < MAX_LAG_SECONDS:
+                    raise wire.Unavailable(f"the directory has {job.mailbox} at another seat than {job.seat}")
+                job.waiters = []
         except Exception as error:  # one bad mailbox must not stop the others
             self._failed(job, error)
             return
@@ -179,6 +189,7 @@ class Link:
     def _finish(self, seat: str, catch_up: CatchUp) -> None:
         if catch_up.listed and not catch_up.backlog and not catch_up.finished_at:
             catch_up.finished_at = time.time()
+            self.degraded, self._slow = False, set()
             log.notice(f"{seat}: {catch_up.total} mailboxes are in sync on {self.name}")
             self.service.seats.wake.set()
 
@@ -213,8 +224,10 @@ class Link:
             self._sweep_now.clear()
             for seat, catch_up in self.catch_ups.items():
                 if time.monotonic() >= catch_up.next_sweep:
-                    with contextlib.suppress(wire.Unavailable, wire.Failed, OSError):
+                    try:
                         self._sweep_seat(seat, catch_up)
+                    except (wire.Unavailable, wire.Failed, OSError) as error:
+                        log.warning(f"{seat}: the comparison with {self.name} failed, and is repeated: {error}")
 
     def _sweep_seat(self, seat: str, catch_up: CatchUp) -> None:
         started, placement = time.monotonic(), self.service.placement
@@ -228,7 +241,7 @@ class Link:
                 return
             busy = {job.mailbox for job in self.queue.jobs()} if catch_up.listed else set()
             ours = [sync_token(Home(f"{self.service.settings.root}/{name}"), self.name) for name in batch]
-            theirs = self.member.client.call("tokens", {"mailboxes": batch})[0]
+            theirs = self.member.client.call("tokens", {"mailboxes": batch, "seat": seat})[0]
             for name, our_token, their_token in zip(batch, ours, theirs, strict=True):
                 if (not our_token or our_token != their_token) and name not in busy:
                     if not catch_up.listed:

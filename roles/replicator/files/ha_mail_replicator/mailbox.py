@@ -65,6 +65,19 @@ class Mailbox:
             self._catalog.close()
             self._catalog = None
 
+    @property
+    def served(self) -> bool:
+        """Whether users may have changed this copy since it last was a replica. Only then its changes count."""
+        return os.path.exists(f"{self.home.state}/served")
+
+    def set_served(self, served: bool) -> None:
+        """Needs the lock."""
+        if served and not self.served:
+            disk.write(f"{self.home.state}/served", b"")
+        elif self.served and not served:
+            disk.remove(f"{self.home.state}/served")
+            disk.sync(self.home.state)
+
     def forget_peers(self) -> None:
         """This copy changed in a way that no delta describes. Needs a transaction."""
         self._drop_marks()
@@ -91,10 +104,12 @@ def sync_token(home: Home, peer: str) -> str | None:
     """The token of the last sync with a peer if no file has changed since. Two copies with one token are equal."""
     if not os.path.isdir(home.path):
         return ABSENT
-    mark = disk.read_json(f"{home.state}/synced.{peer}")
-    if not mark or disk.names(f"{home.state}/kept") or mark[1] != home.scan().digest():
-        return None
-    return str(mark[0])
+    try:
+        mark = disk.read_json(f"{home.state}/synced.{peer}")
+        unchanged = mark and not disk.names(f"{home.state}/kept") and mark[1] == home.scan().digest()
+    except OSError:
+        return None  # the sync of this one mailbox reports it
+    return str(mark[0]) if unchanged else None
 
 
 class Store:

@@ -43,7 +43,7 @@ class Authority(enum.Enum):
 
 def authority_of(mailbox: Mailbox) -> Authority:
     """For a copy that does not serve now."""
-    return Authority.FORMER_PRIMARY if mailbox.catalog.get("served") else Authority.REPLICA
+    return Authority.FORMER_PRIMARY if mailbox.served else Authority.REPLICA
 
 
 def file_hash(content: bytes | None) -> str | None:
@@ -57,9 +57,9 @@ def observe(mailbox: Mailbox, authority: Authority, full: bool = False) -> None:
     :param full: read every index and list every folder, instead of only the new records of changed logs
     """
     deadline = time.monotonic() + (SETTLE_SECONDS if authority is Authority.PRIMARY else 0)
-    passes = 0
+    passes, buried = 0, dict[str, Row]()
     while passes < MAX_PASSES:
-        one = _Pass(mailbox, authority, full, wait=time.monotonic() < deadline)
+        one = _Pass(mailbox, authority, full, buried, wait=time.monotonic() < deadline)
         try:
             one.run()
         except _Unsettled:
@@ -79,7 +79,9 @@ def observe(mailbox: Mailbox, authority: Authority, full: bool = False) -> None:
 class _Pass:
     """One scan of the mailbox."""
 
-    def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, wait: bool) -> None:
+    def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, buried: dict[str, Row], wait: bool) -> None:
+        """:param buried: by GUID, the messages that left in this observation: the sources of moves"""
+        self.buried, self.delivered = buried, set[str]()
         self.mailbox, self.catalog, self.home = mailbox, mailbox.catalog, mailbox.home
         self.authority, self.full, self.wait = authority, full, wait
         self.before = self.catalog.folders()
@@ -164,6 +166,7 @@ class _Pass:
     def _remove(self, rows: list[Row], expunged: bool) -> None:
         if not rows:
             return
+        self.buried |= {row.guid: row for row in rows}
         if expunged and self.authority is not Authority.REPLICA:
             self.catalog.bury(rows)
             self.deleted = True
@@ -194,18 +197,25 @@ class _Pass:
         present = self.catalog.row(folder, uid)
         if present and present.guid == found.guid:
             return  # a salvaged message: its row is written first
-        row = Row(folder, uid, found.guid, "", found.checksum)
-        if row.key in self.arriving.get("ids", {}):
-            identity = self.arriving["ids"][row.key]
-        elif self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
-            identity = f"{RESTORED}{os.urandom(12).hex()}"
-        elif (found.delivery and not self.first and not self.catalog.has_tombstone(found.delivery)
-              and not self.catalog.rows("id = ?", found.delivery)):
-            identity = found.delivery
-        else:
-            identity = row.key
+        original = self.buried.get(found.guid) or next(iter(self.catalog.rows("guid = ? LIMIT 1", found.guid)), None)
+        # Dovecot copies by linking, without reading. With the original's checksum, damage is not taken for the truth.
+        row = Row(folder, uid, found.guid, "", original.checksum if original else found.checksum)
         self.lost |= present is not None
-        self.catalog.add([row._replace(id=identity)])
+        self.catalog.add([row._replace(id=self._identify(row, found.delivery, is_copy=bool(original)))])
+
+    def _identify(self, row: Row, delivery: str, is_copy: bool) -> str:
+        if row.key in self.arriving.get("ids", {}):
+            return str(self.arriving["ids"][row.key])
+        if self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
+            return f"{RESTORED}{os.urandom(12).hex()}"
+        if not delivery or self.first or (is_copy and delivery not in self.delivered):
+            return row.key
+        # A Sieve script may store one delivery in several folders, and does the same with its replay.
+        identity = f"{delivery} {row.folder}" if delivery in self.delivered else delivery
+        if self.catalog.has_tombstone(identity) or self.catalog.rows("id = ?", identity):
+            return row.key
+        self.delivered.add(delivery)
+        return identity
 
     def _update_registers(self, listing: Listing, deletions: set[str]) -> None:
         stamps = self.catalog.get("files", {})

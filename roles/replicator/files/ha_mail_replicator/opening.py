@@ -123,7 +123,7 @@ def open_mailbox(mailbox: Mailbox, floor: str, ask_replica: AskReplica) -> None:
     """
     catalog = mailbox.catalog
     previous = catalog.registers().get(FLOOR)
-    if previous and previous.value == floor and catalog.get("served"):
+    if previous and previous.value == floor and mailbox.served:
         return
     authority = authority_of(mailbox)
     unplanned = not previous or previous.value != floor
@@ -141,9 +141,9 @@ def open_mailbox(mailbox: Mailbox, floor: str, ask_replica: AskReplica) -> None:
     else:
         set_uidvalidity_counter(mailbox)
     with catalog.transaction():
-        catalog.set("served", True)
         catalog.set(ARRIVING, {})
         if unplanned:
             catalog.set_registers({FLOOR: Register(floor, time.time())})
             mailbox.forget_peers()
     catalog.flush()
+    mailbox.set_served(True)

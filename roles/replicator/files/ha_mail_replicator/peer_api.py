@@ -34,9 +34,18 @@ def _mailbox(service: Service, sender: str, arguments: dict[str, Any], contents:
     return reply
 
 
-def _tokens(service: Service, sender: str, names: list[str]) -> list[str | None]:
-    return [sync_token(Home(f"{service.settings.root}/{name}"), sender) if NAME.fullmatch(name) else None
-            for name in names]
+def _token(service: Service, sender: str, seat: str, name: str) -> str | None:
+    if not NAME.fullmatch(name):
+        return None
+    home = Home(f"{service.settings.root}/{name}")
+    token = sync_token(home, sender)
+    if token and os.path.exists(f"{home.state}/served") and seat in service.seats.states:
+        # This node served the mailbox, and has nothing left to hand over. From now on a change here is damage.
+        with service.store.use(name) as mailbox, mailbox.locked(), contextlib.suppress(wire.Unavailable, wire.Failed):
+            service.authorize(sender, name, seat, service.seats.states[seat].epoch)
+            if sync_token(home, sender):
+                mailbox.set_served(False)
+    return token
 
 
 def _lacking(service: Service, name: str, entries: list[list[Any]]) -> int:
@@ -53,7 +62,7 @@ def answer(service: Service, header: dict[str, Any], contents: list[bytes]) -> r
         return _mailbox(service, sender, arguments, contents)
     operations = {
         "heartbeat": lambda: service.membership.answer(sender, arguments),
-        "tokens": lambda: _tokens(service, sender, arguments["mailboxes"]),
+        "tokens": lambda: [_token(service, sender, arguments["seat"], name) for name in arguments["mailboxes"]],
         "touched": lambda: service.enqueue(arguments["mailbox"], arguments["seat"], compare=True),
         "replays": lambda: service.replays.requests,
         "lacking": lambda: _lacking(service, arguments["mailbox"], arguments["entries"]),

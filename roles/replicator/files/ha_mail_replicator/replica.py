@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import re
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -18,6 +19,7 @@ from ha_mail_replicator.observe import authority_of, observe
 
 Arguments = dict[str, Any]
 Reply = tuple[Any, list[bytes]]
+DELIVERY_ID = re.compile(r"d:\S+")
 OPERATIONS = ("describe", "rows", "tombstones", "kept", "fetch", "flags", "stage", "apply", "verify", "purge")
 
 
@@ -180,20 +182,28 @@ class Replica:
             catalog.flush()
         for row in dropped:
             if row[:2] not in present:
-                disk.remove(self.home.message(names[row.folder], row.uid))
+                self._discard(self.home.message(names[row.folder], row.uid), arguments["preserve"])
         for guid in names.keys() - wanted.keys():
             self.home.remove_folder(names[guid])
         self.incoming.clear()
         self._finish(wanted, arguments["token"])
         return {"kept": quarantine.release(mailbox)}, []
 
+    def _discard(self, path: str, preserve: bool) -> None:
+        """If the primary has lost a file, the source of a MOVE here may be the last good copy of it."""
+        with contextlib.suppress(FileNotFoundError):
+            if preserve:
+                os.rename(path, self.home.removed_path(f"deleted.{os.path.basename(path)}"))
+            else:
+                os.unlink(path)
+
     def _announce(self, added: list[Row], new_folders: dict[str, str]) -> None:
         """Store what the files alone would not tell if this apply were interrupted."""
         catalog = self.mailbox.catalog
-        ids = {row.key: row.id for row in added if row.id != row.key and not row.id.startswith("d:")}
-        if ids or new_folders or catalog.get("served"):
+        ids = {row.key: row.id for row in added if row.id != row.key and not DELIVERY_ID.fullmatch(row.id)}
+        self.mailbox.set_served(False)
+        if ids or new_folders:
             with catalog.transaction():
-                catalog.set("served", False)
                 catalog.set(ARRIVING, {"ids": ids, "folders": {name: guid for guid, name in new_folders.items()}})
             catalog.flush()
 

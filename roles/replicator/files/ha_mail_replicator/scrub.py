@@ -18,11 +18,12 @@ RETENTION_SECONDS = 35 * 86400
 def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str, Any]:
     """Check the files that follow ``(folder GUID, UID)``. Needs the lock.
 
-    :returns: ``damaged``, as such pairs; ``bytes`` read; ``last``, to continue from, or None at the end
+    :returns: as such pairs the ``damaged`` files, those of them that are readable but ``changed``, and those whose
+        checksum was ``completed``; the ``bytes`` read; and ``last``, to continue from, or None at the end
     """
     catalog, size, last = mailbox.catalog, 0, None
     names = {guid: folder.name for guid, folder in catalog.folders().items()}
-    damaged, completed = [], []
+    damaged, changed, completed = [], [], []
     for row in catalog.rows("(folder, uid) > (?, ?) ORDER BY folder, uid LIMIT ?", *after, STEP_FILES):
         if size > STEP_BYTES:
             break
@@ -35,13 +36,14 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
             damaged.append(last)
             continue
         if found.guid != row.guid or row.checksum not in (None, found.checksum):
-            damaged.append(last)
+            changed.append(last)
         elif row.checksum is None and fill_checksums:
             completed.append(row._replace(checksum=found.checksum))
     if completed:
         with catalog.transaction():
             catalog.add(completed)
-    return {"damaged": damaged, "bytes": size, "last": last}
+    return {"damaged": damaged + changed, "changed": changed, "completed": [row[:2] for row in completed],
+            "bytes": size, "last": last}
 
 
 def purge(mailbox: Mailbox, before: float) -> None:

@@ -21,7 +21,7 @@ from ha_mail_replicator.seat_store import SeatStore
 if TYPE_CHECKING:
     from ha_mail_replicator.service import Service
 
-TICK_SECONDS, SAVE_SECONDS = 0.1, 30
+TICK_SECONDS, IDLE_TICK_SECONDS, SAVE_SECONDS = 0.05, 0.3, 30
 # keepalived and its checks need time after a boot, during which the node must not count as unhealthy.
 STARTUP_SECONDS = 30
 FORCE_SECONDS = 30
@@ -36,6 +36,13 @@ def read_vrrp(directory: str, seat: str) -> tuple[str, float]:
         return state, float(since) if state == "MASTER" else 0.0
     except (OSError, ValueError):
         return "", 0.0
+
+
+def _changed_ns(directory: str) -> int:
+    try:
+        return os.stat(directory).st_mtime_ns
+    except FileNotFoundError:
+        return 0
 
 
 def set_weight(directory: str, seat: str, weight: int) -> None:
@@ -93,6 +100,7 @@ class Seats:
             connected=self.connected, booting=now - self._booted_at < settings.boot_wait_seconds,
             keeper=settings.node in settings.keepers(seat), stored_epoch=self._stored.get(seat, State()).epoch,
             in_sync=in_sync, flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
+            incomplete=closed and any(links[name].has_bad_mailbox(seat) for name in in_sync & set(holders)),
             forced=now < self.forced_until.get(seat, 0))
 
     def start(self) -> None:
@@ -104,21 +112,32 @@ class Seats:
 
     def run(self) -> None:
         """Until the service stops."""
-        last, announced = time.monotonic(), 0.0
+        last, ticked, announced, vrrp_changed_ns = time.monotonic(), 0.0, 0.0, 0
         while not self.service.stopping.is_set():
+            woken = self.wake.is_set()
             self.wake.clear()
             now = time.monotonic()
             if now - last > membership.SILENCE_SECONDS:
                 log.warning(f"this process did not run for {now - last:.1f} s")
                 self.service.membership.awake_since = now
             last = now
-            self._tick(now)
+            vrrp_before, vrrp_changed_ns = vrrp_changed_ns, _changed_ns(self.settings.vrrp)
+            # File times are coarse, so a recent one may hide a further change.
+            moving = vrrp_before != vrrp_changed_ns or time.time_ns() - vrrp_changed_ns < 200_000_000
+            if woken or moving or now - ticked >= IDLE_TICK_SECONDS or not self.is_steady():
+                ticked = now
+                self._tick(now)
             if now - announced >= 1:
                 announced = now
                 self.service.sessions.announce(self.settings.port, self.service.secret,
                                                self.settings.sync_timeout_seconds)
                 sockets.tell_systemd("READY=1\nWATCHDOG=1")
             self.wake.wait(TICK_SECONDS)
+
+    def is_steady(self) -> bool:
+        """Whether no election or handover is under way here."""
+        return all(state.role is Role.PRIMARY or (state.role is Role.REPLICA and not state.master_since)
+                   for state in self.states.values())
 
     def _tick(self, now: float) -> None:
         self.connected = self.service.membership.is_connected(now)
@@ -147,7 +166,7 @@ class Seats:
         if (new.epoch, new.filled) != (old.epoch, old.filled):
             self._save_now.set()
         tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
-        if tracked and (new.weight != old.weight or not self._report_number % 20):
+        if tracked and (new.weight != old.weight or not self._report_number % 5):
             full = new.weight == election.READY and os.path.exists(DISK_FULL)
             set_weight(self.settings.copies, seat, DISK_FULL_WEIGHT if full else new.weight)
         if new.refused and new.refused != old.refused:

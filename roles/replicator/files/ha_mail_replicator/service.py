@@ -19,7 +19,7 @@ from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
 from ha_mail_replicator.home import Home
 from ha_mail_replicator.link import Link
-from ha_mail_replicator.mailbox import Mailbox, Store
+from ha_mail_replicator.mailbox import ABSENT, Mailbox, Store
 from ha_mail_replicator.membership import Member, Membership
 from ha_mail_replicator.observe import Authority, observe
 from ha_mail_replicator.replays import Replays
@@ -58,9 +58,10 @@ class Service:
 
     def _heard(self, member: Member) -> None:
         """Most heartbeats change nothing, and can wait for the next tick."""
-        if any(state.role not in (Role.REPLICA, Role.PRIMARY) or (state.master_since and state.role is Role.REPLICA)
-               or (seat in member.states and member.states[seat].epoch != state.epoch)
-               for seat, state in self.seats.states.items()):
+        if not self.seats.is_steady() or any(
+                theirs.epoch != state.epoch or (state.role is Role.PRIMARY and seat not in self.links[member.name].ready
+                                                and member.name in self.settings.keepers(seat))
+                for seat, state in self.seats.states.items() if (theirs := member.states.get(seat))):
             self.seats.wake.set()
 
     def targets(self, seat: str) -> list[Link]:
@@ -98,7 +99,7 @@ class Service:
         state = self.seats.states[seat]
         if state.role not in roles:
             raise wire.Unavailable(f"{self.settings.node} is not the primary of {seat}")
-        if self.sessions.opened(copy.name) == (seat, state.term) and copy.catalog.get("served"):
+        if self.sessions.opened(copy.name) == (seat, state.term) and copy.served:
             return
 
         def ask_replica(folder: str) -> Any:
@@ -149,15 +150,16 @@ class Service:
             self.placement.refresh(0.2)
         return self.placement.seats.get(mailbox, seat) != seat
 
-    def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> None:
-        """Bring one copy of a mailbox up to date."""
+    def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> bool:
+        """Bring one copy of a mailbox up to date; False if the mailbox belongs to another seat."""
         if self.has_moved(mailbox, seat):
-            return
+            return False
         if not os.path.isdir(f"{self.settings.root}/{mailbox}") and self.links[peer].member.client.call(
-                "tokens", {"mailboxes": [mailbox]})[0] == ["absent"]:
-            return
+                "tokens", {"mailboxes": [mailbox], "seat": seat})[0] == [ABSENT]:
+            return True
         with self.syncing(mailbox, seat, peer) as sync:
             sync.run(compare)
+        return True
 
     def authorize(self, sender: str, mailbox: str, seat: str, epoch: tuple[int, str]) -> None:
         """Raise unless the sender may overwrite this node's copy of a mailbox."""
@@ -196,7 +198,7 @@ class Service:
         """Notice changed Sieve scripts, and sessions that died before they could report their last change."""
         stamps: dict[str, dict[str, str]] = {}
         checked_at = time.monotonic()
-        while not self.stopping.wait(SIEVE_POLL_SECONDS):
+        while not self.stopping.wait(SIEVE_POLL_SECONDS if stamps else 2 * SIEVE_POLL_SECONDS):
             seats = {session.mailbox: session.seat for session in self.sessions.running(("sieve",))}
             with contextlib.suppress(OSError):
                 previous, stamps = stamps, {name: Home(f"{self.settings.root}/{name}").scan().files for name in seats}

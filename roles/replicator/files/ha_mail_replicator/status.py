@@ -133,8 +133,8 @@ def text(status: Status) -> str:
 
 
 def outstanding(status: Status) -> list[str]:
-    """What keeps the seats of a node from being fully redundant. A bad mailbox is reported elsewhere."""
-    lines = []
+    """What keeps the seats of a node from being fully redundant."""
+    lines = [f"{name} cannot be replicated {'; '.join(reasons)}." for name, reasons in status["different"].items()]
     for name, peer in status["peers"].items():
         if not peer["there"]:
             lines.append(f"{name} does not answer.")

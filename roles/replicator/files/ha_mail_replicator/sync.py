@@ -102,10 +102,12 @@ class Sync:
         """
         self.run(compare=True)
         after: Any = ("", 0)
+        unproven: set[Place] = set()
         while after:
             with self._locked():
                 step = scrub.verify(self.mailbox, after, fill_checksums=True)
             self.damaged_here |= set(step["damaged"])
+            unproven |= set(step["completed"])
             after = step["last"]
             pause(step["bytes"])
         self.run()
@@ -113,6 +115,10 @@ class Sync:
         while after:
             step = self.call("verify", {"after": after}, [])[0]
             self.damaged_there |= set(map(tuple, step["damaged"]))
+            for folder, uid in unproven.intersection(map(tuple, step["changed"])):
+                log.error(f"{self.mailbox.name}: UID {uid} of the folder {folder} differs on {self.peer}, and has no "
+                          "older checksum. The version here stays; the other one goes to .replication/removed there")
+                self.lost.append(f"{folder}.{uid}")
             after = step["last"]
             pause(step["bytes"])
         self.deep = True
@@ -191,7 +197,7 @@ class Sync:
                     self.lost.append(ours.id if ours else f"{place[0]}.{place[1]}")
             for folder, uids in hopeless.items():
                 log.error(f"{self.mailbox.name}: {len(uids)} messages in {editor.names()[folder]!r} have no usable "
-                          f"file here or on {self.peer}; restore them from a backup")
+                          f"file here or on {self.peer}; look in its .replication/removed, or restore a backup")
                 editor.give_up(folder, uids)
         if sources:
             log.notice(f"{self.mailbox.name}: {len(sources)} message files were repaired from {self.peer}")
@@ -304,7 +310,7 @@ class Sync:
             "base": "" if remote else last["token"], "digest": remote.summary["digest"] if remote else "",
             "token": token, "folders": {}, "add": list(added.values()), "drop": list(dropped),
             "damaged": list(self.damaged_there), "tombstones": tombstones, "registers": registers,
-            "files": list(files), "parts": []}, [], record, generation)
+            "files": list(files), "preserve": bool(self.lost), "parts": []}, [], record, generation)
         for guid, folder in folders.items():
             entry = {"name": folder.name, "uidvalidity": folder.uidvalidity, "position": folder.position}
             theirs = Position(*positions[guid]) if guid in positions and not self.deep else None
