@@ -22,7 +22,7 @@ labs:
 
 # No test reads these but the linters and the unit tests.
 without_tests: ['*.md', LICENSE, '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', '*/tests/unit/*']
+                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', '*/tests/unit/*']
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
@@ -32,7 +32,8 @@ areas:
                   'tests/e2e/*firewall*']
   directory: ['*/plugins/*/mail_account.py', '*/plugins/*/mail_alias.py', '*/plugins/*/mail_domain.py', '*/plugins/*/mail_directory*',
               '*/plugins/*/directory*', '*/plugins/*/schema.py', '*/plugins/*/passwords.py', '*/plugins/*/dovecot_password*', playbooks/accounts.yml]
-  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.*', 'tests/e2e/test_*_copies.py']
+  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.*', 'tests/e2e/test_*_copies.py', '*/plugins/*/*placement*',
+               '*/plugins/*/seat_changes.py', '*/plugins/*/unsynced_copies.yml', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*']
   mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills]
   cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
@@ -244,6 +245,14 @@ parts:
   encrypted-secrets:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_encrypted_secrets.py
     covers: [certificates, '*/plugins/lookup/*', '*/plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
+    lab: cluster
+  store-cases:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_store_cases.py
+    covers: [replicator, tests/e2e/test_store_cases.py, tests/e2e/outside/mail_user.py]
+    lab: cluster
+  mail-disk-limits:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_mail_disk_limits.py
+    covers: [dovecot, mail_store, tests/e2e/test_mail_disk_limits.py]
     lab: cluster
   further-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_further_copies.py, covers: [replicator], lab: cluster}
   # Each of these two ends with a new machine in the place of one that burnt.

@@ -139,6 +139,15 @@ def test_after_a_power_cut_of_both_the_newer_copy_serves_first():
     assert site.serving() == ["b"]
 
 
+def test_a_node_that_has_caught_up_since_its_boot_takes_over_without_waiting():
+    site = Site()
+    site.crash("b")
+    site.boot("b")
+    site.run(3)
+    site.crash("a")
+    assert site.run(1.8) == ["b"]
+
+
 def test_a_stale_copy_serves_once_it_has_waited_for_the_other():
     site = Site()
     for node in HOLDERS:

@@ -193,7 +193,7 @@ def _promote(state: State, inputs: Inputs) -> State:
     if not inputs.connected and not inputs.forced:
         waited = inputs.now - state.role_since > REFUSAL_SECONDS
         return replace(state, refused="no other node answers, so the other holder may be serving") if waited else state
-    if inputs.booting and inputs.silent and not inputs.forced:
+    if inputs.booting and inputs.silent and not (inputs.forced or state.confirmed_at or state.intact):
         waited_for = " and ".join(sorted(inputs.silent))
         return replace(state, refused=f"this node has just booted and waits for {waited_for}, which may be newer")
     if rivals or not _have_answers(state, inputs):

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from ha_mail_replicator import disk
 
-PROGRAMS = (b"imap", b"pop3", b"lmtp", b"managesieve", b"doveadm", b"doveadm-server")
+PROGRAMS = (b"imap", b"pop3", b"lmtp", b"managesieve", b"doveadm", b"doveadm-server", b"dovecot-lda")
 DIRECTORIES = ("sessions", "sieve")
 # Time for a delivery to finish, and for a session to say goodbye.
 GRACE_SECONDS = 0.4
