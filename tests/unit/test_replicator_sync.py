@@ -199,12 +199,24 @@ def test_a_move_of_a_damaged_message_keeps_the_good_file_of_the_replica(pair):
     assert disk.read(primary.home.message("Archive", 1)) == disk.read(replica.home.message("Archive", 1)) == good
 
 
+def test_a_move_of_a_truncated_message_is_repaired_from_its_source_on_the_replica(pair):
+    primary, replica = pair
+    os.truncate(primary.home.message("INBOX", 1), 50)
+    primary.copy("INBOX", 1, "Archive")
+    primary.sync(replica)
+    primary.expunge("INBOX", 1)
+    primary.sync(replica)
+    assert primary.contents() == replica.contents() == {"INBOX": {}, "Archive": {1: M1}}
+
+
 def test_a_delivery_to_two_folders_and_its_replay_are_not_doubled(pair):
     former, successor = pair
     former.create("Lists")
     former.sync(successor)
     for copy, guid in ((former, M2), (successor.open("second"), M3)):
-        copy.copy("INBOX", copy.append("INBOX", guid, queue_id="4Q"), "Lists")
+        uid = copy.append("INBOX", guid, queue_id="4Q")
+        copy.observe()
+        copy.copy("INBOX", uid, "Lists")
     successor.sync(former)
     assert (former.guids("INBOX"), former.guids("Lists")) == ([M1, M3], [M3])
 

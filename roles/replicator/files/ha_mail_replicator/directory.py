@@ -60,7 +60,7 @@ class Placement:
         self._read_at = float("-inf")
 
     def refresh(self, max_age_seconds: float) -> bool:
-        """Read the list unless it is new enough, and return whether there is one."""
+        """Read the list unless it is new enough, and return whether there is one. With 0, an old one does not count."""
         requested = time.monotonic()
         with self._lock:
             if requested - self._read_at > max_age_seconds:
@@ -71,7 +71,7 @@ class Placement:
                     if not self._failing:
                         log.warning(f"the list of mailboxes cannot be updated: {problem}")
                     self._failing = True
-                    return self.loaded
+                    return self.loaded and max_age_seconds > 0
                 changed = [name for name, seat in seats.items() if self.loaded and self.seats.get(name) != seat]
                 self.seats, self.loaded, self._failing, self._read_at = seats, True, False, started
                 for name in changed:

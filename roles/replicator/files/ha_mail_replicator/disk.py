@@ -19,11 +19,14 @@ def sync(path: str) -> None:
 
 def make_directory(path: str) -> None:
     """Create a directory and its parents."""
-    if not os.path.isdir(path):
-        make_directory(os.path.dirname(path))
+    missing = []
+    while not os.path.isdir(path):
+        missing.append(path)
+        path = os.path.dirname(path)
+    for directory in reversed(missing):
         with contextlib.suppress(FileExistsError):
-            os.mkdir(path, 0o700)
-        sync(os.path.dirname(path))
+            os.mkdir(directory, 0o700)
+        sync(os.path.dirname(directory))
 
 
 def write(path: str, content: bytes, durable: bool = True) -> None:

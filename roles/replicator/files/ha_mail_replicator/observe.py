@@ -20,6 +20,7 @@ from ha_mail_replicator.mailbox import Mailbox
 # How long a folder may look damaged or gone because Dovecot is in the middle of creating, renaming or deleting it.
 SETTLE_SECONDS = 1.0
 MAX_PASSES = 50
+DELIVERY_SECONDS = 3
 # Dovecot dates a deletion by the start of the command.
 DELETION_SLACK_SECONDS = 600
 FOLDER, FILE, SUBSCRIPTION, UIDVALIDITY = "folder:", "file:", "subscription:", "uidvalidity"
@@ -81,7 +82,7 @@ class _Pass:
 
     def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, buried: dict[str, Row], wait: bool) -> None:
         """:param buried: by GUID, the messages that left in this observation: the sources of moves"""
-        self.buried, self.delivered = buried, set[str]()
+        self.buried = buried
         self.mailbox, self.catalog, self.home = mailbox, mailbox.catalog, mailbox.home
         self.authority, self.full, self.wait = authority, full, wait
         self.before = self.catalog.folders()
@@ -201,21 +202,27 @@ class _Pass:
         # Dovecot copies by linking, without reading. With the original's checksum, damage is not taken for the truth.
         row = Row(folder, uid, found.guid, "", original.checksum if original else found.checksum)
         self.lost |= present is not None
-        self.catalog.add([row._replace(id=self._identify(row, found.delivery, is_copy=bool(original)))])
+        self.catalog.add([row._replace(id=self._identify(row, found.delivery, original))])
 
-    def _identify(self, row: Row, delivery: str, is_copy: bool) -> str:
+    def _identify(self, row: Row, delivery: str, original: Row | None) -> str:
         if row.key in self.arriving.get("ids", {}):
             return str(self.arriving["ids"][row.key])
         if self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
             return f"{RESTORED}{os.urandom(12).hex()}"
-        if not delivery or self.first or (is_copy and delivery not in self.delivered):
+        if not delivery or self.first or (original and not self._is_part_of_delivery(row, delivery)):
             return row.key
-        # A Sieve script may store one delivery in several folders, and does the same with its replay.
-        identity = f"{delivery} {row.folder}" if delivery in self.delivered else delivery
-        if self.catalog.has_tombstone(identity) or self.catalog.rows("id = ?", identity):
-            return row.key
-        self.delivered.add(delivery)
-        return identity
+        identity = f"{delivery} {row.folder}" if original else delivery
+        return row.key if self.catalog.has_tombstone(identity) or self.catalog.rows("id = ?", identity) else identity
+
+    def _is_part_of_delivery(self, row: Row, delivery: str) -> bool:
+        """A Sieve script may store one delivery in several folders, and does the same with its replay."""
+        try:
+            status = os.stat(self.home.message(self.folders[row.folder].name, row.uid))
+        except FileNotFoundError:
+            return False
+        linked_at_once = status.st_ctime - status.st_mtime < DELIVERY_SECONDS
+        return linked_at_once and any(first.guid == row.guid and first.folder != row.folder
+                                      for first in self.catalog.rows("id = ?", delivery))
 
     def _update_registers(self, listing: Listing, deletions: set[str]) -> None:
         stamps = self.catalog.get("files", {})

@@ -18,6 +18,7 @@ from ha_mail_replicator.quarantine import Kept
 
 # Dovecot's sessions wait for the lock of a folder while this many messages are added.
 APPEND_BATCH = 500
+LOST_AT = "lost at"
 
 
 def set_uidvalidity_counter(mailbox: Mailbox, at_least: int = 0) -> int:
@@ -149,6 +150,7 @@ class Editor:
         """Take messages without a usable file out of the index, with no tombstone: a copy may still return them."""
         with self.catalog.transaction():
             self.catalog.drop(Row(folder, uid, "", "", None) for uid in uids)
+            self.catalog.set(LOST_AT, time.time())
             self.mailbox.forget_peers()
         self.catalog.flush()
         self._remove(folder, uids, "damaged")

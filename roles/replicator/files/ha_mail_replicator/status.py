@@ -151,9 +151,15 @@ def wait(ask: Callable[[], Status], timeout_seconds: float, report: Callable[[st
     :param timeout_seconds: without progress; 0 looks once
     :raises Problem: it makes none; the text says what is outstanding
     """
-    progress, progress_at, reported_at = None, clock(), clock()
-    while lines := outstanding(status := ask()):
-        now = (status["counters"]["catch_up_requests"], sum(seat["done"] for seat in status["seats"].values()))
+    progress, progress_at, reported_at = (0, 0), clock(), clock()
+    while True:
+        try:
+            lines = outstanding(status := ask())
+            now = (status["counters"]["catch_up_requests"], sum(seat["done"] for seat in status["seats"].values()))
+        except Problem as problem:  # the service may be restarting
+            lines, now = [str(problem)], progress
+        if not lines:
+            return
         if now != progress:
             progress, progress_at = now, clock()
         if clock() - progress_at >= timeout_seconds:

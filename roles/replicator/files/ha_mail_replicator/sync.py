@@ -10,6 +10,7 @@ import contextlib
 import dataclasses
 import os
 import re
+import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
@@ -21,9 +22,11 @@ from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import FILE, Authority, Busy, observe
 from ha_mail_replicator.quarantine import Kept
 from ha_mail_replicator.replica import Arguments, Reply, rows_digest, tombstones_digest
-from ha_mail_replicator.salvage import Editor
+from ha_mail_replicator.salvage import LOST_AT, Editor
 
 MAX_ATTEMPTS = 8
+# For this long after a file was lost, the other copy keeps what it removes: it may be the source of that MOVE.
+PRESERVE_SECONDS = 86400
 # New messages up to this total travel with the request that applies them.
 INLINE_BYTES = 1 << 20
 KEY = re.compile(r"([0-9a-f]{32})\.([0-9]+)\.([0-9a-f]{32})")
@@ -169,15 +172,17 @@ class Sync:
         with self._locked():
             broken = {place: self.mailbox.catalog.row(*place) for place in self.mailbox.missing | self.damaged_here}
             broken = {place: row for place, row in broken.items() if row or place in self.mailbox.missing}
+            originals = {place: self._original_of(place) for place, row in broken.items() if not row}
         sources = {}
         for (folder, uid), ours in broken.items():
-            theirs = remote.rows.get(folder, {}).get(uid)
+            theirs = remote.rows.get(folder, {}).get(uid) or originals.get((folder, uid))
             if theirs and (not ours or ours.guid == theirs.guid):
-                with contextlib.suppress(message.Damaged):
-                    path = self._fetch(theirs, {"folder": folder})
+                with contextlib.suppress(message.Damaged, FileNotFoundError):
+                    path = self._fetch(theirs, {"folder": theirs.folder})
                     found = message.read(path)
                     if found.guid == theirs.guid and (ours or theirs).checksum in (None, found.checksum):
-                        sources[folder, uid] = (path, theirs)
+                        row = theirs._replace(folder=folder, uid=uid)
+                        sources[folder, uid] = (path, row if row == theirs else row._replace(id=row.key))
         if not broken:
             return
         with self._locked(full=True):
@@ -202,6 +207,17 @@ class Sync:
         if sources:
             log.notice(f"{self.mailbox.name}: {len(sources)} message files were repaired from {self.peer}")
         self.damaged_here = set()
+
+    def _original_of(self, place: Place) -> Row | None:
+        """The message of which an unreadable file is a copy: Dovecot copies by linking, without reading."""
+        folders = self.mailbox.catalog.folders()
+        with contextlib.suppress(FileNotFoundError):
+            status = os.stat(self.home.message(folders[place[0]].name, place[1]))
+            for row in self.mailbox.catalog.rows("1") if status.st_nlink > 1 else ():
+                with contextlib.suppress(FileNotFoundError):
+                    if os.path.samestat(status, os.stat(self.home.message(folders[row.folder].name, row.uid))):
+                        return row
+        return None
 
     def _accept(self, place: Place, row: Row | None, names: dict[str, str]) -> bool:
         """Keep a readable file that no copy can replace, and tell whether there is one."""
@@ -310,7 +326,8 @@ class Sync:
             "base": "" if remote else last["token"], "digest": remote.summary["digest"] if remote else "",
             "token": token, "folders": {}, "add": list(added.values()), "drop": list(dropped),
             "damaged": list(self.damaged_there), "tombstones": tombstones, "registers": registers,
-            "files": list(files), "preserve": bool(self.lost), "parts": []}, [], record, generation)
+            "files": list(files), "parts": [],
+            "preserve": time.time() - catalog.get(LOST_AT, 0) < PRESERVE_SECONDS}, [], record, generation)
         for guid, folder in folders.items():
             entry = {"name": folder.name, "uidvalidity": folder.uidvalidity, "position": folder.position}
             theirs = Position(*positions[guid]) if guid in positions and not self.deep else None

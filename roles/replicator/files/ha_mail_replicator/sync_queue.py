@@ -46,9 +46,11 @@ class SyncQueue:
         with self._changed:
             for may_wait in (True, False):
                 now, comparing = time.monotonic(), sum(job.compare for job in self._running.values())
-                for jobs in (self._reported, self._background if comparing < self._max_comparisons else {}):
+                may_compare = comparing < self._max_comparisons
+                for jobs in (self._reported, self._background if may_compare else {}):
                     for job in jobs.values():
-                        if job.seat in seats and job.not_before <= now and job.mailbox not in self._running:
+                        if (job.seat in seats and job.not_before <= now and job.mailbox not in self._running
+                                and (comparing <= self._max_comparisons or not job.compare)):
                             self._running[job.mailbox] = jobs.pop(job.mailbox)
                             return job
                 if may_wait:
