@@ -210,15 +210,18 @@ class Seats:
     def save(self) -> None:
         """Store the state when it changes, and stop the service if the mail disk is another one."""
         saved_at, failing = membership.NEVER, False
-        while not self.service.stopping.is_set():
+        while True:
             requested = self._save_now.wait(1) or failing
             self._save_now.clear()
+            if self.service.stopping.is_set():
+                return
             try:
                 if files.read_word(self.settings.mark) != self.store.mark:
                     log.error(f"{self.settings.mark} has changed, so the mail disk is another one; restarting")
                     for seat in self.states:
                         self.service.sessions.set_gate(seat, None)
-                    os._exit(1)
+                    self.service.stopping.set()  # systemd starts it again
+                    return
                 if requested or time.monotonic() - saved_at > SAVE_SECONDS:
                     states = self.states
                     self.store.save(states)

@@ -1,0 +1,127 @@
+"""Three services in one process, connected by their sockets. The test plays keepalived and Dovecot's hook."""
+
+import contextlib
+import os
+import shutil
+import socket
+import tempfile
+import time
+import urllib.error
+import urllib.request
+
+import pytest
+from ha_mail import Problem
+from ha_mail_replicator import disk, election, forcing, membership, moving, status
+from ha_mail_replicator.election import Role
+from ha_mail_replicator.service import Service
+from ha_mail_replicator.settings import Settings
+from replicator_copies import NAME, Copy
+
+SEATS = {"s1": ["a", "b"], "s2": ["c", "b"]}
+
+
+def until(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+class Site:
+    def __init__(self, root):
+        self.root, self.placement, self.services = root, {NAME: "s1"}, {}
+        self.copies = {node: Copy(root, node) for node in "abc"}
+        os.mkdir(f"{root}/tunnels")
+        for node in "abc":
+            paths = {name: f"{root}/{node}.{name}" for name in ("run", "state", "vrrp", "copies")}
+            for path in paths.values():
+                os.mkdir(path)
+            disk.write(f"{root}/{node}/.copy", node.encode())
+            os.symlink(f"{paths['run']}/socket", f"{root}/tunnels/{node}")
+            with socket.create_server(("127.0.0.1", 0)) as free:
+                port = free.getsockname()[1]
+            settings = Settings(node, SEATS, port, 2, [], sorted(set("abc") - {node}), sync_timeout_seconds=30,
+                                mark=f"{root}/{node}/.copy", tunnels=f"{root}/tunnels", **paths)
+            self.services[node] = Service(settings, lambda: dict(self.placement))
+            self.services[node].start()
+
+    def give_address(self, seat, master):
+        for node in sorted(SEATS[seat], key=lambda node: node == master):
+            state = "MASTER" if node == master else "BACKUP"
+            disk.write(f"{self.root}/{node}.vrrp/{seat}", f"{state} 254 {time.time():.6f}\n".encode(), durable=False)
+        until(lambda: self.services[master].seats.states[seat].role is Role.PRIMARY)
+
+    def settle(self):
+        until(lambda: not any(status.outstanding(status.collect(one)) for one in self.services.values()))
+
+    def hook(self, node, path, seat="s1", secret=None):
+        service = self.services[node]
+        body = f"{secret or service.secret} {seat} {NAME}".encode()
+        try:
+            return urllib.request.urlopen(f"http://127.0.0.1:{service.settings.port}/{path}", body, 60).status
+        except urllib.error.HTTPError as error:
+            return error.code
+
+
+@pytest.fixture
+def site(monkeypatch):
+    # On a loaded machine a late heartbeat must not turn the handover into a failover.
+    monkeypatch.setattr(election, "HANDOVER_SECONDS", 30)
+    monkeypatch.setattr(election, "REFUSAL_SECONDS", 30)
+    monkeypatch.setattr(membership, "SILENCE_SECONDS", 30)
+    monkeypatch.setattr(membership.Member.is_direct, "__defaults__", (30,))
+    root = tempfile.mkdtemp()  # short enough for the paths of sockets
+    created = Site(root)
+    try:
+        created.give_address("s1", "a")
+        created.give_address("s2", "c")
+        created.settle()
+        assert created.hook("a", "open") == 200
+        created.copies["a"].append("INBOX")
+        assert created.hook("a", "committed") == 200
+        yield created
+    finally:
+        for service in created.services.values():
+            service.stopping.set()
+        time.sleep(1.5)
+        with contextlib.suppress(OSError):
+            shutil.rmtree(root)
+
+
+def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_the_uids(site):
+    assert site.copies["b"].contents() == site.copies["a"].contents() != {}
+    assert (site.hook("b", "open"), site.hook("a", "open", secret="guessed")) == (503, 403)
+    with pytest.raises(Problem, match="a is the primary of s1 and answers"):
+        forcing.promote(site.services["b"], "s1", force=True)
+    site.settle()
+    site.copies["a"].append("INBOX")
+    site.hook("a", "changed")
+    site.give_address("s1", "b")
+    assert site.hook("b", "open") == 200
+    assert site.copies["b"].contents() == site.copies["a"].contents()
+    assert site.copies["b"].append("INBOX") == 3
+
+
+def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_message(site):
+    assert [moving.take(site.services[node], NAME, "s2") for node in "abc"] == [False, True, True]
+    site.copies["a"].append("INBOX")  # after the last fetch, so only the old copy has it
+    site.placement[NAME] = "s2"
+    for service in site.services.values():
+        service.placement.refresh(0)
+    assert [moving.retire(site.services[node], NAME, "s2") for node in "abc"] == [True, False, False]
+    assert len(site.copies["c"].guids()) == len(site.copies["b"].guids()) == 2
+    assert not os.path.exists(site.copies["a"].home.path)
+    assert len(os.listdir(f"{site.root}/a/.replication/retired")) == 1
+
+
+def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():
+    now = [0]
+
+    def ask():
+        seat = {"copy": status.SAME, "degraded": True, "refused": "", "serving": True, "role": "primary", "peer": "b",
+                "done": min(now[0], 100), "of": 200}
+        return {"different": {}, "peers": {}, "seats": {"s1": seat}, "counters": {"catch_up_requests": 0}}
+
+    with pytest.raises(Problem, match="DEGRADED: 100 of 200 mailboxes are in sync on b"):
+        status.wait(ask, 5, clock=lambda: now[0], sleep=lambda _seconds: now.__setitem__(0, now[0] + 1))
+    assert now[0] == 105
