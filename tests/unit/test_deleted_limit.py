@@ -2,10 +2,12 @@
 
 import json
 import os
+import pathlib
 import subprocess
 import sys
 import types
 
+import jinja2
 import pytest
 from ha_mail import Problem
 
@@ -22,6 +24,7 @@ class Node:
         self.entries, self.sweeps = {}, []
         self.addresses, self.serving, self.paused = {"192.0.2.201"}, True, False
         self.program, self.limiter = program, program.Limiter(CONFIG)
+        self.limiter.started_at = 0
 
     def accounts(self, _column, _value):
         return [self.program.Account(ANNA, 1000, "seat01", self.paused)]
@@ -151,3 +154,27 @@ def test_events_are_read_once_in_whole_lines_and_the_file_stays_small(program):
         assert not events.new_users() and os.stat(program.EVENTS).st_size == 0
         file.write(line("c"))
         assert events.new_users() == {"c"}
+
+
+@pytest.mark.parametrize("days, left, sweeps", [(0, [1], []), (14, [], ["7d", "3d", "1d"])])
+def test_without_retention_a_folder_of_that_name_is_the_users_own(program, node, days, left, sweeps):
+    template = pathlib.Path(__file__).parents[2] / "roles/dovecot/templates/deleted-limit.json.j2"
+    environment = jinja2.Environment()
+    environment.filters |= {"to_nice_json": json.dumps, "items2dict": lambda *_, **__: CONFIG["seats"]}
+    limiter = program.Limiter(json.loads(environment.from_string(template.read_text(encoding="utf-8")).render(
+        dovecot_deleted_days=days, dovecot_deleted_folder="Recently deleted", dovecot_deleted_limit_mb=0,
+        dovecot_deleted_fallback_limit_mb=5, dovecot_replicator_port=10103, dovecot_seats=[])))
+    node.entries = {1: (2000, 0)}
+    node.fill_disk(since=100)
+    for _ in range(10):
+        limiter.sweep_step()
+    limiter.trim(ANNA)
+    assert (list(node.entries), node.sweeps) == (left, sweeps)
+
+
+def test_a_restart_on_a_full_disk_does_not_count_a_deletion_again(program, node):
+    node.fill_disk(since=100)
+    node.entries = {1: (100, 10), 2: (100, 20), 3: (100, 100)}
+    node.limiter.trim(ANNA)
+    program.Limiter(CONFIG).trim(ANNA)
+    assert list(node.entries) == [2, 3]
