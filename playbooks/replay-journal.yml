@@ -31,7 +31,7 @@
       ansible.builtin.command:
         argv: >-
           {{ ['/usr/local/lib/ha-mail/queue-journal', 'replay', node]
-             + (['--look'] if ansible_check_mode else ['--gone'] if gone | default(false) | bool else []) }}
+             + (['--look'] if ansible_check_mode else []) + (['--gone'] if gone | default(false) | bool else []) }}
       register: __replay
       changed_when: __replay.stdout | length > 0
       failed_when: false # judged below, when all have had their turn

@@ -25,6 +25,7 @@ from ha_mail_journal import (
     replay_requests,
     replayer,
     retention,
+    tending,
 )
 from ha_mail_journal.directory import Directory, Mailbox, Target, Undeliverable
 from ha_mail_journal.following import Following
@@ -271,3 +272,25 @@ def test_odd_senders_are_delivered(tmp_path, sender, expected):
         Storing(server.server_address)(NAME, message, Recipient(ANNA, ""), Target(ANNA, "a.test/anna", "seat01"))
         server.shutdown()
     assert senders == expected
+
+
+@pytest.mark.parametrize("done", [[], [ANNA]], ids=["nobody", "one recipient"])
+def test_a_replayed_message_stays_refillable_when_its_node_returns_and_drops_it(site, done):
+    site.accept()
+    site.path.write_bytes(message_file(done))
+    replayed, _problems = replay.replay(site.peer_kept, site.queue, lambda *_: replay.STORED, set())
+    site.peer_kept.drop(site.queue, replayed)
+    site.restart()
+    site.step()
+    site.path.unlink()  # "queue-journal compare" runs postsuper -d
+    site.step()
+    assert refilled(site.theirs)[0] == [ANNA, BEN]
+    assert not site.peer_kept.names(site.queue)
+
+
+def test_the_preview_accepts_a_running_node_that_lost_its_mail_disk(site):
+    site.step()
+    ours = dataclasses.replace(site.theirs, peers=[dataclasses.replace(site.ours.peers[0], name="mail1")])
+    with pytest.raises(Problem, match="is alive"):
+        tending.look(ours, "mail1")
+    assert tending.look(ours, "mail1", gone=True) == []

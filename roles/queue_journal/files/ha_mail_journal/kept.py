@@ -36,6 +36,8 @@ QUEUE, ID = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,200}\.[0-9a-f]{16}"), re.
 PIECE = 1 << 18
 # As long as the mailbox of a deleted account is kept by default.
 REFUSED_DAYS = 30
+# In replayed/: the recipient has the message in the mailbox.
+STORED = "stored"
 
 
 class Full(Exception):
@@ -197,7 +199,10 @@ class Kept:
 
     def exclude(self, queue: str, outcomes: dict[str, Outcome]) -> None:
         """Record the recipients that must not get a replay. The copy of a message that reached nobody is deleted."""
-        for name, outcome in outcomes.items():
+        for name, reported in outcomes.items():
+            # A node that returns removes from its queue what was replayed meanwhile. Those deliveries did happen.
+            replayed = self.outcome(queue, name) if ID.fullmatch(name) else {}
+            outcome = {address.lower(): SENT for address, what in replayed.items() if what == STORED} | reported
             if reached_nobody(outcome):
                 for kind in ("accepted", "copies", "delivered"):
                     self.remove(queue, name, kind)

@@ -14,7 +14,7 @@ from collections.abc import Callable
 from ha_mail import Problem
 
 from ha_mail_journal.directory import Directory, Undeliverable
-from ha_mail_journal.kept import Kept
+from ha_mail_journal.kept import STORED, Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.postfix_log import was_delivered
 from ha_mail_journal.queue_file import Message, Recipient, Torn, parse, quoted
@@ -23,8 +23,8 @@ from ha_mail_journal.storing import Storing
 
 # Why the others may deliver what a mailserver had, besides a long silence.
 ANEW = "its machine was set up anew"
-# What became of a recipient: it is in the mailbox; this node's Postfix has the message in its queue; its sender gets a bounce; Postfix had bounced it.
-STORED, QUEUED, REFUSED, SKIPPED = "stored", "queued", "refused", "skipped"
+# What became of a recipient, besides STORED: this node's Postfix has the message in its queue; its sender gets a bounce; Postfix had bounced it.
+QUEUED, REFUSED, SKIPPED = "queued", "refused", "skipped"
 # Postfix bounces all mail to this domain (transport_maps of role postfix).
 BOUNCING = "unreachable.invalid"
 # Seconds for Postfix.

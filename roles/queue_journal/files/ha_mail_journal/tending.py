@@ -155,14 +155,16 @@ def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[
     return found
 
 
-def look(settings: Settings, node: str) -> list[str]:
+def look(settings: Settings, node: str, gone: bool = False) -> list[str]:
     """Say what would be delivered."""
     kept = Kept.of(settings)
-    for queue, only in _queues(settings, node).items():
+    for queue, only in _queues(settings, node, gone).items():
         for name in kept.names(queue) if only is None else sorted(only):
             with contextlib.suppress(Torn, FileNotFoundError):
                 message = parse(kept.read(queue, name))
                 print(f"{name}, from <{message.sender}> to {', '.join(f'<{recipient.address}>' for recipient in message.recipients)}")
+    if gone and settings.keep:
+        print(f"All kept deliveries to the seats of {node} would be repeated, and the missing ones stored.")
     return []
 
 
