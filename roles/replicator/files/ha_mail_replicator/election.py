@@ -198,8 +198,10 @@ def _promote(state: State, inputs: Inputs) -> State:
         return replace(state, refused=f"this node has just booted and waits for {waited_for}, which may be newer")
     if rivals or not _have_answers(state, inputs):
         return state
-    handed_over = any(view.state.successor == inputs.node and view.state.epoch == state.epoch and view.state.floor
-                      for view in inputs.views.values())
+    # Only a process that was confirmed itself: after a restart the disk may be an older one.
+    handed_over = state.confirmed_at and any(
+        view.state.successor == inputs.node and view.state.epoch == state.epoch and view.state.floor
+        for view in inputs.views.values())
     uninterrupted = state.own and state.intact and not inputs.silent
     state = _new_epoch(state, inputs)
     name = f"{state.epoch[0]}.{inputs.node}"
@@ -230,7 +232,8 @@ def _close(state: State, inputs: Inputs) -> State:
     timeout = HANDOVER_SECONDS if inputs.healthy else HANDOVER_UNHEALTHY_SECONDS
     if ready or not reachable or inputs.now - state.role_since >= timeout:
         floor = "" if inputs.incomplete else state.floor
-        return _enter(replace(state, successor=ready[0] if ready else "", floor=floor), Role.REPLICA, inputs)
+        state = replace(state, successor=ready[0] if ready else "", floor=floor, intact=state.intact and not ready)
+        return _enter(state, Role.REPLICA, inputs)
     return state
 
 

@@ -12,12 +12,12 @@ from ha_mail_replicator.catalog import ARRIVING, Register
 from ha_mail_replicator.home import MOVING_PREFIX
 from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import FOLDER, UIDVALIDITY, Authority, authority_of, observe
-from ha_mail_replicator.salvage import Editor, set_uidvalidity_counter
+from ha_mail_replicator.salvage import UID_GAP, Editor, set_uidvalidity_counter
 
 FLOOR = "floor"
-# After an unplanned promotion UIDNEXT rises by a constant, which covers a burst that was not replicated, and by the
+# After an unplanned promotion UIDNEXT rises by UID_GAP, which covers a burst that was not replicated, and by the
 # time since the last such rise, so that two nodes that start from the same state do not land on the same UID.
-UID_GAP, UIDS_PER_SECOND = 10_000, 4
+UIDS_PER_SECOND = 4
 UIDVALIDITY_GAP = 1000
 # Some clients treat UIDs as signed. Past this value the folder gets a new UIDVALIDITY instead of a gap.
 HIGHEST_FLOOR = 2**31 - 50_000_000

@@ -18,6 +18,8 @@ from ha_mail_replicator.quarantine import Kept
 
 # Dovecot's sessions wait for the lock of a folder while this many messages are added.
 APPEND_BATCH = 500
+# Between the UIDs of two histories: room for what the other one gave out and did not replicate.
+UID_GAP = 10_000
 LOST_AT = "lost at"
 
 
@@ -157,13 +159,13 @@ class Editor:
         self._observe()
 
     def avoid_uids(self, folder: str, next_uid: int, collision: bool) -> None:
-        """Stay above the UIDs that another copy gave out. If one named two messages, make clients start over."""
+        """Stay above the UIDs that another copy gave out. If clients may have been misled, make them start over."""
         if not collision and next_uid <= self.mailbox.next_uids.get(folder, 0):
             return
-        records = index_writer.set_next_uid(next_uid)
+        records = index_writer.set_next_uid(min(next_uid + UID_GAP, 2**32 - 1))
         name = self.names()[folder]
         if collision:
-            log.warning(f"{self.mailbox.name}: a UID in {name!r} names different messages on two copies, "
+            log.warning(f"{self.mailbox.name}: two copies gave out conflicting UIDs in {name!r}, "
                         "so the folder gets a new UIDVALIDITY")
             self.exclude_sessions()
             records += index_writer.set_uidvalidity(set_uidvalidity_counter(self.mailbox))

@@ -242,8 +242,10 @@ class Sync:
             catalog = self.mailbox.catalog
             for folder, rows in remote.rows.items():
                 ours = {row.uid: row.guid for row in catalog.rows("folder = ?", folder)}
+                # A client that saw a UID above our UIDNEXT there would never fetch what only we have.
+                highest = self.mailbox.next_uids.get(folder, 2**32) if ours.keys() - rows.keys() else 2**32
                 for row in rows.values():
-                    if ours.get(row.uid, row.guid) != row.guid:
+                    if ours.get(row.uid, row.guid) != row.guid or (row.uid >= highest and row.uid not in ours):
                         collisions.add(folder)
                     if ours.get(row.uid) != row.guid and not catalog.is_deleted(row):
                         extra.setdefault(folder, []).append(row.uid)
