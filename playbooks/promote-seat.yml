@@ -53,7 +53,12 @@
     __promote_states: "{{ (__promote_status.stdout | from_json).seats if __promote_status.rc == 0 else {} }}"
     # Not by its role: a promoted node that reaches no other one serves as a suspect.
     __promote_served: "{{ __promote_states | dict2items | selectattr('value.serving') | map(attribute='key') | list }}"
+    # The preferred holder takes a seat back as soon as it is in sync.
+    __promote_handed_over: >-
+      {{ __promote_states | dict2items | selectattr('value.primary', 'defined') | selectattr('value.primary')
+         | map(attribute='key') | list }}
     __promote_left: "{{ __promote_seats | reject('in', __promote_served) | list }}"
+    __promote_unserved: "{{ __promote_left | reject('in', __promote_handed_over) | list }}"
   tasks:
     - name: Read the state of its seats
       ansible.builtin.command: &status
@@ -118,24 +123,24 @@
           ansible.builtin.command: *status
           register: __promote_status
           changed_when: false
-          until: __promote_left | length == 0
+          until: __promote_unserved | length == 0
           retries: "{{ __promote_retries | default(30) }}"
           delay: 1
           failed_when: false # the next task fails, and says why
 
         - name: Check that it does
           ansible.builtin.assert:
-            that: __promote_left | length == 0
+            that: __promote_unserved | length == 0
             fail_msg: >-
-              {{ node }} does not serve {{ __promote_left | join(', ') }} after the promotion, expected it to accept
-              sessions. {{ __promote_states | dict2items | selectattr('key', 'in', __promote_left)
+              {{ node }} does not serve {{ __promote_unserved | join(', ') }} after the promotion, expected it to accept
+              sessions. {{ __promote_states | dict2items | selectattr('key', 'in', __promote_unserved)
               | map(attribute='value.refused') | join(' ') }} Look at "journalctl -u ha-mail-replicator -u keepalived"
               there.
             quiet: true
 
         - name: Say what was done
           mail.ha.show:
-            text: "{{ node }} serves {{ __promote_seats | join(', ') }}."
+            text: "{{ node }} serves {{ __promote_seats | join(', ') }}. A preferred holder takes over when it is in sync."
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

@@ -23,7 +23,6 @@ MODEL = Path(__file__).with_name("seat.pml")
 CONSTANTS = {name: int(value) for name, value in re.findall(r"(?m)^#define (\w+) +(\d+)\b", MODEL.read_text())}
 TIMEOUT_SECONDS, MEMORY_MEGABYTES = 150, 4000
 ALL = "S1 S2 S3 S4 S5 L"  # S6 has runs of its own, because UIDs multiply the states
-REMEDIES = "END_INTACT SAME_PROCESS RAISE_WITH_GAP"
 
 
 class Run(NamedTuple):
@@ -49,10 +48,7 @@ LIMITS = [
     Run("ineligible-newer-copy", "STRICT_RANK NO_MISTAKES", "S4", 1, 1),
     Run("no-relay", "NO_RELAY NO_MISTAKES", "S4", 1, 1),
     Run("bad-mailbox-filled", "BAD_MAILBOX NO_MISTAKES", "S5", 3, 1),
-    Run("raise-without-gap", "END_INTACT SAME_PROCESS NO_MISTAKES", "S6", 2, 2),
-    Run("successor-reinstalled", "SAME_PROCESS RAISE_WITH_GAP NO_MISTAKES", "S6", 2, 2),
-    Run("successor-rolled-back", "END_INTACT RAISE_WITH_GAP NO_MISTAKES", "S6", 2, 2),
-    Run("jumps-coincide", f"{REMEDIES} LONG_PAUSES NO_MISTAKES", "S6", 3, 2),
+    Run("jumps-coincide", "LONG_PAUSES NO_MISTAKES", "S6", 3, 2),
     Run("uids-descend", "NO_MISTAKES", "ASCENDING", 2, 2),
 ]
 MUTATIONS = [
@@ -63,6 +59,9 @@ MUTATIONS = [
     Run("no-rank", "NO_RANK NO_MISTAKES", "S4", 1, 1),
     Run("always-filled", "ALWAYS_FILLED NO_MISTAKES", "S5", 2, 1),
     Run("no-jump", "NO_JUMP NO_MISTAKES", "S6", 1, 2),
+    Run("raise-without-gap", "RAISE_NO_GAP NO_MISTAKES", "S6", 2, 2),
+    Run("successor-reinstalled", "STAY_INTACT NO_MISTAKES", "S6", 2, 2),
+    Run("successor-rolled-back", "ANY_PROCESS NO_MISTAKES", "S6", 2, 2),
     Run("ineligible-veto", "INELIGIBLE_VETO NO_MISTAKES", "L", 1, 1),
     Run("endless-retry", "NO_SALVAGE ENDLESS_RETRY NO_MISTAKES", "S1", 1, 1, cycles=True),
 ]
@@ -70,8 +69,8 @@ DEEP = [
     Run("all-2-2", "", ALL, 2, 2, holds=True, cycles=True),
     Run("all-3-1", "", ALL, 3, 1, holds=True),
     Run("all-1-3", "", ALL, 1, 3, holds=True),
-    Run("uids-2-2", f"{REMEDIES} BAD_MAILBOX", "S6", 2, 2, holds=True),
-    Run("no-relay-uids-2-2", f"{REMEDIES} NO_RELAY NO_MISTAKES", "S6", 2, 2, holds=True),
+    Run("uids-2-2", "BAD_MAILBOX", "S6", 2, 2, holds=True),
+    Run("no-relay-uids-2-2", "NO_RELAY NO_MISTAKES", "S6", 2, 2, holds=True),
     Run("third-copy-uids-1-2", "", "S6", 1, 2, holds=True, copies=3),
     Run("bad-mailbox-2-2", "BAD_MAILBOX", "S1 S2 S3 L", 2, 2, holds=True),
     Run("no-relay-2-2", "NO_RELAY", "S1 S2 S3 S5 L", 2, 2, holds=True),

@@ -21,10 +21,10 @@
 #define STRICT_MOVE      4096  /* demand S1 even if the new file of a moved message is lost before a sync */
 #define STRICT_RANK      8192  /* demand S4 even for a holder whose keepalived is stopped */
 #define NO_RELAY         16384 /* no third mail server relays reports while the link is cut */
-/* Remedies for the reuse of UIDs. The implementation has none of them. */
-#define END_INTACT       32768  /* a node that names a successor is no longer intact */
-#define SAME_PROCESS     65536  /* the successor is a process, not a node */
-#define RAISE_WITH_GAP   131072 /* the primary raises UIDNEXT to that of another copy plus UID_GAP */
+/* Mutations that make UIDs collide. */
+#define STAY_INTACT      32768  /* a node that names a successor stays intact */
+#define ANY_PROCESS      65536  /* the successor is a node, not a process */
+#define RAISE_NO_GAP     131072 /* the primary raises UIDNEXT to exactly that of another copy */
 
 /* CHECK is a sum of these. */
 #define S1        1    /* a message that was not deleted exists, unless faults took it from every disk that held it */
@@ -152,7 +152,7 @@ inline close_gate(x) { WHEN(serves(x) && node[x].opened, node[x].draining = 1); 
 inline demote(x) { close_gate(x); node[x].role = REPLICA; node[x].opened = 0 }
 inline lose_address(x) { WHEN(serves(x), close_gate(x); node[x].role = CLOSING) }
 inline end_process(x) {
-  node[x].handed_over = 0; end_sync(x); WHEN(ON(SAME_PROCESS) && x < 2, node[other(x)].handed_over = 0)
+  node[x].handed_over = 0; end_sync(x); WHEN(!ON(ANY_PROCESS) && x < 2, node[other(x)].handed_over = 0)
 }
 inline crash(x) { demote(x); end_process(x); node[x].down = 1; node[x].draining = 0; node[x].intact = 0 }
 inline wipe(d) {
@@ -249,7 +249,7 @@ proctype Pair(byte p; byte r) {
   :: STEP(node[p].role == CLOSING && r < 2 && paired(p, r) && !node[p].draining
           && (bad || (equal(p, r) && !request[r].stage && !disk[r].kept && !node[r].draining)),
           ("%c names %c as its successor\n", 'A' + p, 'A' + r), demote(p); node[p].handed_over = 1; last = 0;
-          WHEN(bad, disk[p].floor = 0); WHEN(ON(END_INTACT), node[p].intact = 0))
+          WHEN(bad, disk[p].floor = 0); WHEN(!ON(STAY_INTACT), node[p].intact = 0))
   :: STEP(bad && paired(p, r) && !disk[r].filled, ("%c counts as filled\n", 'A' + r), disk[r].filled = 1)
 
   /* Sync._compare and Sync._merge */
@@ -257,7 +257,7 @@ proctype Pair(byte p; byte r) {
   :: STEP(!SUBSET(extra, disk[r].kept) && syncing(p, r), ("%c links what %c lacks\n", 'A' + r, 'A' + p),
           disk[r].kept = disk[r].kept | extra)
   :: STEP(disk[p].uidnext < disk[r].uidnext && syncing(p, r), ("%c raises UIDNEXT to that of %c\n", 'A' + p, 'A' + r),
-          disk[p].uidnext = disk[r].uidnext + (ON(RAISE_WITH_GAP) -> UID_GAP : 0))
+          disk[p].uidnext = disk[r].uidnext + (ON(RAISE_NO_GAP) -> 0 : UID_GAP))
   :: SALVAGE(0) :: SALVAGE(1) :: SALVAGE(2)
   :: STEP(!SUBSET(disk[r].tomb, disk[p].tomb) && compared && !ON(ONE_WAY) && (!wanted || ON(TOMBSTONES_FIRST)),
           ("tombstones go from %c to %c\n", 'A' + r, 'A' + p), bury(p, disk[r].tomb))

@@ -68,6 +68,12 @@ ASSERTS = {
         ({"host_firewall_extra_rules": [RULE | {"sources6": ["192.0.2.1"]}]}, "[0].sources6: found ['192.0.2.1'], expected IPv6 addresses")],
     ("mail_store", "Check that there are enough members to keep mail safe"): [
         ({"groups": TWO}, "group mailservers: 2 for the mail store's engine glusterfs, expected 3 or more")],
+    ("dovecot", "Check the size limits of deleted mail"): [
+        ({"dovecot_deleted_limit_mb": -1}, "dovecot_deleted_limit_mb: found -1, expected 0 MB, or more"),
+        ({"dovecot_deleted_fallback_limit_mb": 0}, "dovecot_deleted_fallback_limit_mb: found 0, expected 1 MB, or more")],
+    ("mail_store", "Check the limits of the mail disk"): [
+        ({"mail_store_reserve_mb": 4}, "mail_store_reserve_mb: found 4, expected 8 MB, or more"),
+        ({"mail_store_min_free_percent": 100}, "mail_store_min_free_percent: found 100, expected 99 %, or less")],
     ("mail_store", "Check the times of the automatic client restart"): [
         ({"mail_store_remedy_after": 5}, "mail_store_remedy_after: found 5, expected 6 s, or more"),
         ({"mail_store_remedy_after": 301}, "mail_store_remedy_after: 301 s, and mail_store_remedy_pause is 300 s, expected no more than that")],

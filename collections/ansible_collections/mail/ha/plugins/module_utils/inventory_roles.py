@@ -22,9 +22,15 @@ LEAST = {
     'postfix_directory_timeout': (2, 's'),
     'postfix_retry_first': (3, 's'),
     'mail_store_remedy_after': (6, 's'),
+    'mail_store_reserve_mb': (8, 'MB'),
+    'mail_store_min_free_percent': (0, '%'),
+    'dovecot_deleted_limit_mb': (0, 'MB'),
+    'dovecot_deleted_fallback_limit_mb': (1, 'MB'),
     'drill_runs': (1, 'runs'),
     **dict.fromkeys(('drill_settle', 'drill_hold', 'drill_heal', 'drill_margin', 'drill_deadline', 'drill_allowance'), (0, 's')),
 }
+# ``{variable: (greatest value, its unit)}``
+MOST = {'mail_store_min_free_percent': (99, '%')}
 # ``(lesser, its default, greater, its default)``
 ORDER = (('postfix_retry_first', 5, 'postfix_retry_longest', 1800), ('mail_store_remedy_after', 60, 'mail_store_remedy_pause', 300))
 # Sizes and times whose spec has no default to take the unit from. Without one each product thinks of another: bytes, pages of 8 kB, milliseconds.
@@ -62,6 +68,8 @@ def check_roles(role_values: Sequence[Mapping[str, Any]], options: Mapping[str, 
         for variable, value in values.items():
             if variable in LEAST and float(value) < LEAST[variable][0]:
                 result.append(finding(variable, f'found {value}', f'{LEAST[variable][0]} {LEAST[variable][1]}, or more', 'correct it', host=host))
+            if variable in MOST and float(value) > MOST[variable][0]:
+                result.append(finding(variable, f'found {value}', f'{MOST[variable][0]} {MOST[variable][1]}, or less', 'correct it', host=host))
             if variable in POSTFIX_TIMES and not _POSTFIX_TIME.fullmatch(str(value)):
                 result.append(finding(variable, f'found {show(value)}', 'a number with one of s, m, h, d and w, as in 4d', 'write it so', host=host))
             if variable not in POSTFIX_TIMES and _BARE.fullmatch(str(value)) and measure(variable, options.get(variable, {})):
