@@ -139,11 +139,6 @@ parts:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k 'lb1 or lb2'
     covers: [haproxy, keepalived, tests/e2e/test_node_loss.py]
     lab: cluster
-  # Users and about a minute of faults, judged by a model (tests/torture/README.md).
-  torture:
-    run: lab/enter python -m tests.torture --seed 1 --minutes 1
-    covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
-    lab: cluster
   role-replicator: {run: lab/enter molecule verify -s replicator, covers: [replicator], lab: cluster}
   role-dovecot: {run: lab/enter molecule verify -s dovecot, covers: [dovecot, node_library], lab: cluster}
   role-postfix: {run: lab/enter molecule verify -s postfix, covers: [postfix, node_library], lab: cluster}
@@ -261,6 +256,12 @@ parts:
     covers: [replicator, queue_journal]
     lab: cluster
   second-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py, covers: [replicator], lab: cluster}
+  # Users and about a minute of faults, judged by a model (tests/torture/README.md).
+  torture:
+    run: lab/enter python -m tests.torture --seed 1 --minutes 1
+    covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
+    core: true
+    lab: cluster
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, bare: true}
 
   # ---- mailservers that share a store ----
