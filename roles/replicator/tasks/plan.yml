@@ -14,9 +14,16 @@
            __replicator_run_roles | default(['dovecot', 'replicator', 'queue_journal', 'keepalived'])) }}
   run_once: true
 
+# A new site can be previewed while some of its machines are still missing.
+- name: Say why a real run would stop here
+  mail.ha.show:
+    text: "Without --check this run would be refused. {{ __replicator_plan.refusals | join(' ') }}"
+  run_once: true
+  when: ansible_check_mode and not __replicator_stored and __replicator_plan.refusals | length > 0
+
 - name: Check that this run may configure the mailservers
   ansible.builtin.assert:
-    that: __replicator_plan.refusals | length == 0
+    that: __replicator_plan.refusals | length == 0 or (ansible_check_mode and not __replicator_stored)
     fail_msg: "{{ __replicator_plan.refusals | join(' ') }}"
     quiet: true
   run_once: true
