@@ -104,6 +104,15 @@ def test_a_damaged_index_is_rebuilt_with_the_flags_of_the_replica(pair):
         before.guid, before.uidvalidity, {1: 8}, {"$Label1": {1}})
 
 
+def test_the_replica_keeps_what_has_no_tombstone_even_if_the_primary_never_asks_for_it(pair, monkeypatch):
+    primary, replica = pair
+    monkeypatch.setattr(sync.Sync, "_merge", lambda _self, _remote: None)
+    shutil.rmtree(primary.home.folder("INBOX"))
+    with pytest.raises(observe.Busy):
+        primary.sync(replica)
+    assert [entry.guid for entry in quarantine.entries(replica.home)] == [M1]
+
+
 def test_an_expunge_on_the_replica_has_no_say(pair):
     primary, replica = pair
     replica.expunge("INBOX", 1)
