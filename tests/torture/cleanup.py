@@ -45,6 +45,8 @@ def remove_accounts(lab: Lab) -> None:
         node.run("find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune",
                  "-exec", "rm", "-rf", "{}", "+")
         node.run("rm", "-rf", PROGRAMS)
+        # Replay requests would wait for ever for the mailboxes of these copies.
+        node.run("sh", "-c", f"grep -rlsZF .{PARENT_DOMAIN} /var/lib/ha-mail-queue-journal/*/ | xargs -0r rm -f")
 
     in_parallel(remove_queued, lab.mailservers)
     remove_from_directory(lab)
