@@ -96,7 +96,7 @@ def unchecked(*inventory):
 def test_what_does_without():
     """What touches no host (check-inventory.yml is the check), the lab's own, and tests in which one host plays a whole site."""
     assert unchecked("inventories/lab/hosts.yml") == {
-        "awx.yml", "check-inventory.yml", "check-redundancy.yml", "lab-down.yml", "lab-summary.yml", "lab-up.yml", "show-firewall-policy.yml",
+        "awx.yml", "check-inventory.yml", "lab-down.yml", "lab-summary.yml", "lab-up.yml", "show-firewall-policy.yml",
         "show-objectives.yml"}
     assert "firewalls.yml" in unchecked("inventories/lab/shared.yml", "tests/layouts/pair/hosts.yml")
 
