@@ -6,8 +6,8 @@ from typing import Any
 
 Record = dict[str, Any]
 
-# Flags, subscriptions and Sieve scripts are replicated after their OK, within a fraction of this time.
-ASYNC_SECONDS = 5
+# Flags and Sieve scripts are replicated after their OK, within a fraction of this time.
+ASYNC_SECONDS = 2
 PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
@@ -74,10 +74,16 @@ class Exceptions:
         return next((window for window in self.windows
                      if window.may_diverge and window.overlaps(operation, window.rolled_back_seconds)), None)
 
-    def unreplicated(self, operation: Record) -> bool:
-        """Whether an asynchronous change may have stayed behind on a former primary."""
-        return any(window.unplanned and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)
-                   for window in self.windows)
+    def unreplicated(self, operation: Record) -> Window | None:
+        """The window in which an asynchronous change may have stayed behind on a former primary."""
+        return next((window for window in self.windows if window.unplanned
+                     and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)), None)
+
+    def lost_with_page_cache(self, operation: Record) -> bool:
+        """Whether a holder stopped before an asynchronous change was on any disk."""
+        return any(fault["kind"] in ABRUPT and (operation["owner"] in fault["owners"] or fault["kind"] == "power-cut-all")
+                   and operation["end"] >= fault["time"] - ASYNC_SECONDS and operation["begin"] <= fault["done"]
+                   for window in self.windows for fault in window.faults)
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""

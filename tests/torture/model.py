@@ -40,6 +40,7 @@ class Model:
         self.linked: set[str] = set()
         # By (kind, name), where kind is folder, subscription, script or active. None stands for absent.
         self.settings: dict[tuple[str, str], set[Any]] = collections.defaultdict(lambda: {None})
+        self.changed_in: dict[tuple[str, str], Window | None] = {}
 
     def folder(self, name: str) -> dict[str, Instances]:
         """The messages of the folder that has, or had, this name."""
@@ -54,41 +55,59 @@ class Model:
             for message in operation.get("messages", []):
                 self._change_message(operation, message)
         # A NO of IMAP may follow a change that was half made, so it counts like no answer.
-        acknowledged = operation["outcome"] == "ok"
-        lasting = acknowledged and not self.exceptions.unreplicated(operation)
-        folder_lasting = acknowledged and not self.exceptions.diverged(operation)
-        if self.exceptions.diverged(operation):
-            self._allow_other_copy(operation)
-        if name in ("create", "delete"):
-            returns = name == "delete" and self._may_return(operation, operation["folder"])
-            self._set("folder", operation["folder"], True if name == "create" else None, folder_lasting and not returns)
-        elif name == "rename":
-            for old, new in operation["names"].items():
-                self.first_name[new] = self.first_name.get(old, old)
-                self._set("folder", old, None, folder_lasting and not self._may_return(operation, old))
-                self._set("folder", new, True, folder_lasting)
-        elif name == "subscribe":
-            self._set("subscription", operation["folder"], operation["value"] or None, lasting)
+        stored = operation["outcome"] == "ok" and not self.exceptions.disk_destroyed(operation)
+        window = self.exceptions.diverged(operation)
+        if name == "subscribe":
+            contested = self._is_contested(window, ("subscription", operation["folder"]))
+            self._set("subscription", operation["folder"], operation["value"] or None, stored and not contested)
         elif name == "sieve":
-            for script, text in operation.get("scripts", {}).items():
-                self._set("script", script, text, lasting)
-            if "active" in operation:
-                self._set("active", "", operation["active"], lasting)
+            self._change_scripts(operation, stored and not self.exceptions.lost_with_page_cache(operation))
+        elif name in ("create", "delete", "rename"):
+            self._change_folders(operation, window, stored)
+        elif name in ("append", "copy", "move") and window:
+            # The other copy may have deleted the folder, which then returns for this message.
+            self._set("folder", operation["to"], True, certain=False)
+
+    def _is_contested(self, window: Window | None, subject: tuple[str, str]) -> bool:
+        """Note a change. Whether the subject had changed in the same window, and so perhaps on the other copy."""
+        earlier, self.changed_in[subject] = self.changed_in.get(subject), window
+        return window is not None and earlier is window
+
+    def _change_scripts(self, operation: Record, stored: bool) -> None:
+        window = self.exceptions.unreplicated(operation)
+        for script, text in operation.get("scripts", {}).items():
+            self._set("script", script, text, not self._is_contested(window, ("script", script)) and stored)
+        # One copy may have activated a script that the other one deleted.
+        contested = self._is_contested(window, ("active", ""))
+        if contested:
+            self._set("active", "", None, certain=False)
+        if "active" in operation:
+            self._set("active", "", operation["active"], stored and not contested)
+
+    def _change_folders(self, operation: Record, window: Window | None, stored: bool) -> None:
+        renamed = operation.get("names", {})
+        for old, new in renamed.items():
+            self.first_name[new] = self.first_name.get(old, old)
+        affected = {self.first_name.get(name, name) for name in renamed or [operation["folder"]]}
+        contested = {name for name in affected if self._is_contested(window, ("folder", name))}
+        certain = stored and not contested
+        for name, first_name in self.first_name.items():
+            if first_name in contested:
+                self._set("folder", name, None, certain=False)
+        if operation["op"] == "create":
+            self._set("folder", operation["folder"], True, certain)
+        elif operation["op"] == "delete":
+            self._set("folder", operation["folder"], None,
+                      certain and not self._may_return(operation, operation["folder"]))
+        for old, new in renamed.items():
+            self._set("folder", old, None, certain and not self._may_return(operation, old))
+            self._set("folder", new, True, certain)
 
     def _may_return(self, operation: Record, name: str) -> bool:
-        """Whether a former primary may bring a folder back, with a message that it stored without answering."""
+        """Whether a former primary may bring a folder back, with a message that the user did not see there."""
+        unseen_too = operation["op"] == "delete" and self.exceptions.diverged(operation)
         return not self.exceptions.is_calm(operation) and any(
-            instances.most > instances.least for instances in self.folder(name).values())
-
-    def _allow_other_copy(self, operation: Record) -> None:
-        """The other copy may have deleted or renamed a folder that this operation uses."""
-        if operation["op"] in ("append", "copy", "move"):
-            self._set("folder", operation["to"], True, certain=False)
-        elif operation["op"] in ("rename", "delete"):
-            affected = {self.first_name.get(name, name) for name in operation.get("names", [operation.get("folder")])}
-            for name, first_name in self.first_name.items():
-                if first_name in affected:
-                    self._set("folder", name, None, certain=False)
+            instances.most > (0 if unseen_too else instances.least) for instances in self.folder(name).values())
 
     def _set(self, kind: str, name: str, value: Any, certain: bool) -> None:
         self.settings[kind, name] = {value} if certain else self.settings[kind, name] | {value}

@@ -110,7 +110,7 @@ def test_a_message_may_be_lost_only_with_its_only_disk(name, at, events, expecte
 
 
 @pytest.mark.parametrize(("at", "fault", "expected"), [
-    (98, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}),
+    (99, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}),
     (105, "maintenance", {"flags"})])
 def test_flags_may_be_lost_only_around_an_unplanned_failover(at, fault, expected):
     history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
@@ -162,3 +162,29 @@ def test_a_deleted_folder_may_return_after_a_power_cut_only_with_an_unanswered_m
     assert kinds(history, view({"INBOX": [M], "a": []}), window("power-cut")) == {"folder"}
     history.append(op("append", 100, N, to="a", outcome="unknown"))
     assert kinds(history, view({"INBOX": [M], "a": [N]}), window("power-cut")) == set()
+
+
+CHANGES = {"folder": {"name": "create", "folder": "a"},
+           "subscription": {"name": "subscribe", "folder": "a", "value": True},
+           "script": {"name": "sieve", "scripts": {"a": "keep;"}}}
+
+
+@pytest.mark.parametrize("kind", CHANGES)
+def test_a_setting_is_lost_only_with_its_only_disk(kind):
+    history = [STORED, op(at=104, **CHANGES[kind])]
+    assert kinds(history, view({"INBOX": [M]}), window("link-cut", "power-cut")) == {kind}
+    assert kinds(history, view({"INBOX": [M]}), window("link-cut", "empty-disk")) == set()
+
+
+@pytest.mark.parametrize("kind", CHANGES)
+def test_only_a_script_is_acknowledged_before_it_is_replicated(kind):
+    found = kinds([STORED, op(at=99.5, **CHANGES[kind])], view({"INBOX": [M]}), window("empty-disk"))
+    assert found == (set() if kind == "script" else {kind})
+
+
+@pytest.mark.parametrize("winner", ["b", "c"])
+def test_either_of_two_conflicting_renames_may_win(winner):
+    history = [STORED, op("create", 2, folder="a"), op("rename", 105, names={"a": "b"}),
+               op("rename", 120, names={"a": "c"})]
+    assert kinds(history, view({"INBOX": [M], winner: []}), window("link-cut", "power-cut")) == set()
+    assert kinds(history[:3], view({"INBOX": [M], "a": []}), window("link-cut", "power-cut")) == {"folder"}
