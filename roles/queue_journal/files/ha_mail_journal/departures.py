@@ -18,7 +18,7 @@ from ha_mail import Problem
 
 from ha_mail_journal import postfix_log, queue_file
 from ha_mail_journal.kept import Kept
-from ha_mail_journal.postfix_log import REMOVED, REST, SENT, Outcome
+from ha_mail_journal.postfix_log import REMOVED, REST, SENT, Outcome, reached_nobody
 
 # File descriptors that stay free for connections. The log answers for the messages that do not get one.
 SPARE_DESCRIPTORS = 512
@@ -37,6 +37,7 @@ class Departures:
         self.outcomes: dict[str, Outcome] = {}
         self.lost: set[str] = set()
         self.missing_since: dict[str, float] = {}
+        self.unsynced = False
         self.limit = resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 2 - SPARE_DESCRIPTORS
 
     def watch(self, name: str, path: str) -> None:
@@ -49,6 +50,11 @@ class Departures:
 
     def _record(self, name: str, outcome: Outcome) -> None:
         # A full disk must not end the service, which still has the peers' disks.
+        if not self.kept.keep or reached_nobody(outcome):
+            # No copy in delivered/ will be the evidence after a restart.
+            with contextlib.suppress(OSError):
+                self.kept.note_departure(self.queue, name, outcome)
+                self.unsynced = True
         with contextlib.suppress(OSError):
             self.kept.exclude(self.queue, {name: outcome})
             self.kept.drop(self.queue, [name], "accepted")
@@ -88,6 +94,10 @@ class Departures:
             self._record(name, self.outcomes[name])
         for name in list(itertools.islice(self.outcomes, max(0, len(self.outcomes) - REMEMBERED_OUTCOMES))):
             del self.outcomes[name]
+        if self.unsynced:
+            with contextlib.suppress(OSError):
+                self.kept.sync(self.queue, "departed")
+            self.unsynced = False
         return waiting
 
     def explain(self, names: Collection[str]) -> None:
@@ -101,6 +111,8 @@ class Departures:
         for name in unknown:
             if os.path.exists(f"{self.spool}/incoming/{name}"):
                 self.watch(name, f"{self.spool}/incoming/{name}")
+            elif (outcome := self.kept.departure(self.queue, name)) is not None:
+                self.outcomes[name] = outcome
             elif os.path.exists(self.kept.path(self.queue, name, "delivered")):
                 self.outcomes[name] = self.kept.exclusions(self.queue, name)
             elif time.monotonic() - self.missing_since.setdefault(name, time.monotonic()) >= LOG_DELAY_SECONDS:
@@ -115,7 +127,9 @@ class Departures:
             if name in logged:
                 self._record(name, logged[name])
                 continue
-            print(f"<4>{name} has vanished from the queue without a delivery: it is replayed from its copy", flush=True)
+            print(f"<4>{name} has vanished from the queue without a delivery: a peer's copy is needed", flush=True)
             self.lost.add(name)
-            self.kept.set_aside(self.queue, name, "accepted")
-            self.kept.remove(self.queue, name, "accepted")
+            try:
+                self.kept.note_vanished(self.queue, name)
+            except OSError as error:
+                print(f"<3>{name} is lost unless a peer has a copy, and that cannot be recorded: {error}", flush=True)

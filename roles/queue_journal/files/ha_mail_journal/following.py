@@ -8,7 +8,7 @@ import os
 import threading
 import time
 
-from ha_mail_journal import queue_file
+from ha_mail_journal import postfix_log, queue_file
 from ha_mail_journal.peers import Away, Copies, Peer, Refused
 from ha_mail_journal.postfix_log import SENT
 
@@ -17,6 +17,8 @@ POLL_SECONDS = 1.0
 RESEND_SECONDS = 10.0
 # The peer writes these to its disk, within the timeout of one request.
 OUTCOMES_PER_REQUEST = 20
+# A peer may have taken copies for so long after it last answered a comparison.
+LATE_COPY_SECONDS = 120
 
 
 class Following:
@@ -29,6 +31,11 @@ class Following:
         # {peer: the messages that it has}, and those of them that it was told are lost.
         self.there: dict[str, set[str]] = {}
         self.reported_lost: dict[str, set[str]] = {}
+        # {peer: when it last answered, at the latest}
+        self.answered_at = {peer.member.name: time.time() for peer in copies.peers}
+        # Of the messages in lost/: {peer: those that it was asked about}, and those that were logged.
+        self.asked: dict[str, set[str]] = {}
+        self.logged: set[str] = set()
 
     def compare(self, peer: Peer) -> None:
         """Tell one peer what became of the messages that it has.
@@ -51,6 +58,7 @@ class Following:
             peer.announce(f"/lost/{queue}", {name: {} for name in lost})
             self.reported_lost[peer.member.name] = lost
         self.there[peer.member.name] = has - gone
+        self.answered_at[peer.member.name] = time.time()
         peer.room = True
 
     def _outdated(self, name: str, path: str) -> bool:
@@ -75,14 +83,47 @@ class Following:
                 if name not in copied or self._outdated(name, path):
                     self.copies.bring(name, path)
 
+    def _forget_departures(self, names: list[str]) -> None:
+        """Delete the records that no peer needs: each one was told, or was down before the message arrived."""
+        last_answers = [at for peer, at in self.answered_at.items() if peer not in self.there]
+        for name in names:
+            if all(postfix_log.created(name) > at + LATE_COPY_SECONDS for at in last_answers):
+                self.copies.kept.remove(self.copies.queue, name, "departed")
+
+    def _report_losses(self, waiting: dict[str, str]) -> None:
+        """Log the vanished messages of which no peer knows, and clear the others."""
+        kept, queue = self.copies.kept, self.copies.queue
+        lost = set(kept.names(queue, "lost"))
+        if not lost:
+            return
+        found = set(waiting).union(self.departures.outcomes, *self.there.values())
+        for peer in self.copies.peers:
+            if peer.member.name in self.there and lost - found - self.asked.get(peer.member.name, set()):
+                with contextlib.suppress(Away, Refused):
+                    for kind in ("replayed", "delivered"):
+                        found.update(json.loads(peer.ask("GET", f"/{kind}/{queue}")))
+                    self.asked[peer.member.name] = lost
+        for name in sorted(lost):
+            if name in found:
+                kept.remove(queue, name, "lost")
+                if name in self.logged:
+                    print(f"<5>{name} is not lost: it is in the queue again, or a peer knows it", flush=True)
+            elif name not in self.logged:
+                print(f"<3>{kept.loss_report(queue, name)}", flush=True)
+        self.logged = lost - found
+
     def step(self) -> None:
         """One round."""
         waiting = self.departures.collect()
+        # Before the comparisons, so that every peer that answers hears of them.
+        departed = self.copies.kept.names(self.copies.queue, "departed")
         for peer in self.copies.peers:
             try:
                 self.compare(peer)
             except (Away, Refused):
                 self.there.pop(peer.member.name, None)
+        self._forget_departures(departed)
+        self._report_losses(waiting)
         if self.there:
             self.complete(waiting)
         for old in (self.checked, self.copies.sent, self.copies.uncopied):

@@ -6,6 +6,8 @@
     accepted/NODE.MARK/ID     the copy of a message that waits in this node's own queue; only its trailer if no copies are kept after delivery
     delivered/NODE.MARK/ID    the copy of one that has left the queue, for as long as a single disk may have the mail; of this node's own queue too
     excluded/NODE.MARK/ID     its recipients that Postfix did not deliver (postfix_log.py)
+    departed/NODE.MARK/ID     the outcome of a message that left no copy here, until the peers know it; empty: delivered
+    lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
     refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
     redundant/NODE            when all seats of that node were last known to have two copies
     replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
@@ -51,6 +53,13 @@ def _sync(folder: str) -> None:
         os.fsync(opened)
     finally:
         os.close(opened)
+
+
+def _owners(path: str) -> Owners:
+    with contextlib.suppress(FileNotFoundError, ValueError), open(path, "rb") as file, \
+            mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
+        return queue_file.owners_in(data)
+    return {}
 
 
 class Kept:
@@ -141,6 +150,10 @@ class Kept:
                     file.write(piece)
                     length -= len(piece)
                 file.flush()
+                # A power cut can take the owners from the node that accepted the message.
+                if target != path and not _owners(target) and (owners := _owners(path)):
+                    file.write(queue_file.trailer(owners))
+                    file.flush()
                 os.fsync(file.fileno())
             if target != path:
                 os.replace(target, path)
@@ -214,6 +227,41 @@ class Kept:
                         os.makedirs(self._place(queue, "excluded"), exist_ok=True)
                         files.replace(self.path(queue, name, "excluded"), json.dumps(merged), durable=True)
 
+    def note_departure(self, queue: str, name: str, outcome: Outcome) -> None:
+        """Record how a message left this node's queue. The usual outcome is durable only after :meth:`sync`."""
+        os.makedirs(self._place(queue, "departed"), exist_ok=True)
+        if set(outcome.values()) - {SENT}:
+            files.replace(self.path(queue, name, "departed"), json.dumps(outcome), durable=True)
+        else:
+            with open(self.path(queue, name, "departed"), "wb"):
+                pass
+
+    def departure(self, queue: str, name: str) -> Outcome | None:
+        """That record; None if there is none."""
+        with contextlib.suppress(FileNotFoundError, ValueError):
+            return dict(json.loads(self.read(queue, name, "departed") or "{}"))
+        return None
+
+    def sync(self, queue: str, kind: str) -> None:
+        """Make the names of these files survive a power cut."""
+        _sync(self._place(queue, kind))
+
+    def note_vanished(self, queue: str, name: str) -> None:
+        """Move an accepted message to lost/, if it is on record."""
+        if os.path.exists(self.path(queue, name, "accepted")):
+            self.set_aside(queue, name, "accepted")
+            os.makedirs(self._place(queue, "lost"), exist_ok=True)
+            os.replace(self.path(queue, name, "accepted"), self.path(queue, name, "lost"))
+            self.sync(queue, "lost")
+
+    def loss_report(self, queue: str, name: str) -> str:
+        """What the administrator is told about a message in lost/."""
+        own_copy = (f'Its own copy is {self.path(queue, name, "lost")} ("postcat" reads it)' if self.keep
+                    else f'{self.path(queue, name, "lost")} names its local recipients')
+        return (f"{name} may be lost: it vanished from the queue without a recorded delivery, and no mailserver that "
+                f"answers has a copy. {own_copy}. Send it again or tell the recipients, then run "
+                f'"/usr/local/lib/ha-mail/queue-journal dismiss {name}".')
+
     def set_aside(self, queue: str, name: str, kind: str) -> None:
         """Keep a copy for the administrator."""
         with contextlib.suppress(OSError):
@@ -254,10 +302,7 @@ class Kept:
 
     def owners(self, queue: str, name: str) -> Owners:
         """What was recorded when a message of this node's queue arrived."""
-        with contextlib.suppress(FileNotFoundError, ValueError), open(self.path(queue, name, "accepted"), "rb") as file, \
-                mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
-            return queue_file.owners_in(data)
-        return {}
+        return _owners(self.path(queue, name, "accepted"))
 
     def delivered(self, queue: str, since: float) -> set[str]:
         """Messages of a queue that left it, or were replayed, since a moment."""

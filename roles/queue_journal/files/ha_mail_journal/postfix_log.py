@@ -34,7 +34,8 @@ def reached_nobody(outcome: Outcome) -> bool:
     return REST in outcome and SENT not in outcome.values()
 
 
-def _created(name: str) -> int:
+def created(name: str) -> int:
+    """When a message arrived, in seconds since 1970; 0 if its queue id does not say."""
     if len(name) < 12 or not set(name[:6]) <= set(DIGITS):
         return 0
     return sum(DIGITS.index(digit) * len(DIGITS) ** power for power, digit in enumerate(reversed(name[:6])))
@@ -74,7 +75,7 @@ def departures(names: Collection[str]) -> dict[str, Outcome]:
     found, ordered = {}, sorted(names)
     for start in range(0, len(ordered), IDS_PER_SEARCH):
         batch = ordered[start:start + IDS_PER_SEARCH]
-        outcomes, ended = parse(_search(f"^({'|'.join(batch)}): ", min(map(_created, batch)) - 3600))
+        outcomes, ended = parse(_search(f"^({'|'.join(batch)}): ", min(map(created, batch)) - 3600))
         found.update({name: outcomes[name] for name in ended})
     return found
 

@@ -37,7 +37,7 @@ RETRY_SECONDS = 45
 BOUNCE_LOG_SECONDS = 300
 # A request is reported if it is open for so much longer than it may have to wait for a silent node.
 OVERDUE_SECONDS = 900
-# Refusals that "status" shows.
+# Refusals, and losses, that "status" shows.
 SHOWN_REFUSALS = 20
 # Since when this node is cut off, and whether Postfix was stopped for it. A restart forgets both, and starts Postfix.
 CUT_OFF, STOPPED = "/run/ha-mail-cut-off", "/run/ha-mail-postfix-stopped"
@@ -248,6 +248,27 @@ def compare(settings: Settings) -> None:
         print(f"<5>{name}: others have delivered it" + (f" but for {', '.join(sorted(left))}, so it is on hold" if left else ""), flush=True)
 
 
+def _losses(kept: Kept) -> dict[str, str]:
+    """``{message: its queue}`` of those that may be lost."""
+    return {name: queue for queue in kept.queues("lost") for name in kept.names(queue, "lost")}
+
+
+def dismiss(settings: Settings, names: list[str]) -> None:
+    """Stop reporting messages as possibly lost; "all" names every one. Their files stay in refused/.
+
+    :raises Problem: one of them is not reported
+    """
+    kept = Kept.of(settings)
+    losses = _losses(kept)
+    for name in set(names) - {"all"} - losses.keys():
+        raise Problem(f'found {name!r}, expected "all" or a queue id that "queue-journal status" reports as lost. '
+                      "Nothing was changed.")
+    for name in losses if "all" in names else names:
+        kept.set_aside(losses[name], name, "lost")
+        kept.remove(losses[name], name, "lost")
+        print(f"{name} is dismissed")
+
+
 def state(settings: Settings) -> dict[str, Any]:
     """How it is: ``{peers: {name: copies that it has of this node, or None}, of_others: {node: copies here}, requests: [open ids],
     refused: [reports], problems}``.
@@ -261,6 +282,10 @@ def state(settings: Settings) -> dict[str, Any]:
     if expected and all(count is None for count in found.values()):
         problems.insert(0, "No other mailserver takes copies of what arrives here" +
                         (", so it is accepted without one for a while." if settings.uncopied else ", so nothing is accepted."))
+    losses = list(_losses(kept).items())
+    problems += [kept.loss_report(queue, name) for name, queue in losses[:SHOWN_REFUSALS]]
+    if len(losses) > SHOWN_REFUSALS:
+        problems.append(f"{len(losses) - SHOWN_REFUSALS} more messages may be lost; see {settings.folder}/lost.")
     of_others = dict[str, int]()
     for queue in kept.queues():
         node = queue.rpartition(".")[0]

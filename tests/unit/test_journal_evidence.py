@@ -1,0 +1,128 @@
+"""What the journal still knows after a restart or a power cut, and what it reports when it knows too little."""
+
+import dataclasses
+import pathlib
+import time
+
+import pytest
+from ha_mail import Problem
+from ha_mail_journal import postfix_log, queue_file, tending
+from ha_mail_journal.kept import Kept
+from ha_mail_journal.peers import Away
+from test_journal_replay import ANNA, BEN, NAME, OWNERS, fixture_site, message_file  # noqa: F401 - a fixture
+from test_queue_journal import fixture_nodes  # noqa: F401 - a fixture
+
+EVERYBODY = [ANNA, BEN, "x@c.test"]
+
+
+def unreachable(*_arguments):
+    raise Away("it is down")
+
+
+def without_retention(site):
+    site.ours, site.peer_kept.keep = dataclasses.replace(site.ours, keep=0), 0
+    site.restart()
+
+
+def files_about(site):
+    return list(pathlib.Path(site.ours.folder).rglob(NAME))
+
+
+@pytest.mark.parametrize("damage", [lambda path: path.write_bytes(b""), pathlib.Path.unlink], ids=["empty", "missing"])
+def test_a_power_cut_does_not_erase_the_owners_of_the_peers_copy(site, damage):
+    site.accept()
+    damage(pathlib.Path(Kept.of(site.ours).path(site.queue, NAME, "accepted")))
+    site.path.write_bytes(message_file([ANNA]))
+    site.restart()
+    site.step()
+    message = queue_file.parse(site.peer_kept.read(site.queue, NAME))
+    assert len(message.recipients) == 2 and message.owners == OWNERS
+
+
+@pytest.mark.parametrize(("shared", "done"), [(True, EVERYBODY), (True, [ANNA]), (False, [])],
+                         ids=["delivered", "removed after one delivery", "removed"])
+def test_a_departure_survives_a_restart_until_the_peer_knows_it(site, shared, done):
+    if shared:
+        without_retention(site)
+    site.accept()
+    site.path.write_bytes(message_file(done))
+    site.path.unlink()
+    site.copies.peers[0].ask = unreachable
+    site.step()
+    site.step()
+    site.restart()
+    site.step()
+    assert not site.peer_kept.names(site.queue) and not site.peer_kept.names(site.queue, "delivered")
+    assert not Kept.of(site.ours).names(site.queue, "departed")
+
+
+def test_departures_do_not_pile_up_for_a_peer_that_was_down_before_they_arrived(site, monkeypatch):
+    without_retention(site)
+    site.accept()
+    site.path.write_bytes(message_file(EVERYBODY))
+    site.path.unlink()
+    site.copies.peers[0].ask = unreachable
+    site.step()
+    assert files_about(site)
+    monkeypatch.setattr(postfix_log, "created", lambda _name: time.time() + 3600)
+    site.step()
+    assert not files_about(site)
+
+
+def problems(site):
+    return [problem for problem in tending.state(site.ours)["problems"] if NAME in problem]
+
+
+@pytest.mark.parametrize("shared", [False, True])
+def test_a_vanished_message_without_a_copy_is_reported_until_it_is_dismissed(site, shared, capsys):
+    if shared:
+        without_retention(site)
+    site.accept()
+    site.peer_kept.remove(site.queue, NAME)
+    site.path.unlink()
+    site.restart()
+    site.step()
+    site.step()
+    assert capsys.readouterr().out.count(f"<3>{NAME} may be lost") == 1
+    site.restart()
+    site.step()
+    (problem,) = problems(site)
+    assert f"queue-journal dismiss {NAME}" in problem
+    with pytest.raises(Problem, match="Nothing was changed"):
+        tending.dismiss(site.ours, [NAME, "../x"])
+    assert problems(site)
+    tending.dismiss(site.ours, [NAME])
+    site.step()
+    assert not problems(site) and Kept.of(site.ours).names(site.queue, "refused") == [NAME]
+
+
+@pytest.mark.parametrize("evidence", ["copy", "delivered", "replayed", "back in the queue"])
+def test_the_report_ends_when_the_message_turns_up(site, evidence):
+    site.accept()
+    site.path.unlink()
+    site.restart()
+    site.copies.peers[0].ask = unreachable
+    site.step()
+    site.step()
+    assert problems(site)
+    if evidence == "delivered":
+        site.peer_kept.drop(site.queue, [NAME])
+    elif evidence == "replayed":
+        site.peer_kept.note(site.queue, NAME, dict.fromkeys(EVERYBODY, "stored"))
+        site.peer_kept.remove(site.queue, NAME)
+    if evidence == "back in the queue":
+        site.path.write_bytes(message_file())
+        site.path.chmod(0o700)
+    else:
+        del site.copies.peers[0].ask
+    site.step()
+    assert not problems(site)
+
+
+def test_a_vanished_message_that_a_peer_replays_is_not_reported(site, capsys):
+    site.accept()
+    site.path.unlink()
+    site.restart()
+    site.step()
+    assert site.peer_kept.lost(site.queue) == {NAME}
+    assert "<3>" not in capsys.readouterr().out and not problems(site)
