@@ -84,7 +84,7 @@
         name: replicator
         tasks_from: plan
       vars:
-        __replicator_run_roles: &conversion [dovecot, replicator, queue_journal]
+        __replicator_run_roles: &conversion [dovecot, replicator, queue_journal, postfix]
       when: __replicated and (__upgrade_only | length == 0 or __upgrade_only | intersect(groups['mailservers']) | length > 0)
 
     - name: See how the cluster is, and who carries what
@@ -116,7 +116,7 @@
       mail.ha.show:
         text: |-
           First, conversion of {{ __upgrade_converting | join(', ') }} to the one-way replicator, together and while they stay in service:
-            Dovecot, the replicator and the queue journal get this checkout's configuration, and copies that differ are united.
+            Dovecot, the replicator, the queue journal and Postfix get this checkout's configuration, and copies that differ are united.
             Mail clients may have to reconnect. Until the copies are in sync, new changes may be on one disk only.
       when: __upgrade_converting | length > 0
 
