@@ -27,6 +27,14 @@
         stdin: "{{ __migrate_names }}"
       changed_when: true
 
+    # The shared store has no tombstones, so a replay of earlier deliveries would revive purged mail.
+    - name: Tell the queue journal that their deliveries up to now need no replay
+      ansible.builtin.command:
+        argv: [/usr/local/lib/ha-mail/queue-journal, moved]
+        stdin: "{{ __migrate_names }}"
+      changed_when: true
+      when: __queue_copied and not __migrate_back
+
     - name: Have them opened at their new place
       mail.ha.mail_mailbox_place:
         connection: "{{ __migrate_writer }}"

@@ -107,6 +107,7 @@ class Mailbox:
     address: str
     seat: str
     active: bool
+    moved: bool = True  # from the shared store; meaningful only during migrate-store.yml
 
 
 @dataclasses.dataclass(frozen=True)
@@ -142,7 +143,8 @@ class Directory:
         """
         try:
             with contextlib.closing(_connect()) as connection:
-                rows = _query(connection, "SELECT mailbox, address, seat_name, active FROM mail.stored_mailboxes")
+                rows = _query(connection,
+                              "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes")
                 return cls((Mailbox(*row) for row in rows),
                            _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),
                            (name for (name,) in _query(connection, "SELECT name FROM mail.active_domains")))

@@ -9,6 +9,7 @@
     departed/NODE.MARK/ID     the outcome of a message that left no copy here, until the peers know it; empty: delivered
     lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
     refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
+    moved.json                when each mailbox was copied from the shared store
     redundant/NODE            when all seats of that node were last known to have two copies
     replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
 """
@@ -120,6 +121,17 @@ class Kept:
         """Record that time."""
         os.makedirs(f"{self.folder}/redundant", exist_ok=True)
         files.replace(f"{self.folder}/redundant/{node}", str(at))
+
+    def moved_at(self) -> dict[str, float]:
+        """``{mailbox: when it was copied from the shared store}``."""
+        with contextlib.suppress(FileNotFoundError, ValueError), open(f"{self.folder}/moved.json", "rb") as file:
+            return dict(json.load(file))
+        return {}
+
+    def note_moved(self, mailboxes: Iterable[str]) -> None:
+        """Record that these were copied just now, with everything that was delivered to them."""
+        times = self.moved_at() | dict.fromkeys(mailboxes, time.time())
+        files.replace(f"{self.folder}/moved.json", json.dumps(times), durable=True)
 
     def queues(self, kind: str = "copies") -> list[str]:
         """Those of which there are copies, or were."""

@@ -73,6 +73,12 @@ def trailer(owners: Owners) -> bytes:
     return text + len(text).to_bytes(4) + TRAILER_MARK
 
 
+def has_trailer(descriptor: int) -> bool:
+    """Whether an open copy has a trailer; those of earlier releases have none."""
+    start = max(0, os.fstat(descriptor).st_size - len(TRAILER_MARK))
+    return os.pread(descriptor, len(TRAILER_MARK), start) == TRAILER_MARK
+
+
 def owners_in(data: bytes | mmap.mmap) -> Owners:
     """The owners that a copy records, if any."""
     end = len(data) - len(TRAILER_MARK) - 4

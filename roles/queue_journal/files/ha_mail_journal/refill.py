@@ -20,6 +20,7 @@ from ha_mail import Problem, commands
 
 from ha_mail_journal import queue_file
 from ha_mail_journal.directory import AccountClosed, Directory, Target, Undeliverable, account_of
+from ha_mail_journal.exemptions import Exemptions
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.postfix_log import was_delivered
 from ha_mail_journal.queue_file import Message, Recipient, Torn
@@ -80,6 +81,7 @@ class Refill:
         self.deferred_at: dict[str, float] = {}
         # {queue: when its node was first heard after the request had settled}
         self.first_heard: dict[str, float] = {}
+        self.exemptions = Exemptions(settings)
 
     def _copies(self) -> Iterator[tuple[str, str, str]]:
         """``(kind, queue, name)``, in the order in which copies move, so that none is missed."""
@@ -121,9 +123,12 @@ class Refill:
         path = self.kept.path(queue, name, kind)
         with open(path, "rb") as file:
             envelope = queue_file.envelope(file.fileno())
+            # At the latest: a replay touches the copy.
+            delivered_at = os.fstat(file.fileno()).st_mtime if kind == "delivered" and not live_path else math.inf
+            exempt = self.exemptions.predates_conversion(delivered_at, queue_file.has_trailer(file.fileno()))
         ours = {recipient.address for recipient in envelope.recipients
                 if self.request.seat in directory.seats(envelope, recipient.address)}
-        if envelope.arrived > self.request.until or not ours:
+        if envelope.arrived > self.request.until or not ours or exempt:
             self.finished_messages.add((queue, name))
             return
         recipients = self._recipients(kind, name, envelope, live_path)
@@ -141,7 +146,8 @@ class Refill:
                 continue
             try:
                 target = directory.target(envelope, recipient.address)
-                if target and not self._is_stored(name, target):
+                if target and not self.exemptions.went_to_shared_store(delivered_at, directory.by_name[target.mailbox]) \
+                        and not self._is_stored(name, target):
                     message = message or queue_file.parse(self.kept.read(queue, name, kind))
                     # This is a new delivery, which a later request has to cover.
                     with contextlib.suppress(FileNotFoundError):
@@ -162,6 +168,7 @@ class Refill:
     def run(self, directory: Directory, store: Store, seconds: float = math.inf) -> Result:
         """Replay what has not been replayed yet, for about so many seconds."""
         result, live = Result(), queue_file.waiting(self.settings.postfix)
+        self.exemptions = Exemptions(self.settings)
         # Each node begins with its own queue, so that two seldom work on the same message.
         copies = sorted(self._copies(),
                         key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2]))
