@@ -26,6 +26,20 @@
         argv: [/usr/local/lib/ha-mail/migrate-mailboxes, finish, "{{ __migrate_goal }}"]
         stdin: "{{ __migrate_names }}"
       changed_when: true
+      register: __migrate_finished
+
+    - name: Check that each of them was copied
+      ansible.builtin.assert:
+        that: __migrate_missed | length == 0
+        fail_msg: >-
+          No mailserver has copied {{ __migrate_missed | join(', ') }}, expected one that serves the seat.
+          They stay where they are. Run check-health.yml, and then this again.
+        quiet: true
+      vars:
+        __migrate_missed: >-
+          {{ __migrate_batch | map(attribute='mailbox') | difference(
+             ansible_play_hosts | map('extract', hostvars, ['__migrate_finished', 'stdout_lines']) | flatten) }}
+      run_once: true
 
     # The shared store has no tombstones, so a replay of earlier deliveries would revive purged mail.
     - name: Tell the queue journal that their deliveries up to now need no replay

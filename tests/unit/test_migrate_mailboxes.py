@@ -1,5 +1,6 @@
 """Mailboxes that move between a shared store and a disk (role replicator): whatever happens while people work, the copy is the mailbox in the end."""
 
+import errno
 import io
 import json
 import os
@@ -138,3 +139,29 @@ def test_the_replicator_hears_of_who_has_arrived():
     known["example.org/ben"] = "seat02"
     placement.refresh(0)
     assert arrived == ["example.org/ben"]
+
+
+def test_a_folder_name_that_is_used_again_between_the_copies_gets_its_new_message(tmp_path):
+    shared, own = tmp_path / "shared", tmp_path / "own"
+    for text, last in (("old", False), ("newer", True)):
+        (shared / ANNA / "Work").mkdir(parents=True)
+        (shared / ANNA / "Work/u.1").write_text(text, encoding="ascii")
+        stores.bring(ANNA, str(shared), str(own), last=last)
+        if not last:
+            (shared / ANNA / "Work").rename(shared / ANNA / "Old")
+    assert contents(own / ANNA) == contents(shared / ANNA)
+
+
+@pytest.mark.parametrize(("function", "path"), [("scandir", f"{ANNA}/Work"), ("stat", ANNA)])
+def test_an_error_of_the_source_is_not_taken_for_an_absence(tmp_path, monkeypatch, function, path):
+    shared, real = tmp_path / "shared", getattr(os, function)
+    (shared / ANNA / "Work").mkdir(parents=True)
+
+    def failing(name, **options):
+        if name == str(shared / path):
+            raise OSError(errno.EIO, "Input/output error")
+        return real(name, **options)
+
+    monkeypatch.setattr(os, function, failing)
+    with pytest.raises(Problem, match="Input/output error"):
+        stores.bring(ANNA, str(shared), str(tmp_path / "own"), last=True)

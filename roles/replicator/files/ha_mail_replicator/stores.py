@@ -47,9 +47,33 @@ def copy_file(source: str, goal: str) -> None:
     os.replace(half, goal)
 
 
+def _raise(error: OSError) -> None:
+    raise error
+
+
+def _raise_unless_deleted(error: OSError) -> None:
+    if not isinstance(error, FileNotFoundError):
+        raise error
+
+
+def _is_copy(source: str, goal: str) -> bool:
+    """A folder may have been replaced by one of the same name, whose messages have the same UIDs."""
+    ours, theirs = os.stat(goal), os.stat(source)
+    return (ours.st_size, ours.st_mtime_ns) == (theirs.st_size, theirs.st_mtime_ns)
+
+
+def _exists(path: str) -> bool:
+    """Unlike os.path.exists, it does not take a store that fails for one without the file."""
+    try:
+        os.stat(path)
+    except FileNotFoundError:
+        return False
+    return True
+
+
 def copy_messages(source: str, goal: str) -> None:
     """Copy the messages of a mailbox that are not there yet, while people may read and delete them."""
-    for folder, folders, names in os.walk(source):
+    for folder, folders, names in os.walk(source, onerror=_raise_unless_deleted):
         if folder == source and STATE in folders:
             folders.remove(STATE)
         messages = [name for name in names if MESSAGE.fullmatch(name)]
@@ -66,7 +90,7 @@ def copy_messages(source: str, goal: str) -> None:
 
 def make_same(source: str, goal: str) -> None:
     """Make a copy of a mailbox the same in all, while nobody has it open."""
-    for folder, folders, names in os.walk(source):
+    for folder, folders, names in os.walk(source, onerror=_raise):
         there = os.path.normpath(os.path.join(goal, os.path.relpath(folder, source)))
         os.makedirs(there, mode=0o700, exist_ok=True)
         known = set(os.listdir(there))
@@ -79,8 +103,9 @@ def make_same(source: str, goal: str) -> None:
             else:
                 os.unlink(path)
         for name in names:
-            if name not in known or not MESSAGE.fullmatch(name):
-                copy_file(os.path.join(folder, name), os.path.join(there, name))
+            paths = os.path.join(folder, name), os.path.join(there, name)
+            if name not in known or not MESSAGE.fullmatch(name) or not _is_copy(*paths):
+                copy_file(*paths)
 
 
 def bring(mailbox: str, source: str, goal: str, last: bool) -> None:
@@ -90,9 +115,9 @@ def bring(mailbox: str, source: str, goal: str, last: bool) -> None:
     :raises Problem: it cannot be copied
     """
     old, new, coming = place(source, mailbox), place(goal, mailbox), place(os.path.join(goal, COMING), mailbox)
-    # Who never had mail has no directory.
-    there = os.path.isdir(old)
     try:
+        # An account that never had mail has no directory.
+        there = _exists(old)
         if there:
             os.makedirs(coming, mode=0o700, exist_ok=True)
             (make_same if last else copy_messages)(old, coming)
