@@ -114,6 +114,16 @@ def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_messag
     assert len(os.listdir(f"{site.root}/a/.replication/retired")) == 1
 
 
+def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_seat(site):
+    service = site.services["a"]
+    link, moved = service.links["b"], "example.org/moved"
+    link.catch_ups["s1"].backlog.add(moved)
+    link.catch_ups["s1"].finished_at = 0
+    link.queue.add(moved, "s2", compare=True)
+    link._run(link.queue.take({"s2"}, 0))
+    assert link.is_in_sync("s1")
+
+
 def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():
     now = [0]
 

@@ -1,7 +1,10 @@
 """Syncs between copies of a mailbox: single cases, and seeded histories with crashes, failovers and damage."""
 
 import collections
+import errno
+import io
 import os
+import pathlib
 import random
 import shutil
 
@@ -228,6 +231,59 @@ def test_a_delivery_to_two_folders_and_its_replay_are_not_doubled(pair):
         copy.copy("INBOX", uid, "Lists")
     successor.sync(former)
     assert (former.guids("INBOX"), former.guids("Lists")) == ([M1, M3], [M3])
+
+
+def test_a_delivery_that_is_stored_as_two_files_and_its_replay_are_not_doubled(pair):
+    former, successor = pair
+    former.create("Lists")
+    former.sync(successor)
+    for copy in (former, successor.open("second")):
+        for folder in ("Lists", "INBOX"):
+            copy.append(folder, queue_id="4Q")
+            copy.observe()
+    successor.sync(former)
+    assert (len(former.guids("INBOX")), len(former.guids("Lists"))) == (2, 1)
+
+
+def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2, body=b"rotten")
+    primary.sync(replica)
+    restored = primary.append("Restored", M2, body=b"intact")
+    primary.syncing(replica).scrub(lambda _size: None)
+    for copy in pair:
+        assert b"intact" in pathlib.Path(copy.home.message("Restored", restored)).read_bytes()
+        assert b"rotten" in pathlib.Path(copy.home.message("INBOX", uid)).read_bytes()
+
+
+def test_a_bad_sector_inside_one_message_does_not_stop_the_first_copy(pair, monkeypatch):
+    primary, replica = pair
+    path = primary.home.message("INBOX", primary.append("INBOX", M2, body=b"x" * 100_000))
+    primary.append("INBOX", M3)
+    primary.observe()
+
+    class BadSector(io.FileIO):
+        def read(self, size=-1):
+            if self.tell() <= 50_000 and (size < 0 or self.tell() + size > 50_000):
+                raise OSError(errno.EIO, "Input/output error")
+            return super().read(size)
+
+    real_open = open
+    monkeypatch.setattr("builtins.open", lambda name, *rest, **options:
+                        BadSector(name) if name == path else real_open(name, *rest, **options))
+    syncing = primary.syncing(replica)
+    syncing.run()
+    assert replica.guids() == [M1, M3] and len(syncing.lost) == 1
+
+
+def test_a_script_with_a_long_name_can_be_deleted(pair):
+    primary, replica = pair
+    name = f"sieve/{'受' * 78}.sieve"
+    primary.home.write_file(name, b"keep;")
+    primary.sync(replica)
+    os.unlink(f"{primary.home.path}/{name}")
+    primary.sync(replica)
+    assert replica.home.read_file(name) is None
 
 
 def test_copies_of_a_converted_message_are_not_taken_for_its_delivery(tmp_path):

@@ -26,6 +26,8 @@ FOLDER_DELETED = 1
 # A RENAME of a parent can push a folder past PATH_MAX, where Dovecot cannot use it either. It counts as lost, so its
 # messages return under the former name.
 MAX_PATH_BYTES = 4060
+# With up to four bytes each, and a time before them, they fit in a file name.
+MAX_KEPT_NAME_CHARACTERS = 50
 # Starts the name of a folder that a sync has moved out of the way for a moment.
 MOVING_PREFIX = "ha-mail-moving-"
 LINK = b"\0link\0"
@@ -126,7 +128,7 @@ class Home:
         if content == previous:
             return
         if previous is not None and name.endswith(".sieve") and not previous.startswith(LINK):
-            disk.write(self.removed_path(name.rpartition("/")[2][-100:]), previous)
+            disk.write(self.removed_path(name.rpartition("/")[2][-MAX_KEPT_NAME_CHARACTERS:]), previous)
         disk.make_directory(os.path.dirname(path))
         if content is not None and not content.startswith(LINK):
             disk.write(path, content)

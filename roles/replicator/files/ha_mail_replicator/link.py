@@ -179,10 +179,12 @@ class Link:
         self._progress(job)
 
     def _progress(self, job: Job) -> None:
-        if catch_up := self.catch_ups.get(job.seat):
-            if job.compare:
+        for seat, catch_up in self.catch_ups.items():
+            # An account that gets another seat takes its job along, and must not hold back the former seat.
+            has_left = self.service.placement.seats.get(job.mailbox) != seat
+            if job.compare if seat == job.seat else has_left:
                 catch_up.backlog.discard(job.mailbox)
-            self._finish(job.seat, catch_up)
+            self._finish(seat, catch_up)
         if self.service.seats.states[job.seat].role is Role.CLOSING:
             self.service.seats.wake.set()
 

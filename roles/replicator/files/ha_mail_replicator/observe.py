@@ -199,30 +199,50 @@ class _Pass:
         if present and present.guid == found.guid:
             return  # a salvaged message: its row is written first
         original = self.buried.get(found.guid) or next(iter(self.catalog.rows("guid = ? LIMIT 1", found.guid)), None)
-        # Dovecot copies by linking, without reading. With the original's checksum, damage is not taken for the truth.
-        row = Row(folder, uid, found.guid, "", original.checksum if original else found.checksum)
+        row = Row(folder, uid, found.guid, "", found.checksum)
+        if original and original.checksum != found.checksum:
+            row = row._replace(checksum=self._source_of(row).checksum)
         self.lost |= present is not None
         self.catalog.add([row._replace(id=self._identify(row, found.delivery, original))])
+
+    def _stat(self, row: Row) -> os.stat_result | None:
+        try:
+            return os.stat(self.home.message(self.folders[row.folder].name, row.uid))
+        except (KeyError, FileNotFoundError):
+            return None
+
+    def _source_of(self, row: Row) -> Row:
+        """Dovecot copies by linking, without reading. With the checksum of the source, damage is not taken for the
+        truth. A message from a backup has the same GUID too, but is a file of its own and so its own source."""
+        status = self._stat(row)
+        others = [(other, self._stat(other)) for other in self.catalog.rows("guid = ?", row.guid)]
+        linked = [other for other, theirs in others if status and theirs and os.path.samestat(status, theirs)]
+        moved = [other for other, theirs in others if not theirs]
+        return linked[0] if linked else self.buried.get(row.guid) or next(iter(moved), row)
 
     def _identify(self, row: Row, delivery: str, original: Row | None) -> str:
         if row.key in self.arriving.get("ids", {}):
             return str(self.arriving["ids"][row.key])
         if self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
             return f"{RESTORED}{os.urandom(12).hex()}"
-        if not delivery or self.first or (original and not self._is_part_of_delivery(row, delivery)):
+        if not delivery or self.first:
             return row.key
-        identity = f"{delivery} {row.folder}" if original else delivery
+        is_part = self._is_part_of_delivery(row, delivery, original)
+        if original and not is_part:
+            return row.key
+        identity = f"{delivery} {row.folder}" if is_part else delivery
         return row.key if self.catalog.has_tombstone(identity) or self.catalog.rows("id = ?", identity) else identity
 
-    def _is_part_of_delivery(self, row: Row, delivery: str) -> bool:
-        """A Sieve script may store one delivery in several folders, and does the same with its replay."""
-        try:
-            status = os.stat(self.home.message(self.folders[row.folder].name, row.uid))
-        except FileNotFoundError:
+    def _is_part_of_delivery(self, row: Row, delivery: str, original: Row | None) -> bool:
+        """A Sieve script may store one delivery in several folders, and does the same with its replay. The further
+        files are new messages, or links to the first one."""
+        first = next((first for first in self.catalog.rows("id = ?", delivery) if first.folder != row.folder), None)
+        if not first or not (status := self._stat(row)):
             return False
-        linked_at_once = status.st_ctime - status.st_mtime < DELIVERY_SECONDS
-        return linked_at_once and any(first.guid == row.guid and first.folder != row.folder
-                                      for first in self.catalog.rows("id = ?", delivery))
+        if original:
+            return first.guid == row.guid and status.st_ctime - status.st_mtime < DELIVERY_SECONDS
+        theirs = self._stat(first)
+        return theirs is not None and abs(status.st_mtime - theirs.st_mtime) < DELIVERY_SECONDS
 
     def _update_registers(self, listing: Listing, deletions: set[str]) -> None:
         stamps = self.catalog.get("files", {})

@@ -44,15 +44,17 @@ class Kept(NamedTuple):
 
 def path_of(home: Home, batch: str, uid: int) -> str:
     """The file of a kept message."""
-    if not re.fullmatch("[0-9]+", batch):
+    if not re.fullmatch(r"[0-9]+(\.[0-9a-f]{32})?", batch):
         raise ValueError(f"found {batch!r}, expected the name of a batch")
     return f"{home.state}/kept/{batch}/u.{int(uid)}"
 
 
-def entries(home: Home) -> list[Kept]:
-    """All kept messages, in the order in which they were in their folders."""
+def entries(home: Home, only_folder: str = "") -> list[Kept]:
+    """The kept messages, of all folders or of one GUID, in the order in which they were in their folders."""
     found = []
     for batch in sorted(disk.names(f"{home.state}/kept")):
+        if only_folder and batch.partition(".")[2] not in ("", only_folder):
+            continue
         about = disk.read_json(f"{home.state}/kept/{batch}/folder.json") or {}
         files = map(MESSAGE_FILE.fullmatch, disk.names(f"{home.state}/kept/{batch}"))
         for uid in sorted(int(file[1]) for file in files if file):
@@ -85,7 +87,7 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
         state = index.read(home.folder(folder_name))
     except index.Unreadable:
         state = index.Index()
-    already = {entry.row.key for entry in entries(home)}
+    already = {entry.row.key for entry in entries(home, folder)}
     details, deliveries = {}, set()
     for uid in uids:
         path = home.message(folder_name, uid)
@@ -107,7 +109,7 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
             details[uid] = [row.id, state.flags.get(uid, 0), state.keywords_of(uid), [twin.uid for twin in twins]]
     if not details:
         return
-    batch = str(time.time_ns())
+    batch = f"{time.time_ns()}.{folder}"
     directory = f"{home.state}/kept/{batch}"
     disk.make_directory(directory)
     name = folder_name

@@ -369,15 +369,16 @@ class Sync:
     def _attach_messages(self, request: Request, rows: Iterable[Row], moved: set[str]) -> None:
         """Only messages that are new to the mailbox: for a COPY or a MOVE the other side links its own file."""
         budget, seen = INLINE_BYTES, set(moved)
+        serial = self.mailbox.catalog.get(f"peer {self.peer}")["serial"]
         for row in rows:
-            if row.guid in seen or self.mailbox.catalog.rows("guid = ? AND +serial <= ? LIMIT 1", row.guid,
-                                                             self.mailbox.catalog.get(f"peer {self.peer}")["serial"]):
+            if row.guid in seen or self.mailbox.catalog.rows("guid = ? AND +serial <= ? LIMIT 1", row.guid, serial):
                 continue
             seen.add(row.guid)
             path = self.home.message(request.arguments["folders"][row.folder]["name"], row.uid)
             budget -= max(os.path.getsize(path), INLINE_BYTES // CHUNK_FILES)
             if budget < 0:
                 return
+            self._check(row, path)
             with open(path, "rb") as file:
                 request.attach("message", name_of(row), "", file.read())
 
@@ -414,7 +415,7 @@ class Sync:
     def _check(self, row: Row, path: str) -> None:
         """The other side accepts only complete files, so damage here is handed to the next comparison."""
         with contextlib.suppress(message.Damaged):
-            if message.read(path, checksum=False).guid == row.guid:
+            if message.read(path).guid == row.guid:  # all of it, because a bad sector may be anywhere
                 return
         if os.path.exists(path):
             self.damaged_here.add((row.folder, row.uid))
