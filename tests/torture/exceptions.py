@@ -11,6 +11,10 @@ ASYNC_SECONDS = 2
 PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
+# These leave the replication alone, so they do not degrade the store.
+UNRELATED = frozenset({"database-lag", "account-renamed", "new-owner", *(
+    f"{daemon}-{how}" for daemon in ("haproxy", "etcd", "postgresql", "postfix", "journal")
+    for how in ("killed", "frozen"))})
 DISK_DESTROYED = frozenset({"empty-disk", "rollback"})
 
 
@@ -27,6 +31,11 @@ class Window:
     def overlaps(self, operation: Record, margin: float = 0) -> bool:
         """Whether an operation ran in this window, or within `margin` seconds before it."""
         return bool(operation["end"] >= self.start - margin and operation["begin"] <= self.end)
+
+    def was_degraded_before(self, position: int) -> bool:
+        """Whether the store was found degraded before a fault, or an earlier fault can have degraded it."""
+        return (self.began_degraded or bool(self.faults[position].get("degraded"))
+                or any(fault["kind"] not in UNRELATED for fault in self.faults[:position]))
 
     @property
     def unplanned(self) -> bool:
@@ -69,6 +78,10 @@ class Exceptions:
         """Whether a read has to show exactly what the model has."""
         return not any(window.unplanned and window.overlaps(operation) for window in self.windows)
 
+    def is_faultless(self, operation: Record) -> bool:
+        """Whether an operation ran outside all windows, planned ones included."""
+        return not any(window.overlaps(operation) for window in self.windows)
+
     def diverged(self, operation: Record) -> Window | None:
         """The window in which this operation may have run on one of two copies that differed."""
         return next((window for window in self.windows
@@ -87,7 +100,7 @@ class Exceptions:
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""
-        return any(fault["kind"] in DISK_DESTROYED and (position > 0 or window.began_degraded)
+        return any(fault["kind"] in DISK_DESTROYED and window.was_degraded_before(position)
                    and operation["owner"] in fault["owners"] and operation["begin"] <= fault["done"]
                    for window in self.windows if window.overlaps(operation)
                    for position, fault in enumerate(window.faults))

@@ -17,6 +17,7 @@ class Instances:
 
     least: int = 0
     most: int = 0
+    ever_added: int = 0
     flags: set[Flags] | None = dataclasses.field(default_factory=set)
     removed: bool = False
     removed_in: Window | None = None
@@ -147,6 +148,7 @@ class Model:
         earlier = instances.flags if instances.most else set()
         instances.flags = None if flags is None or earlier is None else earlier | {tuple(flags)}
         instances.most += 1
+        instances.ever_added += 1
         instances.least += certain
 
     def _remove(self, operation: Record, token: str, certain: bool) -> None:

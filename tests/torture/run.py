@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from . import cleanup, disks, report, schedule, verdict
 from .accounts import Account, Accounts
-from .exceptions import Record
+from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
 from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
 from .results import Results
@@ -93,10 +93,11 @@ class Run:
         for account in self.accounts.all:
             self.accounts.start_user(account)
 
-    def inject(self, fault: schedule.Fault, is_first: bool) -> None:
+    def inject(self, fault: schedule.Fault, may_be_healthy: bool) -> None:
         """Inject a fault, and record what the verdict has to know about it."""
         injector = self.injectors[fault]
-        degraded = is_first and any(state.get("degraded") for seats in self.statuses() for state in seats.values())
+        degraded = may_be_healthy and any(state.get("degraded") for seats in self.statuses()
+                                          for state in seats.values())
         owners = [account.owner for account in self.accounts.all
                   if any(fault.node in self.lab.seats[seat] for seat in (account.seat, *account.former_seats))]
         self.needs_scrub |= fault.kind == "files-removed"
@@ -116,7 +117,7 @@ class Run:
         for step in steps:
             time.sleep(step.after_seconds)
             if step.action == "inject":
-                self.inject(step.fault, is_first=step is steps[0])
+                self.inject(step.fault, may_be_healthy=step is steps[0] or steps[0].fault.kind in UNRELATED)
             else:
                 self.injectors[step.fault].heal()
                 self.note("healed", f"{step.fault} {self.injectors.pop(step.fault).details.get('text', '')}")

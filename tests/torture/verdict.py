@@ -124,11 +124,14 @@ def reused_uids(history: list[Record], client_view: Record) -> Iterator[Finding]
 
 
 def compare_read(model: Model, operation: Record) -> Iterator[Finding]:
-    """Judge what a client read during the run. Under a fault it may be stale, but never another user's."""
+    """Judge what a client read during the run. Under a fault it may be stale, but shows only what was stored."""
     owner, folder, found = operation["owner"], operation["folder"], operation["messages"]
     if not model.exceptions.is_calm(operation):
-        found = [message for message in found if message["token"] and owner_of(message["token"]) != owner]
-        yield from compare_folder(model, owner, folder, found, complete=False)
+        counts, expected = collections.Counter(message["token"] for message in found), model.folder(folder)
+        impossible = [message for message in found if message["token"] and (
+            counts[message["token"]] > expected.get(message["token"], Instances()).ever_added
+            or not message.get("intact", True))]
+        yield from compare_folder(model, owner, folder, impossible, complete=False)
         return
     first_name = model.first_name.get(folder, folder)
     # The model does not know under which name a message is if its folder may have several.
@@ -151,7 +154,7 @@ def judge_user(owner: str, history: list[Record], views: dict[str, Record], exce
         findings = []
         if operation["op"] in ("read", "pop3-read") and operation["outcome"] == "ok":
             findings = list(compare_read(model, operation))
-        elif operation["outcome"] == "refused" and operation["op"] != "deliver" and not exceptions.windows:
+        elif operation["outcome"] == "refused" and operation["op"] != "deliver" and exceptions.is_faultless(operation):
             findings = [Finding("refused", operation.get("folder", ""), f"{operation['op']}: {operation['error']}")]
         for finding in findings:
             timed = dataclasses.replace(finding, text=f"{finding.text} (read at {operation['end']:.3f})")
@@ -168,6 +171,8 @@ def judge(history: list[Record], views: dict[str, dict[str, Record]], events: li
     """All checks of a run. `views` has, for each user, the views by name: client, files on NODE, index on NODE."""
     exceptions = Exceptions(events)
     problems = [Finding("recovery", "", event["text"]) for event in events if event["event"] == "problem"]
+    problems += [Finding("recovery", "", f"the mailbox of {owner} was not read")
+                 for owner in sorted({record["owner"] for record in history} - views.keys())]
     checks = [Check(RECOVERY, problems)]
     for owner, user_views in views.items():
         checks += judge_user(owner, [record for record in history if record["owner"] == owner], user_views, exceptions)

@@ -188,3 +188,24 @@ def test_either_of_two_conflicting_renames_may_win(winner):
                op("rename", 120, names={"a": "c"})]
     assert kinds(history, view({"INBOX": [M], winner: []}), window("link-cut", "power-cut")) == set()
     assert kinds(history[:3], view({"INBOX": [M], "a": []}), window("link-cut", "power-cut")) == {"folder"}
+
+
+def test_a_fault_that_leaves_the_replication_alone_excuses_no_loss():
+    history = [STORED, op("append", 105, N, to="INBOX")]
+    assert kinds(history, view({"INBOX": [M]}), window("haproxy-killed", "empty-disk")) == {"lost"}
+
+
+def test_a_stale_read_shows_no_message_more_often_than_it_was_stored():
+    twice = {"messages": [message(M, 1), message(M, 2)]}
+    history = [STORED, op("read", 105, folder="INBOX") | twice, op("move", 106, folder="INBOX", to="Sent") | twice]
+    assert kinds(history, view({"Sent": [M, M]}), window("power-cut")) == {"doubled"}
+
+
+@pytest.mark.parametrize(("at", "expected"), [(105, set()), (210, {"refused"})])
+def test_a_command_may_be_refused_only_in_a_window(at, expected):
+    history = [STORED, op("create", at, folder="a", outcome="refused")]
+    assert kinds(history, view({"INBOX": [M]}), window("power-cut")) == expected
+
+
+def test_a_run_without_views_fails():
+    assert verdict.judge([STORED], {}, [])[0].findings
