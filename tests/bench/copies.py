@@ -4,6 +4,8 @@
         what waiting for the replica adds to an APPEND, and the replication lag at 20 messages a second
     lab/enter python tests/bench/copies.py restart [MAILBOXES CHANGED]
         how long a node takes to be fully redundant again, and the replicators' memory; 2000 and 20 by default
+    lab/enter python tests/bench/copies.py large [MESSAGES]
+        one mailbox of 50000 messages by default: its first copy while a client keeps writing, APPEND, and a scrub
 
 Each makes its own accounts, and removes them with their mail.
 """
@@ -43,6 +45,18 @@ for peer, (template, *names) in json.load(sys.stdin):
             clone = Mailbox("/srv/mail", name)
             shutil.copytree(f"{work}/home", clone.home.path)
             clone.mark_synced(peer, "cloned", clone.home.scan().digest())
+"""
+# For a primary: ADDRESS MESSAGES. An import is much faster than one `doveadm save` for each message.
+IMPORT = r"""
+work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
+mkdir "$work/cur" "$work/new" "$work/tmp"
+python3 -c 'import pathlib, sys
+for number in range(int(sys.argv[2])):
+    pathlib.Path(sys.argv[1], f"{number}:2,").write_text(f"Subject: {number}\n\n" + ("x" * 76 + "\n") * 52)
+' "$work/cur" "$1"
+chown -R vmail: "$work"
+doveadm -o doveadm_port=0 -o mail_fsync=never import -u "$0" "maildir:$work" "" all
+sync -f /srv/mail
 """
 
 
@@ -158,9 +172,11 @@ def measure_lag():
           + f"; {unprotected} writes acknowledged without the replica", flush=True)
 
 
-def latency():
+@contextlib.contextmanager
+def accounts_with_clients(count):
+    """Yields the holders of the first account."""
     bring_clients()
-    seat_names, numbers = sorted(seats()), range(LAG_ACCOUNTS)
+    seat_names, numbers = sorted(seats()), range(count)
     site = json.loads(on("outside", "cat", "/root/e2e/site.json"))
     site["passwords"] = dict.fromkeys(map(address, numbers), PASSWORD)
     with own_domain():
@@ -168,10 +184,51 @@ def latency():
         save("mail1", numbers)
         on("outside", "sh", "-c", f"cat >/root/e2e/{SITE}", stdin=json.dumps(site))
         try:
-            measure_append(seats()[seat_names[0]][0])
-            measure_lag()
+            yield seats()[seat_names[0]]
         finally:
             on("outside", "rm", f"/root/e2e/{SITE}")
+
+
+def latency():
+    with accounts_with_clients(LAG_ACCOUNTS) as (primary, _replica):
+        measure_append(primary)
+        measure_lag()
+
+
+def count_files(node):
+    return len(on(node, "find", f"/srv/mail/{DOMAIN}", "-path", "*/dbox-Mails/u.*").splitlines())
+
+
+def print_memory():
+    for node in MAILSERVERS:
+        peak = on(node, "sh", "-c", f"grep VmHWM /proc/$(systemctl show -P MainPID {UNIT})/status").split()[1]
+        print(f"peak RSS of the replicator on {node}: {int(peak) / 1024:.0f} MB", flush=True)
+
+
+def large(messages=50000):
+    def describe(times):
+        return f"{len(times)} APPENDs, median {statistics.median(times):.0f} ms, worst {max(times):.0f} ms"
+
+    with accounts_with_clients(1) as (primary, replica):
+        with replicators_stopped():
+            on(primary, "sh", "-ec", IMPORT, address(0), str(messages))
+            if count_files(primary) < messages:
+                sys.exit(f"found {count_files(primary)} messages after the import, expected {messages}")
+            for node in MAILSERVERS:
+                on(node, "systemctl", "start", UNIT)
+            started, times = time.monotonic(), []
+            while count_files(replica) < messages:
+                if time.monotonic() - started > 60 + messages / 50:
+                    sys.exit(f"found {count_files(replica)} messages on {replica}, expected {messages}: no convergence")
+                times += load("append", 40, site=SITE)["milliseconds"]
+            print(f"first copy of {messages} messages: {time.monotonic() - started:.0f} s; meanwhile {describe(times)}")
+        print("afterwards", describe(load("append", APPENDS, site=SITE)["milliseconds"]), flush=True)
+        started = time.monotonic()
+        on(primary, REPLICATOR, "scrub")
+        print(f"scrub: {time.monotonic() - started:.0f} s")
+        if count_files(replica) != count_files(primary):
+            sys.exit(f"found {count_files(replica)} messages on {replica}, expected {count_files(primary)}")
+        print_memory()
 
 
 def create_mailboxes(count, held):
@@ -217,16 +274,13 @@ def restart(mailboxes=2000, changed=20):
         for node in (RESTARTED, *others):
             on(node, REPLICATOR, "wait", "120")
         redundant = time.monotonic() - started
-        files = on(RESTARTED, "find", f"/srv/mail/{DOMAIN}", "-path", "*/dbox-Mails/u.*").splitlines()
-        expected = mailboxes * TEMPLATE_MESSAGES + changed
-        if len(files) != expected:
-            sys.exit(f"found {len(files)} messages on {RESTARTED} after the catch-up, expected {expected}")
+        found, expected = count_files(RESTARTED), mailboxes * TEMPLATE_MESSAGES + changed
+        if found != expected:
+            sys.exit(f"found {found} messages on {RESTARTED} after the catch-up, expected {expected}")
         wait_until_settled()
         print(f"{RESTARTED} with {mailboxes} mailboxes, {changed} of them changed: fully redundant after "
               f"{redundant:.1f} s, and with its own seats back after {time.monotonic() - started:.1f} s")
-        for node in MAILSERVERS:
-            peak = on(node, "sh", "-c", f"grep VmHWM /proc/$(systemctl show -P MainPID {UNIT})/status").split()[1]
-            print(f"peak RSS of the replicator on {node}: {int(peak) / 1024:.0f} MB", flush=True)
+        print_memory()
 
 
 if __name__ == "__main__":
@@ -235,5 +289,7 @@ if __name__ == "__main__":
             latency()
         case ["restart", *numbers] if len(numbers) in (0, 2) and all(map(str.isdecimal, numbers)):
             restart(*map(int, numbers))
+        case ["large", *numbers] if len(numbers) <= 1 and all(map(str.isdecimal, numbers)):
+            large(*map(int, numbers))
         case _:
             sys.exit(__doc__)
