@@ -156,6 +156,26 @@ def test_a_former_primary_is_salvaged_and_its_other_changes_count(pair):
         assert (os.listdir(f"{copy.home.path}/sieve"), copy.home.subscriptions()) == (["new.sieve"], ["New"])
 
 
+def test_a_salvage_does_not_scan_the_mailbox_for_each_folder(pair, monkeypatch):
+    former, successor = pair
+    for number in range(30):
+        former.create(f"old {number}")
+    former.sync(successor)
+    for number in range(30):
+        former.home.rename_folder(f"old {number}", f"renamed {number}")
+        former.create(f"new {number}")
+        former.append(f"new {number}")
+    successor.open("second")
+    scans, scan = [], successor.home.scan
+    monkeypatch.setattr(successor.mailbox.home, "scan", lambda: scans.append(1) or scan())
+    successor.sync(former)
+    assert 0 < len(scans) < 20
+    assert successor.folders() == former.folders() and len(successor.folders()) == 61 and len(successor.guids()) == 31
+    uidvalidities = [folder.uidvalidity for folder in successor.mailbox.catalog.folders().values()
+                     if folder.name.startswith("new")]
+    assert len(set(uidvalidities)) == 30
+
+
 @pytest.mark.parametrize("purged", [False, True])
 def test_a_replayed_delivery_and_its_original_are_one_message(pair, purged):
     former, successor = pair

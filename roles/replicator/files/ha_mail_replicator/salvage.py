@@ -67,19 +67,25 @@ class Editor:
             self._observe()
         self.home.drop_list_index()
 
-    def _create_folder(self, name: str) -> None:
-        self.exclude_sessions()
-        if name not in self.names().values():
+    def _create_folders(self, names: list[str]) -> None:
+        """Needs the sessions excluded. The caller observes the result, once: that costs time for each folder."""
+        if not names:
+            return
+        first = set_uidvalidity_counter(self.mailbox)
+        set_uidvalidity_counter(self.mailbox, first + len(names))
+        for uidvalidity, name in enumerate(names, first):
             built, parent = f"{self.home.state}/new-folder", os.path.dirname(self.home.folder(name))
-            content = index_writer.new_log(os.urandom(16).hex(), set_uidvalidity_counter(self.mailbox))
             disk.make_directory(built)
-            disk.write(f"{built}/{index.LOG}", content)
+            disk.write(f"{built}/{index.LOG}", index_writer.new_log(os.urandom(16).hex(), uidvalidity))
             if os.path.isdir(self.home.folder(name)):
                 self.home.remove_folder(name)  # it has no index; this refuses if it has mail
             disk.make_directory(parent)
             os.rename(built, self.home.folder(name))
             disk.sync(parent)
-            self._observe()
+
+    def _missing_folders(self, entries: list[Kept]) -> list[str]:
+        names = self.names()
+        return sorted({entry.folder_name for entry in entries if entry.folder not in names} - set(names.values()))
 
     def wanted(self, entries: Iterable[Kept]) -> list[Kept]:
         """The kept messages that are neither deleted nor here."""
@@ -101,18 +107,20 @@ class Editor:
 
     def salvage(self, entries: Iterable[Kept], path_of: Callable[[Kept], str]) -> int:
         """Return kept messages to their folders, with new UIDs, and return how many."""
-        count = 0
-        by_folder = sorted(self.wanted(entries), key=lambda entry: (entry.folder, entry.folder_name, entry.uid))
-        for (guid, name), group in itertools.groupby(by_folder, lambda entry: (entry.folder, entry.folder_name)):
-            if guid not in self.names() and name not in self.names().values():
-                self._create_folder(name)
-            while batch := list(itertools.islice(group, APPEND_BATCH)):
-                self._append(self.names().get(guid, name), batch, path_of)
-                count += len(batch)
+        wanted = sorted(self.wanted(entries), key=lambda entry: (entry.folder, entry.folder_name, entry.uid))
+        if not wanted:
+            return 0
+        if self._missing_folders(wanted):
+            self.exclude_sessions()
+            self._create_folders(self._missing_folders(wanted))
             self._observe()
-        if count:
-            log.notice(f"{self.mailbox.name}: {count} messages without a tombstone were returned from the quarantine")
-        return count
+        names = self.names()
+        for (guid, name), group in itertools.groupby(wanted, lambda entry: (entry.folder, entry.folder_name)):
+            while batch := list(itertools.islice(group, APPEND_BATCH)):
+                self._append(names.get(guid, name), batch, path_of)
+        self._observe()
+        log.notice(f"{self.mailbox.name}: {len(wanted)} messages without a tombstone were returned from the quarantine")
+        return len(wanted)
 
     def _append(self, name: str, entries: list[Kept], path_of: Callable[[Kept], str]) -> None:
         checksums = [message.read(path_of(entry)).checksum for entry in entries]
@@ -180,32 +188,36 @@ class Editor:
 
     def adopt_folders(self, theirs: dict[str, Register]) -> None:
         """Repeat the renames, creations and deletions of another copy. Only an empty folder is deleted."""
-        pending = self.newer(theirs, FOLDER)
-        while done := [guid for guid, register in pending.items() if self._adopt_folder(guid, register.value)]:
-            pending = {guid: register for guid, register in pending.items() if guid not in done}
+        pending = {guid: register.value for guid, register in self.newer(theirs, FOLDER).items()}
+        while self._adoptable(pending):
+            self.exclude_sessions()
+            done = self._adopt(self._adoptable(pending))
+            pending = {guid: name for guid, name in pending.items() if guid not in done}
 
-    def _adopt_folder(self, guid: str, name: str | None) -> bool:
-        if name in self.names().values() or (name is None and (guid not in self.names() or self.catalog.uids(guid))):
-            return False
-        self.exclude_sessions()
-        current = self.names().get(guid)
-        if name in self.names().values():
-            return False
-        if current and name:
-            self.home.rename_folder(current, name)
-            self._observe()
-            return True
-        if name:
-            # With a new GUID and UIDVALIDITY, because it is not known which UIDs the folder had given out.
-            self._create_folder(name)
-        elif current and current != "INBOX" and not self.home.uids(current):
-            self.home.remove_folder(current)
-        else:
-            return False
+    def _adoptable(self, pending: dict[str, str | None]) -> dict[str, str | None]:
+        """The changes that are possible now: one for each name that is free, and deletions of empty folders."""
+        names = self.names()
+        taken = set(names.values())
+        renamed = {name: guid for guid, name in reversed(pending.items()) if name and name not in taken}
+        deleted = [guid for guid, name in pending.items() if name is None and names.get(guid, "INBOX") != "INBOX"
+                   and not self.catalog.uids(guid) and not self.home.uids(names[guid])]
+        return {**{guid: name for name, guid in renamed.items()}, **dict.fromkeys(deleted)}
+
+    def _adopt(self, changes: dict[str, str | None]) -> set[str]:
+        names = self.names()
+        for guid, name in changes.items():
+            if name is None:
+                self.home.remove_folder(names[guid])
+            elif guid in names:
+                self.home.rename_folder(names[guid], name)
+        # With a new GUID and UIDVALIDITY, because it is not known which UIDs the folder had given out.
+        self._create_folders([name for guid, name in changes.items() if name and guid not in names])
+        gone = {guid for guid, name in changes.items() if name is None or guid not in names}
         with self.catalog.transaction():
-            self.catalog.set("folders", {key: one for key, one in self.catalog.folders().items() if key != guid})
-            self.catalog.set_registers({FOLDER + guid: Register(None, time.time())})
-        return True
+            self.catalog.set("folders", {guid: one for guid, one in self.catalog.folders().items() if guid not in gone})
+            self.catalog.set_registers({FOLDER + guid: Register(None, time.time()) for guid in gone})
+        self._observe()
+        return set(changes)
 
     def adopt_files(self, theirs: dict[str, Register], contents: dict[str, bytes]) -> None:
         """Take Sieve scripts and subscriptions that were changed on another copy after ours."""
