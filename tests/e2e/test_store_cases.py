@@ -385,6 +385,17 @@ def test_every_kind_of_write_but_flags_waits_for_the_replica(user):
     assert user.expect({"INBOX": ["old", "copied", "moved"], "Work": ["copied"]}) == ["expunged"]
 
 
+def test_every_kind_of_sieve_change_waits_for_the_replica(user):
+    timeout = sync_timeout_seconds()
+    for waits, command in ((True, put_script("rules", "keep;")), (True, 'SETACTIVE "rules"'), (False, "LISTSCRIPTS"),
+                           (True, 'RENAMESCRIPT "rules" "new"'), (True, 'SETACTIVE ""'), (True, 'DELETESCRIPT "new"')):
+        until(all_same, 60, "writes wait again")
+        with replica_frozen(user):
+            seconds = seconds_of(user.sieve, command)
+        assert (seconds >= timeout) == waits, f"{command} took {seconds:.2f} s"
+    user.expect({"INBOX": ["old"]})
+
+
 def test_what_was_acknowledged_survives_the_primary(user):
     user.fill("Work", ["copied", "moved", "expunged"])
     user.fill("Before", ["renamed"])

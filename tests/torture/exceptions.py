@@ -6,7 +6,7 @@ from typing import Any
 
 Record = dict[str, Any]
 
-# Flags and Sieve scripts are replicated after their OK, within a fraction of this time.
+# Flags are replicated after their OK, within a fraction of this time.
 ASYNC_SECONDS = 2
 PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
 # The node stops at once, so it acknowledges nothing that its peer lacks.
@@ -91,12 +91,6 @@ class Exceptions:
         """The window in which an asynchronous change may have stayed behind on a former primary."""
         return next((window for window in self.windows if window.unplanned
                      and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)), None)
-
-    def lost_with_page_cache(self, operation: Record) -> bool:
-        """Whether a holder stopped before an asynchronous change was on any disk."""
-        return any(fault["kind"] in ABRUPT and (operation["owner"] in fault["owners"] or fault["kind"] == "power-cut-all")
-                   and operation["end"] >= fault["time"] - ASYNC_SECONDS and operation["begin"] <= fault["done"]
-                   for window in self.windows for fault in window.faults)
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""

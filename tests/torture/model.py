@@ -62,7 +62,7 @@ class Model:
             contested = self._is_contested(window, ("subscription", operation["folder"]))
             self._set("subscription", operation["folder"], operation["value"] or None, stored and not contested)
         elif name == "sieve":
-            self._change_scripts(operation, stored and not self.exceptions.lost_with_page_cache(operation))
+            self._change_scripts(operation, window, stored)
         elif name in ("create", "delete", "rename"):
             self._change_folders(operation, window, stored)
         elif name in ("append", "copy", "move") and window:
@@ -74,8 +74,7 @@ class Model:
         earlier, self.changed_in[subject] = self.changed_in.get(subject), window
         return window is not None and earlier is window
 
-    def _change_scripts(self, operation: Record, stored: bool) -> None:
-        window = self.exceptions.unreplicated(operation)
+    def _change_scripts(self, operation: Record, window: Window | None, stored: bool) -> None:
         for script, text in operation.get("scripts", {}).items():
             self._set("script", script, text, not self._is_contested(window, ("script", script)) and stored)
         # One copy may have activated a script that the other one deleted.

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import poplib
 import shutil
 import socket
 import tempfile
@@ -11,7 +12,7 @@ import urllib.request
 
 import pytest
 from ha_mail import Problem
-from ha_mail_replicator import disk, election, forcing, membership, moving, status
+from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status
 from ha_mail_replicator.election import Role
 from ha_mail_replicator.service import Service
 from ha_mail_replicator.settings import Settings
@@ -100,6 +101,17 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.hook("b", "open") == 200
     assert site.copies["b"].contents() == site.copies["a"].contents()
     assert site.copies["b"].append("INBOX") == 3
+
+
+def test_a_script_is_on_the_replica_when_the_login_of_its_session_returns(site):
+    service, script = site.services["a"], "sieve/rules.sieve"
+    site.settle()
+    disk.write(f"{service.settings.run}/sieve/4711,s1,{NAME.replace('/', ':')},id", b"")
+    site.copies["a"].home.write_file(script, b"keep;")
+    with contextlib.closing(poplib.POP3(sieve_barrier.ADDRESS, service.settings.port, 60)) as client:
+        client.user("4711")
+        client.pass_("unused")
+        assert site.copies["b"].home.read_file(script) == b"keep;"
 
 
 def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_message(site):

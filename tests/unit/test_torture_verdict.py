@@ -177,9 +177,8 @@ def test_a_setting_is_lost_only_with_its_only_disk(kind):
 
 
 @pytest.mark.parametrize("kind", CHANGES)
-def test_only_a_script_is_acknowledged_before_it_is_replicated(kind):
-    found = kinds([STORED, op(at=99.5, **CHANGES[kind])], view({"INBOX": [M]}), window("empty-disk"))
-    assert found == (set() if kind == "script" else {kind})
+def test_a_setting_is_replicated_before_it_is_acknowledged(kind):
+    assert kinds([STORED, op(at=99.5, **CHANGES[kind])], view({"INBOX": [M]}), window("empty-disk")) == {kind}
 
 
 @pytest.mark.parametrize("winner", ["b", "c"])

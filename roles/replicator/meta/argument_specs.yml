@@ -69,7 +69,7 @@ argument_specs:
       replicator_port:
         type: int
         required: true
-        description: Port on 127.0.0.1 where Dovecot tells of changes, and where the state is found.
+        description: Port on 127.0.0.1 for the changes that Dovecot reports and for the status, and on 127.0.0.2 for ManageSieve.
       replicator_copies_port:
         type: int
         required: true

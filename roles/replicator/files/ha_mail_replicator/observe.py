@@ -261,11 +261,11 @@ class _Pass:
             if name in listing.files:
                 if listing.files[name] != stamps.get(name) or FILE + name not in registers:
                     values[FILE + name] = file_hash(self.home.read_file(name))
-                    with contextlib.suppress(FileNotFoundError):
-                        if name.endswith(".sieve"):
-                            disk.sync(f"{self.home.path}/{name}")
+                    self._sync_script(name)
             elif name.endswith(".sieve") and has_scripts:
                 values[FILE + name] = None
+                if registers[FILE + name].value is not None:
+                    self._sync_script(name)
             elif registers[FILE + name].value is not None:
                 lost.append(FILE + name)
         subscribed = self.home.subscriptions()
@@ -279,6 +279,13 @@ class _Pass:
         self.catalog.set_registers({
             key: Register(value, self._change_time(key, registers.get(key))) for key, value in values.items()
             if key not in registers or registers[key].value != value})
+
+    def _sync_script(self, name: str) -> None:
+        """Dovecot does not sync the directory. A change that a power cut undid would count as a newer one."""
+        script = f"{self.home.path}/{name}"
+        for path in (script, os.path.dirname(script)) if name.endswith(".sieve") else ():
+            with contextlib.suppress(FileNotFoundError):
+                disk.sync(path)
 
     def _change_time(self, key: str, previous: Register | None) -> float:
         if self.first:

@@ -14,10 +14,9 @@ from typing import Any
 
 from ha_mail import Problem, files
 
-from ha_mail_replicator import disk, hook_api, log, opening, peer_api, scrubber, wire
+from ha_mail_replicator import disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
-from ha_mail_replicator.home import Home
 from ha_mail_replicator.link import Link
 from ha_mail_replicator.mailbox import ABSENT, Mailbox, Store
 from ha_mail_replicator.membership import Member, Membership
@@ -30,8 +29,7 @@ from ha_mail_replicator.settings import Settings
 from ha_mail_replicator.sync import Host, Sync
 
 PLACEMENT_SECONDS = 20
-# ManageSieve has no hook after a command, so mailboxes with such a session are polled.
-SIEVE_POLL_SECONDS = 0.05
+DEAD_SESSIONS_SECONDS = 10
 
 
 class Service:
@@ -195,27 +193,18 @@ class Service:
                 self.replays.save()
 
     def _watch_sessions(self) -> None:
-        """Notice changed Sieve scripts, and sessions that died before they could report their last change."""
-        stamps: dict[str, dict[str, str]] = {}
-        checked_at = time.monotonic()
-        while not self.stopping.wait(SIEVE_POLL_SECONDS if stamps else 2 * SIEVE_POLL_SECONDS):
-            seats = {session.mailbox: session.seat for session in self.sessions.running(("sieve",))}
-            with contextlib.suppress(OSError):
-                previous, stamps = stamps, {name: Home(f"{self.settings.root}/{name}").scan().files for name in seats}
-                for name in (name for name in stamps if stamps[name] != previous.get(name)):
-                    self.enqueue(name, seats[name])
-            if time.monotonic() - checked_at > 10:
-                checked_at = time.monotonic()
-                for session in self.sessions.running():
-                    if not session.program():
-                        disk.remove(session.path)
-                        self.enqueue(session.mailbox, session.seat)
+        """Notice sessions that died before they could report their last change."""
+        while not self.stopping.wait(DEAD_SESSIONS_SECONDS):
+            for session in self.sessions.running():
+                if not session.program():
+                    disk.remove(session.path)
+                    self.enqueue(session.mailbox, session.seat)
 
     def start(self) -> None:
         """Start all threads."""
-        hooks, peers = hook_api.server(self), peer_api.server(self)
+        servers = [module.server(self) for module in (hook_api, sieve_barrier, peer_api)]
         self.seats.start()
-        for target in (hooks.serve_forever, peers.serve_forever, self.seats.run, self.seats.save,
+        for target in (*(server.serve_forever for server in servers), self.seats.run, self.seats.save,
                        self._follow_directory, self._exchange_replays, self._watch_sessions):
             self.spawn(target)
         self.spawn(self.membership.ask_witnesses, self.stopping)
