@@ -58,6 +58,15 @@
       {{ __migrate_all | selectattr('moved', 'equalto', __migrate_back)
          | selectattr('address', 'in' if __migrate_asked else 'ne', __migrate_asked or '') | list }}
   tasks:
+    - name: Check that all mailservers take part
+      ansible.builtin.assert:
+        that: groups['mailservers'] | difference(ansible_play_hosts) | length == 0
+        fail_msg: >-
+          Found only {{ ansible_play_hosts | join(', ') }}, expected all mailservers, because each mailbox is copied to two of them.
+          Run this without --limit, when all can be reached; nothing was changed.
+        quiet: true
+      run_once: true
+
     - name: Check that at least one database can be reached
       ansible.builtin.assert:
         that: __migrate_databases | length > 0

@@ -5,6 +5,31 @@
     stdin: "{{ __migrate_names }}"
   changed_when: true
 
+# Only the primary's copy goes back. After a failover it may still lack what the former primary or the journal has.
+- &complete
+  name: Wait until the primaries have all mail
+  when: __migrate_back
+  block:
+    - name: Wait until all seats are in sync
+      ansible.builtin.command: /usr/local/lib/ha-mail/replicator wait 30
+      changed_when: false
+
+    - name: Ask the queue journal for open replays
+      ansible.builtin.command: /usr/local/lib/ha-mail/queue-journal status --json
+      register: __migrate_journal
+      changed_when: false
+      failed_when: __migrate_journal.stdout is not match('{')
+      when: __queue_copied
+
+    - name: Check that no replay is open
+      ansible.builtin.assert:
+        that: (__migrate_journal.stdout | from_json).requests | length == 0
+        fail_msg: >-
+          The queue journal is still replaying mail after a failover, expected no open request. These mailboxes stay where they are.
+          Run this again when "/usr/local/lib/ha-mail/queue-journal status" shows none.
+        quiet: true
+      when: __queue_copied
+
 - name: Move the mailboxes while nobody has them open
   block:
     - name: Keep everybody out of them
@@ -20,6 +45,14 @@
         argv: [/usr/local/lib/ha-mail/end-sessions, before]
         stdin: "{{ {'store': __mail_places, 'seats': cluster_gate_seats, 'accounts': __migrate_owned} | to_json }}"
       changed_when: false
+
+    # An empty mount point would read as a store of empty mailboxes.
+    - name: Check that both stores are mounted and writable
+      ansible.builtin.command: /usr/local/lib/ha-mail/mail-store-probe
+      changed_when: false
+
+    # Again, now that nothing changes any more.
+    - *complete
 
     - name: Copy what is left of them
       ansible.builtin.command:
@@ -57,6 +90,13 @@
         place: "{{ __migrate_goal }}"
       delegate_to: "{{ __migrate_databases[0] }}"
       run_once: true
+
+    - name: Tell the queue journal that they are on the shared store again
+      ansible.builtin.command:
+        argv: [/usr/local/lib/ha-mail/queue-journal, moved, --back]
+        stdin: "{{ __migrate_names }}"
+      changed_when: true
+      when: __queue_copied and __migrate_back
 
     # The store that all share is closed once, the disks of two mailservers by each of them.
     - name: Let nobody into the old copies

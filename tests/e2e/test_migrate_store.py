@@ -8,6 +8,7 @@ import os
 
 import pytest
 from test_nodes_come_and_go import LAB, ledger, playbook, run, timed
+from test_second_copies import TUNNEL, stopped
 
 MAILSERVERS = ("mail1", "mail2", "mail3")
 MOVING = ["-e", "mail_store_next_path=/srv/mailboxes"]
@@ -50,7 +51,12 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         assert len(holders()) == 2 and contents(holders()) == [before, before]
         assert "mailboxes lie elsewhere" in playbook("site", "--tags", "mail_store", *MOVED, code=2)
 
-        timed("migrate-store", *MOVING, "-e", f"accounts={DAVE}", "-e", "back=true")
+        back = ["migrate-store", *MOVING, "-e", f"accounts={DAVE}", "-e", "back=true"]
+        assert "expected all mailservers" in playbook(*back, "--limit", "localhost,mail1,mail2", code=2)
+        with stopped(TUNNEL, holders()[0]):
+            assert "does not answer" in playbook(*back, code=2)
+        assert {home(node) for node in MAILSERVERS} == {"/srv/mailboxes/beta.test/dave"}
+        timed(*back)
         assert {home(node) for node in MAILSERVERS} == {"/srv/mail/beta.test/dave"}
         assert contents(MAILSERVERS) == [before] * 3
 
