@@ -7,11 +7,12 @@ import os
 import pathlib
 import random
 import shutil
+import time
 
 import pytest
 from ha_mail_replicator import disk, index, observe, quarantine, sync
 from ha_mail_replicator.mailbox import sync_token
-from replicator_copies import Copy
+from replicator_copies import Copy, message_file
 
 M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
 
@@ -253,16 +254,21 @@ def test_a_delivery_to_two_folders_and_its_replay_are_not_doubled(pair):
     assert (former.guids("INBOX"), former.guids("Lists")) == ([M1, M3], [M3])
 
 
-def test_a_delivery_that_is_stored_as_two_files_and_its_replay_are_not_doubled(pair):
+@pytest.mark.parametrize("purged", [False, True])
+@pytest.mark.parametrize("seen_at_once", [False, True])
+def test_a_delivery_that_is_stored_as_two_files_and_its_replay_are_not_doubled(pair, seen_at_once, purged):
     former, successor = pair
     former.create("Lists")
     former.sync(successor)
     for copy in (former, successor.open("second")):
-        for folder in ("Lists", "INBOX"):
-            copy.append(folder, queue_id="4Q")
-            copy.observe()
+        for age, folder in ((0.1, "Lists"), (0, "INBOX")):
+            os.utime(copy.home.message(folder, copy.append(folder, queue_id="4Q")), (time.time() - age,) * 2)
+            if copy is successor or not seen_at_once:
+                copy.observe()
+    if purged:
+        successor.expunge("Lists", *successor.contents()["Lists"])
     successor.sync(former)
-    assert (len(former.guids("INBOX")), len(former.guids("Lists"))) == (2, 1)
+    assert (len(former.guids("INBOX")), len(former.guids("Lists"))) == (2, 0 if purged else 1)
 
 
 def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
@@ -276,24 +282,43 @@ def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
         assert b"rotten" in pathlib.Path(copy.home.message("INBOX", uid)).read_bytes()
 
 
-def test_a_bad_sector_inside_one_message_does_not_stop_the_first_copy(pair, monkeypatch):
-    primary, replica = pair
-    path = primary.home.message("INBOX", primary.append("INBOX", M2, body=b"x" * 100_000))
-    primary.append("INBOX", M3)
-    primary.observe()
-
+def give_bad_sector(monkeypatch, path):
+    """In the middle of the file, under each of its names."""
     class BadSector(io.FileIO):
         def read(self, size=-1):
             if self.tell() <= 50_000 and (size < 0 or self.tell() + size > 50_000):
                 raise OSError(errno.EIO, "Input/output error")
             return super().read(size)
 
-    real_open = open
-    monkeypatch.setattr("builtins.open", lambda name, *rest, **options:
-                        BadSector(name) if name == path else real_open(name, *rest, **options))
-    syncing = primary.syncing(replica)
+    def opened(name, *rest, **options):
+        is_bad = isinstance(name, str) and os.path.isfile(name) and os.stat(name).st_ino == inode
+        return BadSector(name) if is_bad else real_open(name, *rest, **options)
+
+    real_open, inode = open, os.stat(path).st_ino
+    os.link(path, f"{path.partition('/example.org/')[0]}/bad-sector")  # so that no new file gets the inode
+    monkeypatch.setattr("builtins.open", opened)
+
+
+@pytest.mark.parametrize("failover", [False, True], ids=["first copy", "salvage"])
+def test_a_bad_sector_inside_one_message_does_not_hold_back_the_others(pair, monkeypatch, failover):
+    first, second = pair
+    path = first.home.message("INBOX", first.append("INBOX", M2, body=b"x" * 100_000))
+    first.append("INBOX", M3)
+    first.observe()
+    give_bad_sector(monkeypatch, path)
+    syncing = second.open("second").syncing(first) if failover else first.syncing(second)
     syncing.run()
-    assert replica.guids() == [M1, M3] and len(syncing.lost) == 1
+    assert first.guids() == second.guids() == [M1, M3] and len(syncing.lost) == (not failover)
+    assert any("damaged" in name for name in os.listdir(f"{first.home.state}/removed"))
+
+
+def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeypatch):
+    primary, _replica = pair
+    path = primary.home.message("INBOX", 2)  # a crash between the file and its log record
+    pathlib.Path(path).write_bytes(message_file(M2, body=b"x" * 100_000))
+    give_bad_sector(monkeypatch, path)
+    primary.restart()
+    assert primary.open("second").guids() == [M1]
 
 
 def test_a_script_with_a_long_name_can_be_deleted(pair):

@@ -236,6 +236,7 @@ class Link:
         if not placement.refresh(60 if catch_up.listed else 2):
             return
         mailboxes = placement.of_seat(seat)
+        catch_up.backlog.intersection_update(mailboxes)  # the job of an account that moved may have been discarded
         catch_up.total, remaining = len(mailboxes), iter(mailboxes)
         catch_up.checked = catch_up.checked if catch_up.listed else 0
         while batch := list(itertools.islice(remaining, SWEEP_BATCH)):

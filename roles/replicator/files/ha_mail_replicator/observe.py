@@ -92,6 +92,7 @@ class _Pass:
         self.arriving = self.catalog.get(ARRIVING, {})
         self.folders: dict[str, Folder] = {}
         self.unreadable: dict[str, str] = {}
+        self.added: set[str] = set()  # keys
         self.deleted = self.lost = self.needs_another = False
 
     def run(self) -> None:
@@ -203,7 +204,19 @@ class _Pass:
         if original and original.checksum != found.checksum:
             row = row._replace(checksum=self._source_of(row).checksum)
         self.lost |= present is not None
-        self.catalog.add([row._replace(id=self._identify(row, found.delivery, original))])
+        row = row._replace(id=self._identify(row, found.delivery, original))
+        self.catalog.add(self._in_delivery_order(row, found.delivery))
+        if found.delivery:
+            self.added.add(row.key)
+
+    def _in_delivery_order(self, row: Row, delivery: str) -> list[Row]:
+        """The file that Sieve stored first has the plain id, also on a copy that sees all its files at once."""
+        if row.id == f"{delivery} {row.folder}":
+            for first in self.catalog.rows("id = ?", delivery):
+                ours, theirs = self._stat(row), self._stat(first)
+                if first.key in self.added and ours and theirs and ours.st_mtime_ns < theirs.st_mtime_ns:
+                    return [first._replace(id=f"{delivery} {first.folder}"), row._replace(id=delivery)]
+        return [row]
 
     def _stat(self, row: Row) -> os.stat_result | None:
         try:

@@ -82,7 +82,7 @@ def repair(editor: Editor, ask_replica: AskReplica) -> None:
             _rebuild(mailbox, name, guid, ask_replica)
         observe(mailbox, Authority.PRIMARY, full=True)
     set_strays_aside(mailbox, Authority.PRIMARY)
-    kept = quarantine.entries(mailbox.home)
+    kept = quarantine.readable_entries(mailbox)
     for entry in kept:
         row = mailbox.catalog.row(entry.folder, entry.uid)
         if (entry.folder, entry.uid) in mailbox.missing and row and row.guid == entry.guid:

@@ -14,7 +14,7 @@ import time
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ha_mail_replicator import disk, index, message
+from ha_mail_replicator import disk, index, log, message
 from ha_mail_replicator.catalog import ARRIVING, Register, Row
 from ha_mail_replicator.home import MESSAGE_FILE, MOVING_PREFIX, Home
 from ha_mail_replicator.mailbox import Mailbox
@@ -64,6 +64,21 @@ def entries(home: Home, only_folder: str = "") -> list[Kept]:
                 folder = about.get("folder", UNKNOWN_FOLDER)
                 details = details or [f"{folder}.{uid}.{guid}", 0, [], []]
                 found.append(Kept(batch, about.get("name", "INBOX"), folder, uid, guid, *details))
+    return found
+
+
+def readable_entries(mailbox: Mailbox) -> list[Kept]:
+    """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
+    found = []
+    for entry in entries(mailbox.home):
+        path = path_of(mailbox.home, entry.batch, entry.uid)
+        try:
+            message.read(path)
+            found.append(entry)
+        except message.Damaged as damage:
+            os.rename(path, mailbox.home.removed_path(f"damaged.u.{entry.uid}"))
+            log.error(f"{mailbox.name}: the quarantined file of UID {entry.uid} in {entry.folder_name!r} is lost: "
+                      f"{damage}; look in its .replication/removed, or restore a backup")
     return found
 
 

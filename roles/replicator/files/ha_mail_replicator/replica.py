@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import hashlib
 import os
 import re
@@ -102,16 +103,21 @@ class Replica:
         names = self._names()
         for folder, uids in arguments["add"].items():
             quarantine.keep(self.mailbox, folder, names[folder], uids)
-        return quarantine.entries(self.home), []
+        return quarantine.readable_entries(self.mailbox), []
 
     def fetch(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
         """A piece of a message file, and whether it is the last one."""
         path = (quarantine.path_of(self.home, arguments["batch"], arguments["uid"]) if "batch" in arguments
                 else self.home.message(self._names()[arguments["folder"]], int(arguments["uid"])))
-        with open(path, "rb") as file:
-            file.seek(arguments["offset"])
-            content = file.read(CHUNK_BYTES)
-            return not file.read(1), [content]
+        try:
+            with open(path, "rb") as file:
+                file.seek(arguments["offset"])
+                content = file.read(CHUNK_BYTES)
+                return not file.read(1), [content]
+        except OSError as error:
+            if error.errno == errno.EIO:  # a bad sector, which must not count as the failure of the whole disk
+                raise FileNotFoundError(errno.ENOENT, "it cannot be read", path) from error
+            raise
 
     def flags(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
         """What the primary needs to rebuild a damaged index."""
