@@ -140,7 +140,7 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
         assert not any(copies(node, mark) for node in others)
         on(primary, "sh", "-ec", """
             systemctl stop dovecot ha-mail-replicator
-            find /srv/mail -mindepth 1 ! -name .copy -delete
+            find /srv/mail -mindepth 1 ! -name .copy ! -name '.probe-*' -delete
             cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""")
     finally:
         on(primary, "systemctl", "start", "dovecot", "ha-mail-replicator-tunnel", "ha-mail-replicator")

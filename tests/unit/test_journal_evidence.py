@@ -126,3 +126,17 @@ def test_a_vanished_message_that_a_peer_replays_is_not_reported(site, capsys):
     site.step()
     assert site.peer_kept.lost(site.queue) == {NAME}
     assert "<3>" not in capsys.readouterr().out and not problems(site)
+
+
+@pytest.mark.parametrize("replayed", [False, True])
+def test_the_report_is_due_if_the_peers_copy_goes_without_a_replay(site, replayed):
+    site.accept()
+    site.path.unlink()
+    site.restart()
+    site.step()
+    if replayed:
+        site.peer_kept.note(site.queue, NAME, dict.fromkeys(EVERYBODY, "stored"))
+    site.peer_kept.remove(site.queue, NAME)
+    site.step()
+    assert bool(problems(site)) != replayed
+    assert not Kept.of(site.ours).names(site.queue, "awaited")

@@ -8,13 +8,23 @@ import time
 
 import pytest
 import yaml
-from ha_mail_journal import queue_file, refill
+from ha_mail_journal import exemptions, queue_file, refill
 from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.replay_requests import Request
 from ha_mail_journal.settings import Member
-from test_journal_replay import ANNA, BEN, DIRECTORY, NAME, OWNERS, fixture_ours, refilled  # noqa: F401 - a fixture
-from test_queue_journal import QUEUE
+from test_journal_replay import (  # noqa: F401 - fixtures
+    ANNA,
+    BEN,
+    DIRECTORY,
+    NAME,
+    OWNERS,
+    fixture_ours,
+    fixture_site,
+    message_file,
+    refilled,
+)
+from test_queue_journal import QUEUE, fixture_nodes  # noqa: F401 - a fixture
 
 
 def delivered(ours, seconds_ago, trailer=b""):
@@ -24,33 +34,66 @@ def delivered(ours, seconds_ago, trailer=b""):
     os.utime(path, (time.time() - seconds_ago,) * 2)
 
 
-@pytest.mark.parametrize(("trailer", "peer_redundant_ago", "expected"), [
-    (b"", 0, []), (b"", None, [ANNA, BEN]), (b"", 2000, [ANNA, BEN]), (queue_file.trailer({}), 0, [ANNA, BEN])],
-    ids=["converted", "never in sync", "not in sync since", "copy of this release"])
-def test_deliveries_before_the_conversion(ours, trailer, peer_redundant_ago, expected):
+def report_sync(settings, **seconds_from_now):
+    for node, seconds in seconds_from_now.items():
+        Kept.of(settings).note_redundant(node, time.time() + seconds)
+    exemptions.note_first_sync(settings)
+
+
+@pytest.mark.parametrize(("trailer", "synced", "expected"), [
+    (b"", {"mail2": 100}, []), (b"", {}, [ANNA, BEN]), (b"", {"mail2": -2000}, [ANNA, BEN]),
+    (b"", {"mail2": 300}, [ANNA, BEN]), (queue_file.trailer({}), {"mail2": 100}, [ANNA, BEN])],
+    ids=["converted", "never in sync", "not in sync since", "in sync only after the loss", "copy of this release"])
+def test_deliveries_before_the_conversion(ours, trailer, synced, expected):
     ours = dataclasses.replace(ours, peers=(Member("mail2", "127.0.0.1", "mail2.test"),))
     delivered(ours, 1000, trailer)
-    Kept.of(ours).note_redundant("mail1", time.time())
-    if peer_redundant_ago is not None:
-        Kept.of(ours).note_redundant("mail2", time.time() - peer_redundant_ago)
-    assert refilled(ours)[0] == expected
+    exemptions.note_start(ours)
+    report_sync(ours, mail1=100, **synced)
+    assert refilled(ours, until=time.time() + 200)[0] == expected
+
+
+@pytest.mark.parametrize("event", ["move", "conversion", "none"])
+def test_deliveries_of_a_message_that_waits_for_another_recipient(site, event):
+    site.accept()
+    site.path.write_bytes(message_file([ANNA]))
+    site.restart()
+    site.step()
+    for side in (site.ours, site.theirs):
+        if event == "move":
+            exemptions.note_moved(side, ["a.test/anna", "a.test/ben"])
+        elif event == "conversion":
+            exemptions.note_start(side)
+            report_sync(side, mail1=100, mail2=100)
+    site.path.write_bytes(message_file([ANNA, BEN]))
+    site.restart()
+    site.step()
+    for side in (site.ours, site.theirs):
+        assert refilled(side, until=time.time() + 200)[0] == ([ANNA, BEN] if event == "none" else [BEN])
+
+
+def test_a_replay_for_one_recipient_leaves_another_one_exempt(ours):
+    delivered(ours, 1000, queue_file.trailer(OWNERS))
+    exemptions.note_moved(ours, ["a.test/anna"])
+    time.sleep(0.05)
+    assert [refilled(ours)[0], refilled(ours)[0]] == [[BEN], [BEN]]
 
 
 @pytest.mark.parametrize(("seconds_ago", "expected"), [(10, [BEN]), (-10, [ANNA, BEN])], ids=["before", "after"])
 def test_deliveries_around_the_move_from_the_shared_store(ours, seconds_ago, expected):
     delivered(ours, seconds_ago, queue_file.trailer(OWNERS))
-    Kept.of(ours).note_moved(["a.test/anna"])
-    Kept.of(ours).note_moved(["a.test/carl"])
+    exemptions.note_moved(ours, ["a.test/anna"])
+    exemptions.note_moved(ours, ["a.test/carl"])
     assert refilled(ours)[0] == expected
 
 
 @pytest.mark.parametrize(("shared", "just_moved", "expected"), [
-    ("/srv/mail", [], []), ("/srv/mail", ["a.test/anna"], [ANNA]), ("", [], [ANNA, BEN])],
+    ("/srv/mail", [], []), ("/srv/mail", ["a.test/anna", "a.test/ben"], [ANNA]), ("", [], [ANNA, BEN])],
     ids=["migrating", "the database replica is behind", "replicated from the start"])
 def test_mailboxes_that_the_directory_has_as_not_moved(ours, tmp_path, shared, just_moved, expected):
     (tmp_path / "replicator.json").write_text(json.dumps({"shared": shared}))
     ours = dataclasses.replace(ours, replicator=str(tmp_path / "replicator.json"))
-    Kept.of(ours).note_moved(just_moved)
+    exemptions.note_moved(ours, just_moved)
+    exemptions.note_moved_back(ours, ["a.test/ben"])
     delivered(ours, -10, queue_file.trailer(OWNERS))
     directory = Directory([dataclasses.replace(one, moved=False) for one in DIRECTORY.by_name.values()], [], ["a.test"])
     stored = []

@@ -91,26 +91,33 @@ class Following:
                 self.copies.kept.remove(self.copies.queue, name, "departed")
 
     def _report_losses(self, waiting: dict[str, str]) -> None:
-        """Log the vanished messages of which no peer knows, and clear the others."""
+        """Log the vanished messages of which no peer knows, and clear those that were delivered.
+
+        A peer's copy only suspends the report, because it may be lost or found damaged before its replay.
+        """
         kept, queue = self.copies.kept, self.copies.queue
-        lost = set(kept.names(queue, "lost"))
-        if not lost:
+        kinds = {name: kind for kind in ("lost", "awaited") for name in kept.names(queue, kind)}
+        if not kinds:
             return
-        found = set(waiting).union(self.departures.outcomes, *self.there.values())
+        found, copied = set(waiting).union(self.departures.outcomes), set[str]().union(*self.there.values())
+        missing = kinds.keys() - found - copied
         for peer in self.copies.peers:
-            if peer.member.name in self.there and lost - found - self.asked.get(peer.member.name, set()):
+            asked = self.asked[peer.member.name] = self.asked.get(peer.member.name, set()) & missing
+            if peer.member.name in self.there and missing - asked:
                 with contextlib.suppress(Away, Refused):
                     for kind in ("replayed", "delivered"):
                         found.update(json.loads(peer.ask("GET", f"/{kind}/{queue}")))
-                    self.asked[peer.member.name] = lost
-        for name in sorted(lost):
+                    asked |= missing
+        for name, kind in sorted(kinds.items()):
             if name in found:
-                kept.remove(queue, name, "lost")
-                if name in self.logged:
-                    print(f"<5>{name} is not lost: it is in the queue again, or a peer knows it", flush=True)
-            elif name not in self.logged:
+                kept.remove(queue, name, kind)
+            elif kind != (due := "awaited" if name in copied else "lost"):
+                kept.move(queue, name, kind, due)
+            if name in missing and name not in found and name not in self.logged:
                 print(f"<3>{kept.loss_report(queue, name)}", flush=True)
-        self.logged = lost - found
+            elif name in self.logged and (name in found or name in copied):
+                print(f"<5>{name} is not lost: it is in the queue again, or a peer knows it", flush=True)
+        self.logged = missing - found
 
     def step(self) -> None:
         """One round."""

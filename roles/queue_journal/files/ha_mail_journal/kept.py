@@ -9,7 +9,8 @@
     departed/NODE.MARK/ID     the outcome of a message that left no copy here, until the peers know it; empty: delivered
     lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
     refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
-    moved.json                when each mailbox was copied from the shared store
+    awaited/NODE.MARK/ID      the same, while a peer has a copy that it has yet to replay
+    times/NODE.MARK/ID        when recipients had the message at the latest, where that is before the date of the copy (exemptions.py)
     redundant/NODE            when all seats of that node were last known to have two copies
     replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
 """
@@ -122,16 +123,16 @@ class Kept:
         os.makedirs(f"{self.folder}/redundant", exist_ok=True)
         files.replace(f"{self.folder}/redundant/{node}", str(at))
 
-    def moved_at(self) -> dict[str, float]:
-        """``{mailbox: when it was copied from the shared store}``."""
-        with contextlib.suppress(FileNotFoundError, ValueError), open(f"{self.folder}/moved.json", "rb") as file:
-            return dict(json.load(file))
+    def delivery_times(self, queue: str, name: str) -> dict[str, float]:
+        """``{recipient: when it had the message, at the latest}``."""
+        with contextlib.suppress(FileNotFoundError, ValueError):
+            return dict(json.loads(self.read(queue, name, "times")))
         return {}
 
-    def note_moved(self, mailboxes: Iterable[str]) -> None:
-        """Record that these were copied just now, with everything that was delivered to them."""
-        times = self.moved_at() | dict.fromkeys(mailboxes, time.time())
-        files.replace(f"{self.folder}/moved.json", json.dumps(times), durable=True)
+    def note_delivery_times(self, queue: str, name: str, times: dict[str, float]) -> None:
+        """Replace that record."""
+        os.makedirs(self._place(queue, "times"), exist_ok=True)
+        files.replace(self.path(queue, name, "times"), json.dumps(times), durable=True)
 
     def queues(self, kind: str = "copies") -> list[str]:
         """Those of which there are copies, or were."""
@@ -262,9 +263,14 @@ class Kept:
         """Move an accepted message to lost/, if it is on record."""
         if os.path.exists(self.path(queue, name, "accepted")):
             self.set_aside(queue, name, "accepted")
-            os.makedirs(self._place(queue, "lost"), exist_ok=True)
-            os.replace(self.path(queue, name, "accepted"), self.path(queue, name, "lost"))
-            self.sync(queue, "lost")
+            self.move(queue, name, "accepted", "lost")
+
+    def move(self, queue: str, name: str, source: str, target: str) -> None:
+        """Move the file about a message to another kind, durably."""
+        os.makedirs(self._place(queue, target), exist_ok=True)
+        with contextlib.suppress(FileNotFoundError):
+            os.replace(self.path(queue, name, source), self.path(queue, name, target))
+            self.sync(queue, target)
 
     def loss_report(self, queue: str, name: str) -> str:
         """What the administrator is told about a message in lost/."""
@@ -365,10 +371,11 @@ class Kept:
         with contextlib.suppress(FileNotFoundError):
             if os.stat(f"{self.folder}/refused.log").st_mtime < refused_before:
                 os.unlink(f"{self.folder}/refused.log")
-        for queue in self.queues("excluded"):
-            for name in self.names(queue, "excluded"):
-                if not self._has(queue, name):
-                    self.remove(queue, name, "excluded")
+        for kind in ("excluded", "times"):
+            for queue in self.queues(kind):
+                for name in self.names(queue, kind):
+                    if not self._has(queue, name):
+                        self.remove(queue, name, kind)
         for kind in ("copies", "replayed"):
             for place in self._old(f"{self.folder}/{kind}", time.time() - days * 86400):
                 if kind == "replayed" or not self.names(os.path.basename(place)):

@@ -81,7 +81,7 @@ class Refill:
         self.deferred_at: dict[str, float] = {}
         # {queue: when its node was first heard after the request had settled}
         self.first_heard: dict[str, float] = {}
-        self.exemptions = Exemptions(settings)
+        self.exemptions = Exemptions(settings, request.until)
 
     def _copies(self) -> Iterator[tuple[str, str, str]]:
         """``(kind, queue, name)``, in the order in which copies move, so that none is missed."""
@@ -125,10 +125,14 @@ class Refill:
             envelope = queue_file.envelope(file.fileno())
             # At the latest: a replay touches the copy.
             delivered_at = os.fstat(file.fileno()).st_mtime if kind == "delivered" and not live_path else math.inf
-            exempt = self.exemptions.predates_conversion(delivered_at, queue_file.has_trailer(file.fileno()))
+            has_trailer = queue_file.has_trailer(file.fileno())
         ours = {recipient.address for recipient in envelope.recipients
                 if self.request.seat in directory.seats(envelope, recipient.address)}
-        if envelope.arrived > self.request.until or not ours or exempt:
+        times = self.kept.delivery_times(queue, name) if ours else {}
+        # A trailer shows that this release made the copy, which it also does for a message that was waiting.
+        ours -= {address for address in ours if (address in times or not has_trailer)
+                 and self.exemptions.predates_conversion(times.get(address, delivered_at))}
+        if envelope.arrived > self.request.until or not ours:
             self.finished_messages.add((queue, name))
             return
         recipients = self._recipients(kind, name, envelope, live_path)
@@ -146,10 +150,16 @@ class Refill:
                 continue
             try:
                 target = directory.target(envelope, recipient.address)
-                if target and not self.exemptions.went_to_shared_store(delivered_at, directory.by_name[target.mailbox]) \
+                at = times.get(recipient.address, delivered_at)
+                if target and not self.exemptions.went_to_shared_store(at, directory.by_name[target.mailbox]) \
                         and not self._is_stored(name, target):
                     message = message or queue_file.parse(self.kept.read(queue, name, kind))
-                    # This is a new delivery, which a later request has to cover.
+                    # This is a new delivery, which a later request has to cover. The others keep their time.
+                    if delivered_at <= self.exemptions.latest:
+                        times = {one.address: delivered_at for one in recipients} | times
+                    if times:
+                        times[recipient.address] = time.time()
+                        self.kept.note_delivery_times(queue, name, times)
                     with contextlib.suppress(FileNotFoundError):
                         os.utime(path)
                     store(name, message, recipient, target)
@@ -168,7 +178,7 @@ class Refill:
     def run(self, directory: Directory, store: Store, seconds: float = math.inf) -> Result:
         """Replay what has not been replayed yet, for about so many seconds."""
         result, live = Result(), queue_file.waiting(self.settings.postfix)
-        self.exemptions = Exemptions(self.settings)
+        self.exemptions = Exemptions(self.settings, self.request.until)
         # Each node begins with its own queue, so that two seldom work on the same message.
         copies = sorted(self._copies(),
                         key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2]))

@@ -10,7 +10,7 @@ import time
 
 from ha_mail import Problem, commands
 
-from ha_mail_journal import replay_requests
+from ha_mail_journal import exemptions, replay_requests
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.settings import Settings
@@ -48,6 +48,7 @@ def needed_since(settings: Settings, peers: list[Peer]) -> float:
         heard = [kept.last_heard(queue) for queue in kept.queues() if queue.rpartition(".")[0] == name]
         times.append(kept.redundant_at(name) or max(heard, default=time.time()))
     times.append(kept.redundant_at(settings.node))
+    exemptions.note_first_sync(settings)
     try:
         times += [request.since for request in replay_requests.pending(settings)]
     except Problem:

@@ -11,7 +11,7 @@ import traceback
 
 from ha_mail import sockets
 
-from ha_mail_journal import answers, links, milter, retention
+from ha_mail_journal import answers, exemptions, links, milter, retention
 from ha_mail_journal.directory import OwnerLookup
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Kept
@@ -40,6 +40,8 @@ def run(settings: Settings) -> None:
     threading.excepthook = failed
     # Each message in the queue takes a file descriptor (departures.py).
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    if settings.keep:
+        exemptions.note_start(settings)
     ending = threading.Event()
     server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
