@@ -48,7 +48,7 @@
 
     # An empty mount point would read as a store of empty mailboxes.
     - name: Check that both stores are mounted and writable
-      ansible.builtin.command: /usr/local/lib/ha-mail/mail-store-probe
+      ansible.builtin.command: /usr/local/lib/ha-mail/mail-store-probe --wait 20
       changed_when: false
 
     # Again, now that nothing changes any more.
@@ -91,13 +91,6 @@
       delegate_to: "{{ __migrate_databases[0] }}"
       run_once: true
 
-    - name: Tell the queue journal that they are on the shared store again
-      ansible.builtin.command:
-        argv: [/usr/local/lib/ha-mail/queue-journal, moved, --back]
-        stdin: "{{ __migrate_names }}"
-      changed_when: true
-      when: __queue_copied and __migrate_back
-
     # The store that all share is closed once, the disks of two mailservers by each of them.
     - name: Let nobody into the old copies
       ansible.builtin.command:
@@ -111,6 +104,13 @@
         argv: [/usr/local/lib/ha-mail/end-sessions, after]
         stdin: "{{ {'store': __mail_places, 'seats': cluster_gate_seats, 'accounts': __migrate_owned} | to_json }}"
       changed_when: false
+
+    - name: Tell the queue journal that they are on the shared store again
+      ansible.builtin.command:
+        argv: [/usr/local/lib/ha-mail/queue-journal, moved, --back]
+        stdin: "{{ __migrate_names }}"
+      changed_when: true
+      when: __queue_copied and __migrate_back
   always:
     - name: Let everybody in again
       mail.ha.mail_pause:

@@ -7,7 +7,6 @@ import os
 import pathlib
 import random
 import shutil
-import time
 
 import pytest
 from ha_mail_replicator import disk, index, observe, quarantine, sync
@@ -261,8 +260,8 @@ def test_a_delivery_that_is_stored_as_two_files_and_its_replay_are_not_doubled(p
     former.create("Lists")
     former.sync(successor)
     for copy in (former, successor.open("second")):
-        for age, folder in ((0.1, "Lists"), (0, "INBOX")):
-            os.utime(copy.home.message(folder, copy.append(folder, queue_id="4Q")), (time.time() - age,) * 2)
+        for nanoseconds_and_seconds, folder in (("ff00000001000000", "Lists"), ("0000000002000000", "INBOX")):
+            copy.append(folder, nanoseconds_and_seconds + os.urandom(8).hex(), queue_id="4Q")
             if copy is successor or not seen_at_once:
                 copy.observe()
     if purged:
@@ -305,11 +304,15 @@ def test_a_bad_sector_inside_one_message_does_not_hold_back_the_others(pair, mon
     path = first.home.message("INBOX", first.append("INBOX", M2, body=b"x" * 100_000))
     first.append("INBOX", M3)
     first.observe()
-    give_bad_sector(monkeypatch, path)
-    syncing = second.open("second").syncing(first) if failover else first.syncing(second)
-    syncing.run()
-    assert first.guids() == second.guids() == [M1, M3] and len(syncing.lost) == (not failover)
-    assert any("damaged" in name for name in os.listdir(f"{first.home.state}/removed"))
+    primary, replica = (second.open("second"), first) if failover else pair
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path)
+        syncing = primary.syncing(replica)
+        syncing.run()
+        assert first.guids() == second.guids() == [M1, M3] and len(syncing.lost) == 1
+    if failover:  # the read error was temporary
+        primary.syncing(replica).scrub(lambda _size: None)
+        assert first.guids() == second.guids() == [M1, M2, M3]
 
 
 def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeypatch):

@@ -44,8 +44,9 @@ def _note_waiting_messages(settings: Settings) -> None:
     for (queue, name), path in paths.items():
         with contextlib.suppress(FileNotFoundError, queue_file.Torn), open(path, "rb") as file:
             if done := [one.address for one in queue_file.envelope(file.fileno()).recipients if one.done]:
-                times = dict.fromkeys(done, time.time()) | kept.delivery_times(queue, name)
-                kept.note_delivery_times(queue, name, times)
+                known = kept.delivery_times(queue, name)
+                if set(done) - known.keys():
+                    kept.note_delivery_times(queue, name, dict.fromkeys(done, time.time()) | known, durable=False)
 
 
 def note_moved(settings: Settings, mailboxes: Iterable[str]) -> None:
@@ -61,10 +62,11 @@ def note_moved_back(settings: Settings, mailboxes: Iterable[str]) -> None:
 
 
 def note_start(settings: Settings) -> None:
-    """Record the first start of this release."""
-    if "started" not in _read(settings, CONVERSION):
-        _note_waiting_messages(settings)
-        _write(settings, CONVERSION, {"started": time.time()})
+    """Record the first start of this release. Without the record, as on a full disk, nothing is exempt."""
+    with contextlib.suppress(OSError):
+        if settings.keep and "started" not in _read(settings, CONVERSION):
+            _note_waiting_messages(settings)
+            _write(settings, CONVERSION, {"started": time.time()})
 
 
 def note_first_sync(settings: Settings) -> None:

@@ -99,7 +99,8 @@ class Following:
         kinds = {name: kind for kind in ("lost", "awaited") for name in kept.names(queue, kind)}
         if not kinds:
             return
-        found, copied = set(waiting).union(self.departures.outcomes), set[str]().union(*self.there.values())
+        found = set(waiting).union(self.departures.outcomes, kept.names(queue, "replayed"))
+        copied = set[str]().union(*self.there.values())
         missing = kinds.keys() - found - copied
         for peer in self.copies.peers:
             asked = self.asked[peer.member.name] = self.asked.get(peer.member.name, set()) & missing

@@ -129,10 +129,10 @@ class Kept:
             return dict(json.loads(self.read(queue, name, "times")))
         return {}
 
-    def note_delivery_times(self, queue: str, name: str, times: dict[str, float]) -> None:
+    def note_delivery_times(self, queue: str, name: str, times: dict[str, float], durable: bool = True) -> None:
         """Replace that record."""
         os.makedirs(self._place(queue, "times"), exist_ok=True)
-        files.replace(self.path(queue, name, "times"), json.dumps(times), durable=True)
+        files.replace(self.path(queue, name, "times"), json.dumps(times), durable)
 
     def queues(self, kind: str = "copies") -> list[str]:
         """Those of which there are copies, or were."""

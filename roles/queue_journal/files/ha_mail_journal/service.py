@@ -40,8 +40,6 @@ def run(settings: Settings) -> None:
     threading.excepthook = failed
     # Each message in the queue takes a file descriptor (departures.py).
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    if settings.keep:
-        exemptions.note_start(settings)
     ending = threading.Event()
     server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
@@ -54,7 +52,7 @@ def run(settings: Settings) -> None:
     signal.signal(signal.SIGTERM, lambda *_what: ending.set())
     signal.signal(signal.SIGHUP, renewed)
     for work in (server.serve_forever, milter.Server(SOCKET, copies).serve_forever, lambda: Following(copies).run(ending),
-                 lambda: _keep_disk_free(settings, ending)):
+                 lambda: _keep_disk_free(settings, ending), lambda: exemptions.note_start(settings)):
         threading.Thread(target=work, daemon=True).start()
     while not ending.wait(ALIVE):
         sockets.tell_systemd("WATCHDOG=1")

@@ -36,6 +36,11 @@ def _delivery(head: bytes) -> str:
     return f"d:{(queue_id[1] or queue_id[2]).decode()}:{recipient[1].decode(errors='replace').strip().lower()}"
 
 
+def creation_order(guid: str) -> int:
+    """Of messages that one process stored. Its GUIDs start with rising nanoseconds and seconds, little-endian."""
+    return int.from_bytes(bytes.fromhex(guid[:16]), "little")
+
+
 def read(path: str, checksum: bool = True) -> Message:
     """Check the structure of a file; with ``checksum``, read all of it."""
     try:

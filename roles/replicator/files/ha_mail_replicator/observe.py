@@ -211,10 +211,9 @@ class _Pass:
 
     def _in_delivery_order(self, row: Row, delivery: str) -> list[Row]:
         """The file that Sieve stored first has the plain id, also on a copy that sees all its files at once."""
-        if row.id == f"{delivery} {row.folder}":
+        if row.id == f"{delivery} {row.folder}" and row.key not in self.arriving.get("ids", {}):
             for first in self.catalog.rows("id = ?", delivery):
-                ours, theirs = self._stat(row), self._stat(first)
-                if first.key in self.added and ours and theirs and ours.st_mtime_ns < theirs.st_mtime_ns:
+                if first.key in self.added and message.creation_order(row.guid) < message.creation_order(first.guid):
                     return [first._replace(id=f"{delivery} {first.folder}"), row._replace(id=delivery)]
         return [row]
 

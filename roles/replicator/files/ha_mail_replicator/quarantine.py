@@ -2,6 +2,7 @@
 
     .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
     .replication/kept/BATCH/u.UID          hard links to their files
+    .replication/removed/BATCH.unreadable  a batch of one file that could not be read
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import FOLDER
 
 UNKNOWN_FOLDER = "0" * 32
+UNREADABLE = "unreadable"
 
 
 class Kept(NamedTuple):
@@ -69,17 +71,34 @@ def entries(home: Home, only_folder: str = "") -> list[Kept]:
 
 def readable_entries(mailbox: Mailbox) -> list[Kept]:
     """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
-    found = []
-    for entry in entries(mailbox.home):
-        path = path_of(mailbox.home, entry.batch, entry.uid)
+    home, found = mailbox.home, []
+    for entry in entries(home):
+        path = path_of(home, entry.batch, entry.uid)
         try:
             message.read(path)
             found.append(entry)
         except message.Damaged as damage:
-            os.rename(path, mailbox.home.removed_path(f"damaged.u.{entry.uid}"))
-            log.error(f"{mailbox.name}: the quarantined file of UID {entry.uid} in {entry.folder_name!r} is lost: "
-                      f"{damage}; look in its .replication/removed, or restore a backup")
+            directory = home.removed_path(f"{entry.folder}.{UNREADABLE}")
+            disk.make_directory(directory)
+            details = {entry.uid: [entry.id, entry.flags, entry.keywords, entry.siblings]}
+            disk.write_json(f"{directory}/folder.json",
+                            {"folder": entry.folder, "name": entry.folder_name, "messages": details})
+            os.rename(path, f"{directory}/u.{entry.uid}")
+            log.error(f"{mailbox.name}: UID {entry.uid} of {entry.folder_name!r} cannot be salvaged: {damage}. Each "
+                      f"scrub tries {directory} again; otherwise restore a backup")
     return found
+
+
+def retry_unreadable(home: Home) -> None:
+    """Put back the files that were set aside and can be read again."""
+    for name in disk.names(f"{home.state}/removed"):
+        batch, _, kind = name.rpartition(".")
+        directory = f"{home.state}/removed/{name}"
+        if kind == UNREADABLE and (files := list(filter(MESSAGE_FILE.fullmatch, disk.names(directory)))):
+            with contextlib.suppress(message.Damaged):
+                message.read(f"{directory}/{files[0]}")
+                disk.make_directory(f"{home.state}/kept")
+                os.rename(directory, f"{home.state}/kept/{batch}")
 
 
 def _id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:

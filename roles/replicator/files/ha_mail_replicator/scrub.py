@@ -6,7 +6,7 @@ import os
 import shutil
 from typing import Any
 
-from ha_mail_replicator import disk, message
+from ha_mail_replicator import disk, message, quarantine
 from ha_mail_replicator.mailbox import Mailbox
 
 # One step holds the lock of the mailbox, so it has to stay well below the timeout of a waiting write.
@@ -21,6 +21,8 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
     :returns: as such pairs the ``damaged`` files, those of them that are readable but ``changed``, and those whose
         checksum was ``completed``; the ``bytes`` read; and ``last``, to continue from, or None at the end
     """
+    if not after[0]:
+        quarantine.retry_unreadable(mailbox.home)
     catalog, size, last = mailbox.catalog, 0, None
     names = {guid: folder.name for guid, folder in catalog.folders().items()}
     damaged, changed, completed = [], [], []

@@ -251,7 +251,9 @@ class Sync:
                         extra.setdefault(folder, []).append(row.uid)
         listed = self.call("kept", {"add": extra}, [])[0] if extra or remote.summary["kept"] else []
         with self._locked():
-            entries = Editor(self.mailbox, self.host.end_sessions).wanted(Kept(*entry) for entry in listed)
+            kept = [Kept(*entry) for entry in listed]
+            entries = Editor(self.mailbox, self.host.end_sessions).wanted(kept)
+            self._note_unreadable([remote.rows[folder][uid] for folder, uids in extra.items() for uid in uids], kept)
         entries = [entry for entry in entries if entry.id not in (remote.tombstones or {})]
         for entry in entries:
             self._fetch(entry.row, {"batch": entry.batch})
@@ -270,6 +272,12 @@ class Sync:
                 editor.apply_tombstones()
             editor.adopt_folders(registers)
             editor.adopt_files(registers, remote.files)
+
+    def _note_unreadable(self, asked: list[Row], kept: list[Kept]) -> None:
+        """Count as lost what only the other copy has, and cannot read."""
+        readable = {entry.row.key for entry in kept}
+        self.lost += [row.id for row in asked if row.key not in readable
+                      and not self.mailbox.catalog.rows("id = ? OR guid = ?", row.id, row.guid)]
 
     def _send(self, remote: Remote | None) -> bool:
         """Send the changes; False if the copies have to be compared."""
