@@ -182,6 +182,9 @@ class User:
         old, new = "INBOX" if inbox else self.rng.choice(own), self.new_folder_name()
         names = {name: new + name.removeprefix(old) for name in imap.folders() if f"{name}/".startswith(f"{old}/")}
         if self.abandoned_folders.isdisjoint(names):
+            if inbox:  # after a RENAME, Dovecot has no INBOX to rename until something opens it
+                imap.ok(imap.select("INBOX", readonly=True))
+                imap.ok(imap.unselect())
             with self.operation("rename", folder=old, names=names):
                 imap.ok(imap.rename(quote(old), quote(new)))
 

@@ -1,6 +1,7 @@
 """What the journal still knows after a restart or a power cut, and what it reports when it knows too little."""
 
 import dataclasses
+import os
 import pathlib
 import time
 
@@ -140,3 +141,12 @@ def test_the_report_is_due_if_the_peers_copy_goes_without_a_replay(site, replaye
     site.step()
     assert bool(problems(site)) != replayed
     assert not Kept.of(site.ours).names(site.queue, "awaited")
+
+
+def test_the_nodes_own_copy_is_on_its_disk_before_the_message_is_accepted(site, monkeypatch):
+    synced = {}
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.update(
+        {os.readlink(f"/proc/self/fd/{descriptor}"): os.fstat(descriptor).st_size}))
+    site.accept()
+    path = Kept.of(site.ours).path(site.queue, NAME, "accepted")
+    assert synced[path] == os.path.getsize(path) and os.path.dirname(path) in synced

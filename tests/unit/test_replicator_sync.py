@@ -189,6 +189,22 @@ def test_a_replayed_delivery_and_its_original_are_one_message(pair, purged):
     assert successor.mailbox.catalog.has_tombstone("d:4Q:anna@example.org") == purged
 
 
+def test_a_replay_that_is_under_way_during_the_salvage_is_not_doubled(pair):
+    former, successor = pair
+    former.append("INBOX", M2, queue_id="4Q")
+    under_way = [M3]
+
+    def finish_replay():
+        while under_way:
+            successor.append("INBOX", under_way.pop(), queue_id="4Q")
+
+    syncing = successor.open("second").syncing(former)
+    syncing.host = sync.Host(syncing.host.prepare, finish_replay)
+    syncing.run()
+    finish_replay()
+    assert successor.guids() == [M1, M3]
+
+
 def test_copies_of_the_previous_release_are_united_even_if_a_uid_names_two_messages(tmp_path):
     first, second = Copy(tmp_path, "a"), Copy(tmp_path, "b")
     os.makedirs(f"{first.home.path}/mail")

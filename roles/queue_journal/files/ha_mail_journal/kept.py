@@ -302,7 +302,10 @@ class Kept:
         return []
 
     def keep_own(self, queue: str, name: str, source: BinaryIO, trailer: bytes) -> None:
-        """Keep what this node has accepted itself, for whoever stores it may be the one that has its copy. It has no need to survive this node."""
+        """Keep what this node has accepted itself, for the node that stores it may be the one that has its copy.
+
+        If that node loses its disks, this is the last copy, so it has to survive a power cut.
+        """
         path = self.path(queue, name, "accepted")
         if not os.path.exists(path) and self._room(os.fstat(source.fileno()).st_size):
             source.seek(0)
@@ -312,6 +315,10 @@ class Kept:
                     if self.keep:
                         shutil.copyfileobj(source, file, PIECE)
                     file.write(trailer)
+                    if self.keep:
+                        file.flush()
+                        os.fsync(file.fileno())
+                        self.sync(queue, "accepted")
                 # Earlier releases filed a message there when it arrived.
                 self.remove(queue, name, "delivered")
             except OSError:

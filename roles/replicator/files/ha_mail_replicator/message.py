@@ -14,6 +14,7 @@ METADATA_MAGIC = b"\n\x01\x03\n"
 DELIVERED_TO = re.compile(rb"\AReturn-Path:[^\n]*\nDelivered-To: *([^\r\n]+)")
 QUEUE_ID = re.compile(rb"^[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)|"
                       rb"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)", re.MULTILINE)
+DELIVERY_PREFIX = "d:"
 HEAD_BYTES, CHUNK_BYTES = 8192, 1 << 18
 
 
@@ -33,7 +34,8 @@ def _delivery(head: bytes) -> str:
     recipient, queue_id = DELIVERED_TO.search(head), QUEUE_ID.search(re.split(rb"\r?\n\r?\n", head, maxsplit=1)[0])
     if not recipient or not queue_id:
         return ""
-    return f"d:{(queue_id[1] or queue_id[2]).decode()}:{recipient[1].decode(errors='replace').strip().lower()}"
+    address = recipient[1].decode(errors="replace").strip().lower()
+    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:{address}"
 
 
 def creation_order(guid: str) -> int:

@@ -44,8 +44,8 @@ def set_uidvalidity_counter(mailbox: Mailbox, at_least: int = 0) -> int:
 class Editor:
     """Needs the lock of a mailbox that is open on the primary and was observed in full.
 
-    Messages are added and removed beside running sessions. Before folders change, the sessions are ended, because
-    they cache the list of folders.
+    Messages are added and removed beside running sessions. The sessions are ended before folders change, because
+    they cache the list of folders, and before deliveries return.
     """
 
     def __init__(self, mailbox: Mailbox, end_sessions: Callable[[], None]) -> None:
@@ -108,6 +108,10 @@ class Editor:
     def salvage(self, entries: Iterable[Kept], path_of: Callable[[Kept], str]) -> int:
         """Return kept messages to their folders, with new UIDs, and return how many."""
         wanted = sorted(self.wanted(entries), key=lambda entry: (entry.folder, entry.folder_name, entry.uid))
+        # A replay of the queue journal may have found the message absent, and be about to store it.
+        if any(entry.id.startswith(message.DELIVERY_PREFIX) for entry in wanted):
+            self.exclude_sessions()
+            wanted = self.wanted(wanted)
         if not wanted:
             return 0
         if self._missing_folders(wanted):
