@@ -186,12 +186,20 @@ def test_a_replayed_delivery_and_its_original_are_one_message(pair, purged):
         successor.expunge("INBOX", uid)
     successor.sync(former)
     assert former.guids() == successor.guids() == ([M1] if purged else [M1, M3])
-    assert successor.mailbox.catalog.has_tombstone("d:4Q:anna@example.org") == purged
+    assert successor.mailbox.catalog.has_tombstone("d:4Q:+@") == purged
 
 
-def test_a_replay_that_is_under_way_during_the_salvage_is_not_doubled(pair):
+@pytest.mark.parametrize("action", ["kept", "moved", "expunged"])
+def test_a_replay_that_is_under_way_during_the_salvage_is_not_doubled(pair, action):
     former, successor = pair
-    former.append("INBOX", M2, queue_id="4Q")
+    former.create("Archive")
+    former.sync(successor)
+    uid = former.append("INBOX", M2, queue_id="4Q")
+    former.observe()
+    if action == "moved":
+        former.move("INBOX", uid, "Archive")
+    elif action == "expunged":
+        former.expunge("INBOX", uid)
     under_way = [M3]
 
     def finish_replay():
@@ -202,7 +210,20 @@ def test_a_replay_that_is_under_way_during_the_salvage_is_not_doubled(pair):
     syncing.host = sync.Host(syncing.host.prepare, finish_replay)
     syncing.run()
     finish_replay()
-    assert successor.guids() == [M1, M3]
+    successor.sync(former)
+    assert successor.guids("INBOX") == ([M1, M3] if action == "kept" else [M1])
+    assert successor.guids("Archive") == ([M2] if action == "moved" else [])
+
+
+@pytest.mark.parametrize("address, expected", [(b"Anne@", [M1, M3]), (b"An+a@", [M1, M2, M3])])
+def test_a_delivery_is_known_by_its_subaddress_so_that_a_rename_does_not_double_it(pair, address, expected):
+    former, successor = pair
+    former.append("INBOX", M2, queue_id="4Q")
+    successor.open("second")
+    replay = message_file(M3, "4Q").replace(b"Anna@", address)
+    successor._add("INBOX", lambda path: pathlib.Path(path).write_bytes(replay))
+    successor.sync(former)
+    assert successor.guids() == expected
 
 
 def test_copies_of_the_previous_release_are_united_even_if_a_uid_names_two_messages(tmp_path):
@@ -297,11 +318,11 @@ def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
         assert b"rotten" in pathlib.Path(copy.home.message("INBOX", uid)).read_bytes()
 
 
-def give_bad_sector(monkeypatch, path):
-    """In the middle of the file, under each of its names."""
+def give_bad_sector(monkeypatch, path, offset=50_000):
+    """Under each of the file's names."""
     class BadSector(io.FileIO):
         def read(self, size=-1):
-            if self.tell() <= 50_000 and (size < 0 or self.tell() + size > 50_000):
+            if self.tell() <= offset and (size < 0 or self.tell() + size > offset):
                 raise OSError(errno.EIO, "Input/output error")
             return super().read(size)
 
@@ -329,6 +350,42 @@ def test_a_bad_sector_inside_one_message_does_not_hold_back_the_others(pair, mon
     if failover:  # the read error was temporary
         primary.syncing(replica).scrub(lambda _size: None)
         assert first.guids() == second.guids() == [M1, M2, M3]
+
+
+@pytest.mark.parametrize("offset", [0, 50_000])
+def test_every_scrub_reports_a_message_that_cannot_be_salvaged_until_it_can_be_read(pair, monkeypatch, offset):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, body=b"x" * 100_000))
+    former.observe()
+
+    def lost_in_scrub():
+        syncing = successor.syncing(former)
+        syncing.scrub(lambda _size: None)
+        return len(set(syncing.lost))
+
+    successor.open("second")
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, offset)
+        successor.sync(former)
+        assert lost_in_scrub() == lost_in_scrub() == 1
+    assert lost_in_scrub() == 0
+    assert former.guids() == successor.guids() == [M1, M2]
+
+
+@pytest.mark.parametrize("offset", [0, 50_000])
+def test_an_unreplicated_move_of_an_unreadable_file_does_not_destroy_the_good_one(pair, monkeypatch, offset):
+    former, successor = pair
+    uid = former.append("INBOX", M2, queue_id="4Q", body=b"x" * 100_000)
+    former.sync(successor)
+    former.create("Archive")
+    former.move("INBOX", uid, "Archive")
+    former.observe()
+    give_bad_sector(monkeypatch, former.home.message("Archive", 1), offset)
+    syncing = successor.open("second").syncing(former)
+    syncing.scrub(lambda _size: None)
+    assert syncing.lost == []
+    for copy in pair:
+        assert (copy.guids("INBOX"), copy.guids("Archive")) == ([M1], [M2])
 
 
 def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeypatch):

@@ -195,7 +195,7 @@ class Refill:
             except Torn as torn:
                 # Among "copies" it is still being received, or its sender never got an OK.
                 if kind != "copies":
-                    print(f"<4>the copy of {name} on this node is damaged ({torn}); the other copy is used", flush=True)
+                    print(f"<4>the copy of {name} here is damaged ({torn}); only another can be replayed", flush=True)
                     self.finished_messages.add((queue, name))
             except Exception as error:  # one message must not block the others
                 result.deferred.append(f"{name} is deferred: {error!r}")

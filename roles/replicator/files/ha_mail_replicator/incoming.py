@@ -54,14 +54,16 @@ class Incoming:
                 disk.sync(f"{self.path(name)}.part")
                 os.replace(f"{self.path(name)}.part", self.path(name))
 
-    def link(self, source: str, row: Row) -> bool:
+    def link(self, source: str, row: Row, name: str = "") -> bool:
         """Use a local file instead of a transfer, if it is this message and undamaged."""
+        path = self.path(name or name_of(row))
         with contextlib.suppress(message.Damaged):
             found = message.read(source)
-            if (found.guid, found.checksum) == (row.guid, row.checksum):
+            # A name that was given identifies the file without a checksum.
+            if found.guid == row.guid and (found.checksum == row.checksum or (name and row.checksum is None)):
                 os.makedirs(self.directory, 0o700, exist_ok=True)
-                disk.remove(self.path(name_of(row)))
-                os.link(source, self.path(name_of(row)))
+                disk.remove(path)
+                os.link(source, path)
                 return True
         return False
 

@@ -22,11 +22,15 @@ class Damaged(Exception):
     """The file is missing, or is no complete message."""
 
 
+class ReadError(Damaged):
+    """The disk reports an error, which may be temporary."""
+
+
 class Message(NamedTuple):
     """What identifies a message file."""
 
     guid: str  # the same for all copies of a message
-    delivery: str  # "d:QUEUE-ID:RECIPIENT" if it came by LMTP, else empty
+    delivery: str  # "d:QUEUE-ID:+SUBADDRESS@" if it came by LMTP, else empty
     checksum: int | None  # CRC-32 of the message, without the metadata
 
 
@@ -34,8 +38,9 @@ def _delivery(head: bytes) -> str:
     recipient, queue_id = DELIVERED_TO.search(head), QUEUE_ID.search(re.split(rb"\r?\n\r?\n", head, maxsplit=1)[0])
     if not recipient or not queue_id:
         return ""
-    address = recipient[1].decode(errors="replace").strip().lower()
-    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:{address}"
+    # The rest of the address changes if the account is renamed before a replay. delivered-already reads these ids.
+    subaddress = recipient[1].decode(errors="replace").strip().lower().rpartition("@")[0].partition("+")[2]
+    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:+{subaddress}@"
 
 
 def creation_order(guid: str) -> int:
@@ -63,7 +68,7 @@ def read(path: str, checksum: bool = True) -> Message:
     except OSError as error:
         if error.errno != errno.EIO:  # a bad sector
             raise
-        raise Damaged("it cannot be read") from error
+        raise ReadError("it cannot be read") from error
     guid = re.search(rb"\nG([^\n]+)\n", metadata)
     if not metadata.startswith(METADATA_MAGIC) or b"\n\n" not in metadata or not guid:
         raise Damaged("it is truncated")

@@ -2,7 +2,7 @@
 
     .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
     .replication/kept/BATCH/u.UID          hard links to their files
-    .replication/removed/BATCH.unreadable  a batch of one file that could not be read
+    .replication/removed/BATCH.unreadable  a batch whose files could not be read
 """
 
 from __future__ import annotations
@@ -69,6 +69,18 @@ def entries(home: Home, only_folder: str = "") -> list[Kept]:
     return found
 
 
+def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: list[object] | None) -> None:
+    """Link a file that cannot be read into a batch of its own, from which a scrub can return it."""
+    uid = path.rpartition(".")[2]
+    directory = mailbox.home.removed_path(f"{folder}.{UNREADABLE}")
+    disk.make_directory(directory)
+    disk.write_json(f"{directory}/folder.json", {"folder": folder, "name": name, "messages": {uid: details}})
+    os.link(path, f"{directory}/u.{uid}")
+    disk.sync(directory)
+    log.error(f"{mailbox.name}: UID {uid} of {name!r} cannot be read for a salvage. Each scrub tries {directory} "
+              "again; otherwise restore a backup")
+
+
 def readable_entries(mailbox: Mailbox) -> list[Kept]:
     """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
     home, found = mailbox.home, []
@@ -77,28 +89,36 @@ def readable_entries(mailbox: Mailbox) -> list[Kept]:
         try:
             message.read(path)
             found.append(entry)
-        except message.Damaged as damage:
-            directory = home.removed_path(f"{entry.folder}.{UNREADABLE}")
-            disk.make_directory(directory)
-            details = {entry.uid: [entry.id, entry.flags, entry.keywords, entry.siblings]}
-            disk.write_json(f"{directory}/folder.json",
-                            {"folder": entry.folder, "name": entry.folder_name, "messages": details})
-            os.rename(path, f"{directory}/u.{entry.uid}")
-            log.error(f"{mailbox.name}: UID {entry.uid} of {entry.folder_name!r} cannot be salvaged: {damage}. Each "
-                      f"scrub tries {directory} again; otherwise restore a backup")
+        except message.Damaged:
+            details = [entry.id, entry.flags, entry.keywords, entry.siblings]
+            _set_aside(mailbox, entry.folder, entry.folder_name, path, details)
+            disk.remove(path)
     return found
 
 
-def retry_unreadable(home: Home) -> None:
-    """Put back the files that were set aside and can be read again."""
+def retry_unreadable(mailbox: Mailbox) -> list[str]:
+    """Put back the batches that can be read again. Return the ids of the others' messages that the mailbox lacks."""
+    home, catalog, absent = mailbox.home, mailbox.catalog, []
     for name in disk.names(f"{home.state}/removed"):
         batch, _, kind = name.rpartition(".")
         directory = f"{home.state}/removed/{name}"
-        if kind == UNREADABLE and (files := list(filter(MESSAGE_FILE.fullmatch, disk.names(directory)))):
-            with contextlib.suppress(message.Damaged):
-                message.read(f"{directory}/{files[0]}")
-                disk.make_directory(f"{home.state}/kept")
-                os.rename(directory, f"{home.state}/kept/{batch}")
+        if kind != UNREADABLE:
+            continue
+        about, is_readable = disk.read_json(f"{directory}/folder.json") or {}, False
+        for file in filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory))):
+            try:
+                message.read(f"{directory}/{file[0]}")
+                is_readable = True
+            except message.Damaged:
+                identity = (about.get("messages", {}).get(file[1]) or [f"{about.get('folder')}.{file[1]}"])[0]
+                # A key ends with the GUID, which a message from a backup has too.
+                if not catalog.has_tombstone(identity) and not catalog.rows("id = ? OR guid = ?", identity,
+                                                                            identity.rpartition(".")[2]):
+                    absent.append(identity)
+        if is_readable:
+            disk.make_directory(f"{home.state}/kept")
+            os.rename(directory, f"{home.state}/kept/{batch}")
+    return absent
 
 
 def _id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
@@ -121,17 +141,27 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
         state = index.read(home.folder(folder_name))
     except index.Unreadable:
         state = index.Index()
+    name = folder_name
+    if name.startswith(MOVING_PREFIX):
+        name = mailbox.catalog.registers().get(FOLDER + folder, Register(None, 0)).value or "INBOX"
+
+    def details_of(row: Row) -> list[object]:
+        twins = mailbox.catalog.rows("guid = ? AND +folder = ? AND uid <> ?", row.guid, folder, row.uid)
+        return [row.id, state.flags.get(row.uid, 0), state.keywords_of(row.uid), [twin.uid for twin in twins]]
+
     already = {entry.row.key for entry in entries(home, folder)}
     details, deliveries = {}, set()
     for uid in uids:
-        path = home.message(folder_name, uid)
+        path, row = home.message(folder_name, uid), mailbox.catalog.row(folder, uid)
         try:
             found = message.read(path, checksum=False)
+        except message.ReadError:
+            _set_aside(mailbox, folder, name, path, details_of(row) if row else None)
+            continue
         except message.Damaged:
             with contextlib.suppress(FileNotFoundError):
                 os.link(path, home.removed_path(f"damaged.u.{uid}"))
             continue
-        row = mailbox.catalog.row(folder, uid)
         if not row or row.guid != found.guid:
             row = Row(folder, uid, found.guid, "", None)
             # Two files of one delivery are two messages, so only one of them gets its id.
@@ -139,16 +169,12 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
             row = row._replace(id=arriving.get("ids", {}).get(row.key) or _id_of_unlisted(mailbox, row, delivery))
             deliveries.add(found.delivery)
         if row.key not in already:
-            twins = mailbox.catalog.rows("guid = ? AND +folder = ? AND uid <> ?", row.guid, folder, uid)
-            details[uid] = [row.id, state.flags.get(uid, 0), state.keywords_of(uid), [twin.uid for twin in twins]]
+            details[uid] = details_of(row)
     if not details:
         return
     batch = f"{time.time_ns()}.{folder}"
     directory = f"{home.state}/kept/{batch}"
     disk.make_directory(directory)
-    name = folder_name
-    if name.startswith(MOVING_PREFIX):
-        name = mailbox.catalog.registers().get(FOLDER + folder, Register(None, 0)).value or "INBOX"
     disk.write_json(f"{directory}/folder.json", {"folder": folder, "name": name, "messages": details})
     for uid in details:
         os.link(home.message(folder_name, uid), path_of(home, batch, uid))
@@ -195,7 +221,7 @@ def release(mailbox: Mailbox) -> int:
     for batch in set(disk.names(f"{home.state}/kept")) - {batch for batch, _uid in remaining}:
         directory = f"{home.state}/kept/{batch}"
         if any(map(MESSAGE_FILE.fullmatch, disk.names(directory))):
-            os.rename(directory, home.removed_path("damaged"))
+            os.rename(directory, home.removed_path(f"{batch.partition('.')[2] or UNKNOWN_FOLDER}.{UNREADABLE}"))
         else:
             shutil.rmtree(directory)
     return len(remaining)

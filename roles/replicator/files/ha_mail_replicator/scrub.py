@@ -19,10 +19,10 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
     """Check the files that follow ``(folder GUID, UID)``. Needs the lock.
 
     :returns: as such pairs the ``damaged`` files, those of them that are readable but ``changed``, and those whose
-        checksum was ``completed``; the ``bytes`` read; and ``last``, to continue from, or None at the end
+        checksum was ``completed``; the ids of ``unreadable`` messages that await a salvage; the ``bytes`` read; and
+        ``last``, to continue from, or None at the end
     """
-    if not after[0]:
-        quarantine.retry_unreadable(mailbox.home)
+    unreadable = [] if after[0] else quarantine.retry_unreadable(mailbox)
     catalog, size, last = mailbox.catalog, 0, None
     names = {guid: folder.name for guid, folder in catalog.folders().items()}
     damaged, changed, completed = [], [], []
@@ -45,7 +45,7 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
         with catalog.transaction():
             catalog.add(completed)
     return {"damaged": damaged + changed, "changed": changed, "completed": [row[:2] for row in completed],
-            "bytes": size, "last": last}
+            "unreadable": unreadable, "bytes": size, "last": last}
 
 
 def purge(mailbox: Mailbox, before: float) -> None:

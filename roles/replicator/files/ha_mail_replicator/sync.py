@@ -19,7 +19,7 @@ from ha_mail_replicator.catalog import Register, Row
 from ha_mail_replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail_replicator.index import Position
 from ha_mail_replicator.mailbox import Mailbox
-from ha_mail_replicator.observe import FILE, Authority, Busy, observe
+from ha_mail_replicator.observe import FILE, FOLDER, Authority, Busy, observe
 from ha_mail_replicator.quarantine import Kept
 from ha_mail_replicator.replica import Arguments, Reply, rows_digest, tombstones_digest
 from ha_mail_replicator.salvage import LOST_AT, Editor
@@ -106,11 +106,13 @@ class Sync:
         self.run(compare=True)
         after: Any = ("", 0)
         unproven: set[Place] = set()
+        unreadable: set[str] = set()
         while after:
             with self._locked():
                 step = scrub.verify(self.mailbox, after, fill_checksums=True)
             self.damaged_here |= set(step["damaged"])
             unproven |= set(step["completed"])
+            unreadable |= set(step["unreadable"])
             after = step["last"]
             pause(step["bytes"])
         self.run()
@@ -118,6 +120,7 @@ class Sync:
         while after:
             step = self.call("verify", {"after": after}, [])[0]
             self.damaged_there |= set(map(tuple, step["damaged"]))
+            unreadable |= set(step.get("unreadable", ()))  # an older peer does not report them
             for folder, uid in unproven.intersection(map(tuple, step["changed"])):
                 log.error(f"{self.mailbox.name}: UID {uid} of the folder {folder} differs on {self.peer}, and has no "
                           "older checksum. The version here stays; the other one goes to .replication/removed there")
@@ -126,6 +129,7 @@ class Sync:
             pause(step["bytes"])
         self.deep = True
         self.run(compare=True)
+        self.lost += sorted(unreadable.difference(self.lost))
 
     @contextlib.contextmanager
     def _locked(self, full: bool = False) -> Iterator[None]:
@@ -249,15 +253,19 @@ class Sync:
                         collisions.add(folder)
                     if ours.get(row.uid) != row.guid and not catalog.is_deleted(row):
                         extra.setdefault(folder, []).append(row.uid)
+        registers = {key: Register(*value) for key, value in remote.summary["registers"].items()}
         listed = self.call("kept", {"add": extra}, [])[0] if extra or remote.summary["kept"] else []
         with self._locked():
             kept = [Kept(*entry) for entry in listed]
+            readable = {entry.row.key for entry in kept}
+            unreadable = [row for folder, uids in extra.items() for uid in uids
+                          if (row := remote.rows[folder][uid]).key not in readable]
+            kept += [entry for row in unreadable if (entry := self._substitute(row, remote, registers))]
             entries = Editor(self.mailbox, self.host.end_sessions).wanted(kept)
-            self._note_unreadable([remote.rows[folder][uid] for folder, uids in extra.items() for uid in uids], kept)
         entries = [entry for entry in entries if entry.id not in (remote.tombstones or {})]
         for entry in entries:
-            self._fetch(entry.row, {"batch": entry.batch})
-        registers = {key: Register(*value) for key, value in remote.summary["registers"].items()}
+            if entry.batch:
+                self._fetch(entry.row, {"batch": entry.batch})
         with self._locked():
             editor, catalog = Editor(self.mailbox, self.host.end_sessions), self.mailbox.catalog
             for folder in editor.names().keys() & remote.summary["folders"].keys():
@@ -265,6 +273,9 @@ class Sync:
             editor.adopt_folders(registers)
             self.salvaged += editor.salvage(entries, lambda entry: self.incoming.path(entry.row.key))
             unknown = {name: at for name, at in (remote.tombstones or {}).items() if not catalog.has_tombstone(name)}
+            # A replay that is under way has not seen these tombstones, and would store its message after them.
+            if any(name.startswith(message.DELIVERY_PREFIX) for name in unknown):
+                editor.exclude_sessions()
             if unknown:
                 with catalog.transaction():
                     catalog.add_tombstones(unknown)
@@ -273,11 +284,22 @@ class Sync:
             editor.adopt_folders(registers)
             editor.adopt_files(registers, remote.files)
 
-    def _note_unreadable(self, asked: list[Row], kept: list[Kept]) -> None:
-        """Count as lost what only the other copy has, and cannot read."""
-        readable = {entry.row.key for entry in kept}
-        self.lost += [row.id for row in asked if row.key not in readable
-                      and not self.mailbox.catalog.rows("id = ? OR guid = ?", row.id, row.guid)]
+    def _substitute(self, row: Row, remote: Remote, registers: dict[str, Register]) -> Kept | None:
+        """Use our file of a message that the other copy cannot read; without one the message is lost.
+
+        If the user moved the message there, the tombstone of that MOVE is about to remove our file.
+        """
+        catalog = self.mailbox.catalog
+        folders = catalog.folders()
+        for ours in catalog.rows("guid = ?", row.guid):
+            name = folders[ours.folder].name
+            if self.incoming.link(self.home.message(name, ours.uid), ours, row.key):
+                name = registers.get(FOLDER + row.folder, Register(None, 0)).value or name
+                siblings = [one.uid for one in remote.rows[row.folder].values() if one.guid == row.guid and one != row]
+                return Kept("", name, row.folder, row.uid, row.guid, row.id, 0, [], siblings)
+        if not catalog.rows("id = ?", row.id):
+            self.lost.append(row.id)
+        return None
 
     def _send(self, remote: Remote | None) -> bool:
         """Send the changes; False if the copies have to be compared."""
