@@ -15,8 +15,8 @@ from ha_mail_replicator.sync import Host, Sync
 NAME = "example.org/anna"
 
 
-def message_file(guid, queue_id="", body=b"text"):
-    head = (f"Return-Path: <a@example.net>\nDelivered-To: Anna@example.org\nReceived: from client\n"
+def message_file(guid, queue_id="", body=b"text", recipient="Anna@example.org", marks=""):
+    head = (f"Return-Path: <a@example.net>\nDelivered-To: {recipient}\n{marks}Received: from client\n"
             f"\tby mail1.example.org (Postfix) with ESMTP id {queue_id}\n") if queue_id else ""
     text = f"{head}Subject: {guid}\n\n".encode() + body
     return b"2 M1e C1\n\x01\x02N          %016X\n" % len(text) + text + f"\n\x01\x03\nR1\nG{guid}\n\n".encode()

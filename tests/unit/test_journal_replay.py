@@ -10,6 +10,7 @@ import socketserver
 import threading
 import time
 import types
+from unittest import mock
 
 import pytest
 from ha_mail import Problem
@@ -34,6 +35,7 @@ from ha_mail_journal.peers import Copies, Peer
 from ha_mail_journal.queue_file import Message, Recipient
 from ha_mail_journal.replay_requests import Request
 from ha_mail_journal.storing import Storing
+from ha_mail_replicator import message as message_files
 from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
 
 ANNA, BEN, NAME = "anna@a.test", "ben@a.test", "4dAAAAAA"
@@ -272,6 +274,16 @@ def test_odd_senders_are_delivered(tmp_path, sender, expected):
         Storing(server.server_address)(NAME, message, Recipient(ANNA, ""), Target(ANNA, "a.test/anna", "seat01"))
         server.shutdown()
     assert senders == expected
+
+
+@pytest.mark.parametrize("address", [ANNA, "renamed@a.test"])
+def test_the_replicator_gives_a_replay_the_id_of_its_original(monkeypatch, address):
+    dovecot = mock.Mock(**{"getreply.return_value": (250, b""), "data.return_value": (250, b"")})
+    monkeypatch.setattr("smtplib.LMTP", lambda *_arguments, **_options: dovecot)
+    message = Message("", (), b"Received: from client\r\n\tby mail1 (Postfix) with ESMTP id 4Q\r\n\r\n")
+    Storing("socket")("4Q", message, Recipient(ANNA, "alias@a.test"), Target(address, "a.test/anna", "seat01"))
+    stored = f"Return-Path: <>\nDelivered-To: {address}\n".encode() + dovecot.data.call_args.args[0]
+    assert message_files._delivery(stored) == f"d:4Q:{ANNA}"
 
 
 @pytest.mark.parametrize("done", [[], [ANNA]], ids=["nobody", "one recipient"])

@@ -186,7 +186,7 @@ def test_a_replayed_delivery_and_its_original_are_one_message(pair, purged):
         successor.expunge("INBOX", uid)
     successor.sync(former)
     assert former.guids() == successor.guids() == ([M1] if purged else [M1, M3])
-    assert successor.mailbox.catalog.has_tombstone("d:4Q:+@") == purged
+    assert successor.mailbox.catalog.has_tombstone("d:4Q:anna@example.org") == purged
 
 
 @pytest.mark.parametrize("action", ["kept", "moved", "expunged"])
@@ -215,15 +215,16 @@ def test_a_replay_that_is_under_way_during_the_salvage_is_not_doubled(pair, acti
     assert successor.guids("Archive") == ([M2] if action == "moved" else [])
 
 
-@pytest.mark.parametrize("address, expected", [(b"Anne@", [M1, M3]), (b"An+a@", [M1, M2, M3])])
-def test_a_delivery_is_known_by_its_subaddress_so_that_a_rename_does_not_double_it(pair, address, expected):
+@pytest.mark.parametrize("is_replay", [True, False], ids=["replay after a rename", "another recipient's copy"])
+def test_a_delivery_to_another_address_is_the_same_message_only_if_a_replay_says_so(pair, is_replay):
     former, successor = pair
     former.append("INBOX", M2, queue_id="4Q")
     successor.open("second")
-    replay = message_file(M3, "4Q").replace(b"Anna@", address)
-    successor._add("INBOX", lambda path: pathlib.Path(path).write_bytes(replay))
+    marks = "X-HA-Mail-Repeated-For: example.org/anna\nX-HA-Mail-Accepted-For: anna@example.org\n" if is_replay else ""
+    content = message_file(M3, "4Q", recipient="anne@example.org", marks=marks)
+    successor._add("INBOX", lambda path: pathlib.Path(path).write_bytes(content))
     successor.sync(former)
-    assert successor.guids() == expected
+    assert successor.guids() == ([M1, M3] if is_replay else [M1, M2, M3])
 
 
 def test_copies_of_the_previous_release_are_united_even_if_a_uid_names_two_messages(tmp_path):
@@ -375,7 +376,7 @@ def test_every_scrub_reports_a_message_that_cannot_be_salvaged_until_it_can_be_r
 @pytest.mark.parametrize("offset", [0, 50_000])
 def test_an_unreplicated_move_of_an_unreadable_file_does_not_destroy_the_good_one(pair, monkeypatch, offset):
     former, successor = pair
-    uid = former.append("INBOX", M2, queue_id="4Q", body=b"x" * 100_000)
+    uid = former.append("INBOX", M2, queue_id="4Q", flags=10, keywords=["k"], body=b"x" * 100_000)
     former.sync(successor)
     former.create("Archive")
     former.move("INBOX", uid, "Archive")
@@ -386,6 +387,19 @@ def test_an_unreplicated_move_of_an_unreadable_file_does_not_destroy_the_good_on
     assert syncing.lost == []
     for copy in pair:
         assert (copy.guids("INBOX"), copy.guids("Archive")) == ([M1], [M2])
+        state = index.read(copy.home.folder("Archive"))
+        assert [(flags, state.keywords_of(uid)) for uid, flags in state.flags.items()] == [(10, ["k"])]
+
+
+def test_a_delivery_that_becomes_readable_after_its_replay_is_not_doubled(pair, monkeypatch):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q"))
+    successor.open("second").append("INBOX", M3, queue_id="4Q")
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        successor.sync(former, True)
+    successor.syncing(former).scrub(lambda _size: None)
+    assert successor.guids() == [M1, M3]
 
 
 def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeypatch):

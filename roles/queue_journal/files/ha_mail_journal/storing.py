@@ -53,6 +53,8 @@ class Storing:
             raise Problem("not tried, because this mailbox or its seat did not answer before. "
                           "Try again when check-health.yml finds all seats served.")
         marks = f"X-HA-Mail-Repeated: {name}\r\nX-HA-Mail-Repeated-For: {target.mailbox}\r\n"
+        if recipient.address.lower() != target.address.lower():
+            marks += f"X-HA-Mail-Accepted-For: {recipient.address}\r\n"  # by which the replicator knows the original
         marks += f"X-Original-To: {recipient.original}\r\n" if recipient.original else ""
         try:
             dovecot = smtplib.LMTP(self.dovecot, local_hostname="localhost", timeout=TIMEOUT_SECONDS)

@@ -14,6 +14,8 @@ METADATA_MAGIC = b"\n\x01\x03\n"
 DELIVERED_TO = re.compile(rb"\AReturn-Path:[^\n]*\nDelivered-To: *([^\r\n]+)")
 QUEUE_ID = re.compile(rb"^[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)|"
                       rb"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)", re.MULTILINE)
+# A replay to an account that was renamed names the address of the original, so that both have one id.
+ACCEPTED_FOR = re.compile(rb"^X-HA-Mail-Repeated-For:[^\n]*\nX-HA-Mail-Accepted-For: *([^\r\n]+)", re.MULTILINE)
 DELIVERY_PREFIX = "d:"
 HEAD_BYTES, CHUNK_BYTES = 8192, 1 << 18
 
@@ -30,17 +32,18 @@ class Message(NamedTuple):
     """What identifies a message file."""
 
     guid: str  # the same for all copies of a message
-    delivery: str  # "d:QUEUE-ID:+SUBADDRESS@" if it came by LMTP, else empty
+    delivery: str  # "d:QUEUE-ID:RECIPIENT" if it came by LMTP, else empty
     checksum: int | None  # CRC-32 of the message, without the metadata
 
 
 def _delivery(head: bytes) -> str:
-    recipient, queue_id = DELIVERED_TO.search(head), QUEUE_ID.search(re.split(rb"\r?\n\r?\n", head, maxsplit=1)[0])
+    headers = re.split(rb"\r?\n\r?\n", head, maxsplit=1)[0]
+    recipient, queue_id = DELIVERED_TO.search(head), QUEUE_ID.search(headers)
     if not recipient or not queue_id:
         return ""
-    # The rest of the address changes if the account is renamed before a replay. delivered-already reads these ids.
-    subaddress = recipient[1].decode(errors="replace").strip().lower().rpartition("@")[0].partition("+")[2]
-    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:+{subaddress}@"
+    recipient = ACCEPTED_FOR.search(headers, 0, queue_id.start()) or recipient
+    address = recipient[1].decode(errors="replace").strip().lower()
+    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:{address}"
 
 
 def creation_order(guid: str) -> int:

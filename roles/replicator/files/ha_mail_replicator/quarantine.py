@@ -105,17 +105,21 @@ def retry_unreadable(mailbox: Mailbox) -> list[str]:
         if kind != UNREADABLE:
             continue
         about, is_readable = disk.read_json(f"{directory}/folder.json") or {}, False
+        folder, details = about.get("folder", UNKNOWN_FOLDER), about.setdefault("messages", {})
         for file in filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory))):
             try:
-                message.read(f"{directory}/{file[0]}")
+                found = message.read(f"{directory}/{file[0]}")
+                row = Row(folder, int(file[1]), found.guid, "", None)
+                details[file[1]] = details.get(file[1]) or [_id_of_unlisted(mailbox, row, found.delivery), 0, [], []]
                 is_readable = True
             except message.Damaged:
-                identity = (about.get("messages", {}).get(file[1]) or [f"{about.get('folder')}.{file[1]}"])[0]
+                identity = (details.get(file[1]) or [f"{folder}.{file[1]}"])[0]
                 # A key ends with the GUID, which a message from a backup has too.
                 if not catalog.has_tombstone(identity) and not catalog.rows("id = ? OR guid = ?", identity,
                                                                             identity.rpartition(".")[2]):
                     absent.append(identity)
         if is_readable:
+            disk.write_json(f"{directory}/folder.json", about)
             disk.make_directory(f"{home.state}/kept")
             os.rename(directory, f"{home.state}/kept/{batch}")
     return absent

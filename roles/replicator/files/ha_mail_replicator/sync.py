@@ -294,9 +294,11 @@ class Sync:
         for ours in catalog.rows("guid = ?", row.guid):
             name = folders[ours.folder].name
             if self.incoming.link(self.home.message(name, ours.uid), ours, row.key):
+                state = index.read(self.home.folder(name))
                 name = registers.get(FOLDER + row.folder, Register(None, 0)).value or name
                 siblings = [one.uid for one in remote.rows[row.folder].values() if one.guid == row.guid and one != row]
-                return Kept("", name, row.folder, row.uid, row.guid, row.id, 0, [], siblings)
+                return Kept("", name, row.folder, row.uid, row.guid, row.id, state.flags.get(ours.uid, 0),
+                            state.keywords_of(ours.uid), siblings)
         if not catalog.rows("id = ?", row.id):
             self.lost.append(row.id)
         return None
