@@ -110,13 +110,14 @@ def mark_mail_disk(node: Node) -> None:
 def fill(node: Node, disk: str) -> None:
     """Leave no free block on a disk."""
     with opened(node, disk):
-        node.run("sh", "-c", """for spare in 16 1 0; do
+        said = node.run("sh", "-c", """for spare in 16 1 0; do
                 fallocate -l $(($(stat -f -c '%a * %S' "$0") - spare * 1048576)) "$0/torture-filler-$spare"
             done
-            dd if=/dev/zero of="$0/torture-filler-rest" bs=4k count=8192""", MOUNT_POINTS[disk], check=False)
-    free = int(node.run("stat", "-f", "-c", "%a", MOUNT_POINTS[disk]))
-    if free > 256:
-        raise LabError(f"the {disk} disk of {node.name} still has {free} free blocks, expected it full")
+            LC_ALL=C dd if=/dev/zero of="$0/torture-filler-rest" bs=4k count=32768 2>&1""",
+                        MOUNT_POINTS[disk], check=False)
+    # The free blocks prove nothing afterwards, because the node releases a part of its reserve at once.
+    if "No space left on device" not in said:
+        raise LabError(f"the {disk} disk of {node.name} was not filled; dd says: {said}")
 
 
 def free(node: Node) -> None:

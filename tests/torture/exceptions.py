@@ -8,6 +8,8 @@ Record = dict[str, Any]
 
 # Flags are replicated after their OK, within a fraction of this time.
 ASYNC_SECONDS = 2
+# "Recently deleted" is trimmed within this time after a deletion.
+TRIM_SECONDS = 10
 PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
@@ -56,7 +58,7 @@ class Window:
 
 
 class Exceptions:
-    """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens or
+    """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk or
     snapshot) and `redundant` (time)."""
 
     def __init__(self, events: list[Record]) -> None:
@@ -98,6 +100,11 @@ class Exceptions:
                    and operation["owner"] in fault["owners"] and operation["begin"] <= fault["done"]
                    for window in self.windows if window.overlaps(operation)
                    for position, fault in enumerate(window.faults))
+
+    def trims_deleted_mail(self, deletion: Record) -> bool:
+        """Whether a deletion may have freed space on a full mail disk, at the cost of "Recently deleted"."""
+        return any(fault.get("disk") == "mail" and deletion["owner"] in fault["owners"]
+                   for window in self.windows if window.overlaps(deletion, TRIM_SECONDS) for fault in window.faults)
 
     def file_removed(self, operation: Record, token: str) -> bool:
         """Whether a file of this message was removed in the window of this operation."""

@@ -182,8 +182,8 @@ class DiskFull(Injector):
     """The mail disk, or less often the queue disk, has no free block."""
 
     def inject(self) -> None:
-        self.details["text"] = self.rng.choice(["mail", "mail", "queue"])
-        disks.fill(self.node, self.details["text"])
+        self.details["text"] = self.details["disk"] = self.rng.choice(["mail", "mail", "queue"])
+        disks.fill(self.node, self.details["disk"])
 
     def heal(self) -> None:
         disks.free(self.node)

@@ -141,6 +141,10 @@ class Model:
             kept = certain and token not in self.linked and not self.exceptions.diverged(operation)
             self._add(RECENTLY_DELETED, token, None, kept)
             self.least_anywhere[token] += kept
+            if self.exceptions.trims_deleted_mail(operation):
+                for deleted, instances in self.folder(RECENTLY_DELETED).items():
+                    self.least_anywhere[deleted] = max(0, self.least_anywhere[deleted] - instances.least)
+                    instances.least = 0
 
     def _add(self, folder: str, token: str, flags: Iterable[str] | None, certain: bool) -> None:
         instances = self.folder(folder).setdefault(token, Instances())

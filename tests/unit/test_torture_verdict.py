@@ -23,11 +23,11 @@ def view(folders, **settings):
             "subscribed": [], "scripts": {}, "active": None, **settings}
 
 
-def window(*kinds, degraded=False, tokens=()):
+def window(*kinds, degraded=False, tokens=(), disk=None):
     """Faults at 100, 110; fully redundant at 200."""
     return [{"event": "redundant", "time": 50},
             *({"event": "fault", "kind": kind, "time": 100 + 10 * number, "done": 101 + 10 * number, "owners": ["anna"],
-               "degraded": degraded, "tokens": tokens} for number, kind in enumerate(kinds)),
+               "degraded": degraded, "tokens": tokens, "disk": disk} for number, kind in enumerate(kinds)),
             {"event": "redundant", "time": 200}]
 
 
@@ -208,3 +208,11 @@ def test_a_command_may_be_refused_only_in_a_window(at, expected):
 
 def test_a_run_without_views_fails():
     assert verdict.judge([STORED], {}, [])[0].findings
+
+
+@pytest.mark.parametrize(("disk", "deleted_at", "inbox", "expected"), [
+    ("mail", 105, ["anna-3"], set()), ("mail", 105, [], {"lost"}), ("mail", 50, ["anna-3"], {"lost"}),
+    ("queue", 105, ["anna-3"], {"lost"})])
+def test_only_a_deletion_on_a_full_mail_disk_may_trim_recently_deleted(disk, deleted_at, inbox, expected):
+    history = [op("append", 1, M, N, "anna-3", to="INBOX"), EXPUNGED, op("expunge", deleted_at, N, folder="INBOX")]
+    assert kinds(history, view({"INBOX": inbox, DELETED: [N]}), window("disk-full", disk=disk)) == expected
