@@ -121,5 +121,6 @@ def fill(node: Node, disk: str) -> None:
 
 
 def free(node: Node) -> None:
-    """Undo `fill`."""
+    """Undo `fill`, and give the node up to five seconds to notice."""
     node.run("sh", "-c", "rm -f " + " ".join(f"{path}/torture-filler-*" for path in MOUNT_POINTS.values()))
+    node.run("sh", "-c", "for _ in $(seq 25); do [ -e /run/ha-mail-disk-full ] || break; sleep 0.2; done")

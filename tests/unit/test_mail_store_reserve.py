@@ -68,4 +68,4 @@ def test_dovecot_is_reloaded_once_for_each_change(program, tmp_path, monkeypatch
         assert commands == ["try-reload-or-restart", "kick"]
     assert flag.stat().st_mode & 0o777 == 0o644 and include.readlink() == pathlib.Path(program.DOVECOT_SETTINGS)
     program.announce("/srv/mail", False)
-    assert commands[2:] == ["try-reload-or-restart"] and not list(tmp_path.iterdir())
+    assert commands[2:] == ["try-reload-or-restart", "kick"] and not list(tmp_path.iterdir())
