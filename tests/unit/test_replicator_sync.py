@@ -411,6 +411,24 @@ def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeyp
     assert primary.open("second").guids() == [M1]
 
 
+def test_the_file_of_an_interrupted_expunge_is_removed_after_a_handover(pair):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2)
+    primary.sync(replica)
+    path = pathlib.Path(primary.home.message("INBOX", uid))
+    content = path.read_bytes()
+    primary.expunge("INBOX", uid)
+    path.write_bytes(content)
+    primary.sync(replica)
+    replica.open(primary.floor).append("INBOX", M3)
+    primary.requests.clear()
+    replica.requests.clear()
+    replica.sync(primary)
+    assert "describe" not in primary.requests + replica.requests
+    assert primary.guids() == replica.guids() == [M1, M3]
+    assert primary.home.uids("INBOX") == replica.home.uids("INBOX") == {1, 3}
+
+
 def test_a_script_with_a_long_name_can_be_deleted(pair):
     primary, replica = pair
     name = f"sieve/{'受' * 78}.sieve"

@@ -164,6 +164,9 @@ class Replica:
         if needed:
             return {"need": list(needed.values())}, []
 
+        if mailbox.served:
+            # A handover ends sessions that wait between recording an expunge and removing its file.
+            opening.set_strays_aside(mailbox, authority_of(mailbox))
         dropped = self._dropped(arguments, present, new, names)
         self._quarantine(dropped, arguments["tombstones"], names)
         self._announce(added, {guid: folder["name"] for guid, folder in wanted.items() if guid not in names})
