@@ -42,8 +42,10 @@ def remove_accounts(lab: Lab) -> None:
         node.run("postsuper", "-d", "-", stdin="".join(f"{entry['queue_id']}\n" for entry in queued(node)))
 
     def remove_stored(node: Node) -> None:
-        node.run("find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune",
-                 "-exec", "rm", "-rf", "{}", "+")
+        command = ["find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune",
+                   "-exec", "rm", "-rf", "{}", "+"]
+        # A session that is ending may still write into a mailbox.
+        wait_until(lambda: not node.failure_of(*command), 30, f"the mailboxes are removed on {node.name}")
         node.run("rm", "-rf", PROGRAMS)
         # Replay requests would wait for ever for the mailboxes of these copies.
         node.run("sh", "-c", f"grep -rlsZF .{PARENT_DOMAIN} /var/lib/ha-mail-queue-journal/*/ | xargs -0r rm -f")
