@@ -3,6 +3,7 @@
     .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
     .replication/kept/BATCH/u.UID          hard links to their files
     .replication/removed/BATCH.unreadable  a batch whose files could not be read
+    .replication/removed/INODE.u.UID.torn  a file that is no complete message, so that no other copy can be identified
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import re
 import shutil
 import time
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ha_mail_replicator import disk, index, log, message
 from ha_mail_replicator.catalog import ARRIVING, Register, Row
@@ -22,7 +23,7 @@ from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import FOLDER
 
 UNKNOWN_FOLDER = "0" * 32
-UNREADABLE = "unreadable"
+UNREADABLE, TORN = "unreadable", "torn"
 
 
 class Kept(NamedTuple):
@@ -96,9 +97,46 @@ def readable_entries(mailbox: Mailbox) -> list[Kept]:
     return found
 
 
+def _set_aside_id(about: dict[str, Any], uid: str) -> str:
+    details = about.get("messages", {}).get(uid)
+    return str(details[0]) if details else f"{about.get('folder', UNKNOWN_FOLDER)}.{uid}"
+
+
+def _is_present_or_deleted(mailbox: Mailbox, identity: str) -> bool:
+    # A key ends with the GUID, which a message from a backup has too.
+    return mailbox.catalog.has_tombstone(identity) or bool(
+        mailbox.catalog.rows("id = ? OR guid = ?", identity, identity.rpartition(".")[2]))
+
+
+def is_set_aside(name: str) -> bool:
+    """Whether an entry of removed/ may be the last copy of a message, so that its age does not justify a deletion."""
+    return name.endswith((f".{UNREADABLE}", f".{TORN}"))
+
+
+def release_unreadable(mailbox: Mailbox) -> None:
+    """Delete the unreadable files of messages that have a tombstone, or are in the mailbox in a readable file."""
+    home, catalog = mailbox.home, mailbox.catalog
+    names = {guid: folder.name for guid, folder in catalog.folders().items()}
+
+    def is_redundant(about: dict[str, Any], uid: str) -> bool:
+        identity = _set_aside_id(about, uid)
+        details = about.get("messages", {}).get(uid) or [identity, 0, [], []]
+        entry = Kept("", about.get("name", "INBOX"), about.get("folder", UNKNOWN_FOLDER), int(uid),
+                     identity.rpartition(".")[2], *details)
+        return catalog.has_tombstone(identity) or is_present(mailbox, entry, names)
+
+    for name in disk.names(f"{home.state}/removed"):
+        directory = f"{home.state}/removed/{name}"
+        if name.endswith(f".{UNREADABLE}"):
+            about = disk.read_json(f"{directory}/folder.json") or {}
+            files = filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory)))
+            if all(is_redundant(about, file[1]) for file in files):
+                shutil.rmtree(directory)
+
+
 def retry_unreadable(mailbox: Mailbox) -> list[str]:
     """Put back the batches that can be read again. Return the ids of the others' messages that the mailbox lacks."""
-    home, catalog, absent = mailbox.home, mailbox.catalog, []
+    home, absent = mailbox.home, []
     for name in disk.names(f"{home.state}/removed"):
         batch, _, kind = name.rpartition(".")
         directory = f"{home.state}/removed/{name}"
@@ -113,10 +151,7 @@ def retry_unreadable(mailbox: Mailbox) -> list[str]:
                 details[file[1]] = details.get(file[1]) or [_id_of_unlisted(mailbox, row, found.delivery), 0, [], []]
                 is_readable = True
             except message.Damaged:
-                identity = (details.get(file[1]) or [f"{folder}.{file[1]}"])[0]
-                # A key ends with the GUID, which a message from a backup has too.
-                if not catalog.has_tombstone(identity) and not catalog.rows("id = ? OR guid = ?", identity,
-                                                                            identity.rpartition(".")[2]):
+                if not _is_present_or_deleted(mailbox, identity := _set_aside_id(about, file[1])):
                     absent.append(identity)
         if is_readable:
             disk.write_json(f"{directory}/folder.json", about)
@@ -163,8 +198,11 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
             _set_aside(mailbox, folder, name, path, details_of(row) if row else None)
             continue
         except message.Damaged:
-            with contextlib.suppress(FileNotFoundError):
-                os.link(path, home.removed_path(f"damaged.u.{uid}"))
+            # Named by its inode, so that a repeated sync adds no second link.
+            with contextlib.suppress(FileNotFoundError, FileExistsError):
+                torn_name = f"{os.stat(path).st_ino}.u.{uid}.{TORN}"
+                disk.make_directory(f"{home.state}/removed")
+                os.link(path, f"{home.state}/removed/{torn_name}")
             continue
         if not row or row.guid != found.guid:
             row = Row(folder, uid, found.guid, "", None)

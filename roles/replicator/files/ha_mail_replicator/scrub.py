@@ -50,14 +50,22 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
 
 def purge(mailbox: Mailbox, before: float) -> None:
     """Forget tombstones and removed files from before a time. Only when every copy is in sync. Needs the lock."""
+    quarantine.release_unreadable(mailbox)  # first, because it needs the tombstones
     with mailbox.catalog.transaction():
         mailbox.catalog.purge(before)
-    expire(f"{mailbox.home.state}/removed", before)
-
-
-def expire(directory: str, before: float) -> None:
-    """Delete the entries of a directory whose names start with an earlier time, in nanoseconds."""
-    for name in disk.names(directory):
-        created, path = name.partition(".")[0], f"{directory}/{name}"
-        if created.isdecimal() and int(created) < before * 1e9:
+    for path in _created_before(f"{mailbox.home.state}/removed", before):
+        if not quarantine.is_set_aside(path):
             (shutil.rmtree if os.path.isdir(path) else os.unlink)(path)
+
+
+def _created_before(directory: str, before: float) -> list[str]:
+    """The entries of a directory whose names start with an earlier time, in nanoseconds."""
+    return [f"{directory}/{name}" for name in disk.names(directory)
+            if (created := name.partition(".")[0]).isdecimal() and int(created) < before * 1e9]
+
+
+def purge_retired(root: str, before: float) -> None:
+    """Delete the copies that were retired before a time, except those with a file that no holder could verify."""
+    for path in _created_before(f"{root}/.replication/retired", before):
+        if not any(map(quarantine.is_set_aside, disk.names(f"{path}/.replication/removed"))):
+            shutil.rmtree(path)

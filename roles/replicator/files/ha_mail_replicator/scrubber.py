@@ -82,6 +82,6 @@ def run(service: Service) -> None:
             except Exception as error:  # one bad mailbox must not stop the others
                 log.warning(f"{mailbox}: the scrub failed, and is repeated later: {type(error).__name__}: {error}")
         try:
-            scrub.expire(f"{service.settings.root}/.replication/retired", time.time() - scrub.RETENTION_SECONDS)
+            scrub.purge_retired(service.settings.root, time.time() - scrub.RETENTION_SECONDS)
         except OSError as error:
             log.warning(f"retired copies cannot be deleted: {error}")
