@@ -7,10 +7,9 @@ import os
 import pathlib
 import random
 import shutil
-import time
 
 import pytest
-from ha_mail_replicator import disk, index, observe, quarantine, scrub, sync
+from ha_mail_replicator import disk, index, observe, quarantine, sync
 from ha_mail_replicator.mailbox import sync_token
 from replicator_copies import Copy, message_file
 
@@ -390,56 +389,6 @@ def test_an_unreplicated_move_of_an_unreadable_file_does_not_destroy_the_good_on
         assert (copy.guids("INBOX"), copy.guids("Archive")) == ([M1], [M2])
         state = index.read(copy.home.folder("Archive"))
         assert [(flags, state.keywords_of(uid)) for uid, flags in state.flags.items()] == [(10, ["k"])]
-
-
-def set_aside(copy):
-    return [name for name in disk.names(f"{copy.home.state}/removed") if name.endswith((".unreadable", ".torn"))]
-
-
-@pytest.mark.parametrize("offset", [0, 50_000])
-def test_the_last_copy_of_a_message_does_not_expire_while_it_is_unreadable(pair, monkeypatch, offset):
-    former, successor = pair
-    path = former.home.message("INBOX", former.append("INBOX", M2, body=b"x" * 100_000))
-    former.observe()
-    with monkeypatch.context() as patch:
-        give_bad_sector(patch, path, offset)
-        successor.open("second").sync(former)
-        scrub.purge(former.mailbox, time.time() + 1)
-    successor.syncing(former).scrub(lambda _size: None)
-    assert former.guids() == successor.guids() == [M1, M2]
-
-
-@pytest.mark.parametrize("deleted", [False, True])
-def test_an_unreadable_file_is_deleted_once_its_message_was_replayed(pair, monkeypatch, deleted):
-    former, successor = pair
-    path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q"))
-    former.observe()
-    give_bad_sector(monkeypatch, path, 0)
-    successor.open("second").sync(former)
-    assert set_aside(former)
-    uid = successor.append("INBOX", M3, queue_id="4Q")
-    successor.observe()
-    if deleted:
-        successor.expunge("INBOX", uid)
-    successor.sync(former)
-    scrub.purge(former.mailbox, time.time() + 1)
-    assert not set_aside(former)
-
-
-def test_a_truncated_file_that_no_other_copy_has_does_not_expire(pair, tmp_path):
-    former, successor = pair
-    path = former.home.message("INBOX", former.append("INBOX", M2, body=b"x" * 1000))
-    former.observe()
-    os.truncate(path, 500)
-    successor.open("second").sync(former)
-    scrub.purge(former.mailbox, time.time() + 1)
-    assert [os.path.getsize(f"{former.home.state}/removed/{name}") for name in set_aside(former)] == [500]
-    retired = tmp_path / ".replication/retired"
-    retired.mkdir(parents=True)
-    os.rename(former.home.path, retired / "1.former")
-    os.rename(successor.home.path, retired / "1.successor")
-    scrub.purge_retired(str(tmp_path), time.time())
-    assert os.listdir(retired) == ["1.former"]
 
 
 def test_a_delivery_that_becomes_readable_after_its_replay_is_not_doubled(pair, monkeypatch):

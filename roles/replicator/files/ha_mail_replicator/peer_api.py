@@ -12,10 +12,11 @@ from typing import TYPE_CHECKING, Any
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
 
-from ha_mail_replicator import disk, forcing, log, moving, replica, scrubber, wire
+from ha_mail_replicator import disk, forcing, log, moving, opening, replica, scrubber, wire
 from ha_mail_replicator.home import Home
 from ha_mail_replicator.link import is_disk_trouble
 from ha_mail_replicator.mailbox import sync_token
+from ha_mail_replicator.observe import authority_of
 from ha_mail_replicator.quarantine import Kept
 
 if TYPE_CHECKING:
@@ -44,7 +45,13 @@ def _token(service: Service, sender: str, seat: str, name: str) -> str | None:
         with service.store.use(name) as mailbox, mailbox.locked(), contextlib.suppress(wire.Unavailable, wire.Failed):
             service.authorize(sender, name, seat, service.seats.states[seat].epoch)
             if sync_token(home, sender):
+                # A handover ends sessions that wait between recording an expunge and removing its file.
+                try:
+                    opening.set_strays_aside(mailbox, authority_of(mailbox))
+                except Exception:  # the sync of this one mailbox reports it
+                    return None
                 mailbox.set_served(False)
+        return sync_token(home, sender)
     return token
 
 

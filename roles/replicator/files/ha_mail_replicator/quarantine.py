@@ -3,7 +3,7 @@
     .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
     .replication/kept/BATCH/u.UID          hard links to their files
     .replication/removed/BATCH.unreadable  a batch whose files could not be read
-    .replication/removed/INODE.u.UID.torn  a file that is no complete message, so that no other copy can be identified
+    .replication/removed/u.UID.INODE.torn  a file that the catalog never had, and that is no complete message
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import re
 import shutil
 import time
 from collections.abc import Iterable
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ha_mail_replicator import disk, index, log, message
 from ha_mail_replicator.catalog import ARRIVING, Register, Row
@@ -82,6 +82,15 @@ def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: lis
               "again; otherwise restore a backup")
 
 
+def _set_torn_aside(home: Home, path: str) -> None:
+    directory = f"{home.state}/removed"
+    disk.make_directory(directory)
+    # Named by its inode, so that a repeated sync adds no second link.
+    with contextlib.suppress(FileExistsError):
+        os.link(path, f"{directory}/{os.path.basename(path)}.{os.stat(path).st_ino}.{TORN}")
+    disk.sync(directory)
+
+
 def readable_entries(mailbox: Mailbox) -> list[Kept]:
     """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
     home, found = mailbox.home, []
@@ -97,70 +106,7 @@ def readable_entries(mailbox: Mailbox) -> list[Kept]:
     return found
 
 
-def _set_aside_id(about: dict[str, Any], uid: str) -> str:
-    details = about.get("messages", {}).get(uid)
-    return str(details[0]) if details else f"{about.get('folder', UNKNOWN_FOLDER)}.{uid}"
-
-
-def _is_present_or_deleted(mailbox: Mailbox, identity: str) -> bool:
-    # A key ends with the GUID, which a message from a backup has too.
-    return mailbox.catalog.has_tombstone(identity) or bool(
-        mailbox.catalog.rows("id = ? OR guid = ?", identity, identity.rpartition(".")[2]))
-
-
-def is_set_aside(name: str) -> bool:
-    """Whether an entry of removed/ may be the last copy of a message, so that its age does not justify a deletion."""
-    return name.endswith((f".{UNREADABLE}", f".{TORN}"))
-
-
-def release_unreadable(mailbox: Mailbox) -> None:
-    """Delete the unreadable files of messages that have a tombstone, or are in the mailbox in a readable file."""
-    home, catalog = mailbox.home, mailbox.catalog
-    names = {guid: folder.name for guid, folder in catalog.folders().items()}
-
-    def is_redundant(about: dict[str, Any], uid: str) -> bool:
-        identity = _set_aside_id(about, uid)
-        details = about.get("messages", {}).get(uid) or [identity, 0, [], []]
-        entry = Kept("", about.get("name", "INBOX"), about.get("folder", UNKNOWN_FOLDER), int(uid),
-                     identity.rpartition(".")[2], *details)
-        return catalog.has_tombstone(identity) or is_present(mailbox, entry, names)
-
-    for name in disk.names(f"{home.state}/removed"):
-        directory = f"{home.state}/removed/{name}"
-        if name.endswith(f".{UNREADABLE}"):
-            about = disk.read_json(f"{directory}/folder.json") or {}
-            files = filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory)))
-            if all(is_redundant(about, file[1]) for file in files):
-                shutil.rmtree(directory)
-
-
-def retry_unreadable(mailbox: Mailbox) -> list[str]:
-    """Put back the batches that can be read again. Return the ids of the others' messages that the mailbox lacks."""
-    home, absent = mailbox.home, []
-    for name in disk.names(f"{home.state}/removed"):
-        batch, _, kind = name.rpartition(".")
-        directory = f"{home.state}/removed/{name}"
-        if kind != UNREADABLE:
-            continue
-        about, is_readable = disk.read_json(f"{directory}/folder.json") or {}, False
-        folder, details = about.get("folder", UNKNOWN_FOLDER), about.setdefault("messages", {})
-        for file in filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory))):
-            try:
-                found = message.read(f"{directory}/{file[0]}")
-                row = Row(folder, int(file[1]), found.guid, "", None)
-                details[file[1]] = details.get(file[1]) or [_id_of_unlisted(mailbox, row, found.delivery), 0, [], []]
-                is_readable = True
-            except message.Damaged:
-                if not _is_present_or_deleted(mailbox, identity := _set_aside_id(about, file[1])):
-                    absent.append(identity)
-        if is_readable:
-            disk.write_json(f"{directory}/folder.json", about)
-            disk.make_directory(f"{home.state}/kept")
-            os.rename(directory, f"{home.state}/kept/{batch}")
-    return absent
-
-
-def _id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
+def id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
     """A file that the catalog never had is the delivery itself only if no other copy of it is or was known."""
     catalog = mailbox.catalog
     query = "SELECT 1 FROM tombstones WHERE id LIKE ? LIMIT 1"
@@ -194,21 +140,17 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
         path, row = home.message(folder_name, uid), mailbox.catalog.row(folder, uid)
         try:
             found = message.read(path, checksum=False)
-        except message.ReadError:
-            _set_aside(mailbox, folder, name, path, details_of(row) if row else None)
-            continue
-        except message.Damaged:
-            # Named by its inode, so that a repeated sync adds no second link.
-            with contextlib.suppress(FileNotFoundError, FileExistsError):
-                torn_name = f"{os.stat(path).st_ino}.u.{uid}.{TORN}"
-                disk.make_directory(f"{home.state}/removed")
-                os.link(path, f"{home.state}/removed/{torn_name}")
+        except message.Damaged as error:
+            if os.path.exists(path) and (row or isinstance(error, message.ReadError)):
+                _set_aside(mailbox, folder, name, path, details_of(row) if row else None)
+            elif os.path.exists(path):
+                _set_torn_aside(home, path)
             continue
         if not row or row.guid != found.guid:
             row = Row(folder, uid, found.guid, "", None)
             # Two files of one delivery are two messages, so only one of them gets its id.
             delivery = "" if found.delivery in deliveries else found.delivery
-            row = row._replace(id=arriving.get("ids", {}).get(row.key) or _id_of_unlisted(mailbox, row, delivery))
+            row = row._replace(id=arriving.get("ids", {}).get(row.key) or id_of_unlisted(mailbox, row, delivery))
             deliveries.add(found.delivery)
         if row.key not in already:
             details[uid] = details_of(row)

@@ -6,7 +6,7 @@ import os
 import shutil
 from typing import Any
 
-from ha_mail_replicator import disk, message, quarantine
+from ha_mail_replicator import disk, message, set_aside
 from ha_mail_replicator.mailbox import Mailbox
 
 # One step holds the lock of the mailbox, so it has to stay well below the timeout of a waiting write.
@@ -22,7 +22,7 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
         checksum was ``completed``; the ids of ``unreadable`` messages that await a salvage; the ``bytes`` read; and
         ``last``, to continue from, or None at the end
     """
-    unreadable = [] if after[0] else quarantine.retry_unreadable(mailbox)
+    unreadable = [] if after[0] else set_aside.retry(mailbox)
     catalog, size, last = mailbox.catalog, 0, None
     names = {guid: folder.name for guid, folder in catalog.folders().items()}
     damaged, changed, completed = [], [], []
@@ -50,11 +50,11 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
 
 def purge(mailbox: Mailbox, before: float) -> None:
     """Forget tombstones and removed files from before a time. Only when every copy is in sync. Needs the lock."""
-    quarantine.release_unreadable(mailbox)  # first, because it needs the tombstones
+    set_aside.release(mailbox)  # first, because it needs the tombstones
     with mailbox.catalog.transaction():
         mailbox.catalog.purge(before)
     for path in _created_before(f"{mailbox.home.state}/removed", before):
-        if not quarantine.is_set_aside(path):
+        if not set_aside.may_be_last_copy(path):
             (shutil.rmtree if os.path.isdir(path) else os.unlink)(path)
 
 
@@ -67,5 +67,5 @@ def _created_before(directory: str, before: float) -> list[str]:
 def purge_retired(root: str, before: float) -> None:
     """Delete the copies that were retired before a time, except those with a file that no holder could verify."""
     for path in _created_before(f"{root}/.replication/retired", before):
-        if not any(map(quarantine.is_set_aside, disk.names(f"{path}/.replication/removed"))):
+        if not any(map(set_aside.may_be_last_copy, disk.names(f"{path}/.replication/removed"))):
             shutil.rmtree(path)

@@ -297,8 +297,10 @@ class Sync:
                 state = index.read(self.home.folder(name))
                 name = registers.get(FOLDER + row.folder, Register(None, 0)).value or name
                 siblings = [one.uid for one in remote.rows[row.folder].values() if one.guid == row.guid and one != row]
-                return Kept("", name, row.folder, row.uid, row.guid, row.id, state.flags.get(ours.uid, 0),
-                            state.keywords_of(ours.uid), siblings)
+                # The user marked our copy for deletion, which says nothing about the other one.
+                flags = state.flags.get(ours.uid, 0) & ~index.DELETED_FLAG
+                return Kept("", name, row.folder, row.uid, row.guid, row.id, flags, state.keywords_of(ours.uid),
+                            siblings)
         if not catalog.rows("id = ?", row.id):
             self.lost.append(row.id)
         return None

@@ -1,0 +1,179 @@
+"""Message files that cannot be read, and what the scrub and its purge do with them."""
+
+# ruff: noqa: F811  (the fixtures are imported)
+
+import os
+import pathlib
+import struct
+import time
+from unittest import mock
+
+import pytest
+from ha_mail_replicator import disk, index, index_writer, peer_api, scrub
+from replicator_copies import NAME
+from test_replicator_sync import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
+
+
+def full_scrub(primary, other, expire=False):
+    """As scrubber._scrub; with expire, as if 35 days had passed."""
+    syncing = primary.syncing(other)
+    syncing.scrub(lambda _size: None)
+    for copy in (other, primary):
+        scrub.purge(copy.mailbox, time.time() + 1 if expire else time.time() - scrub.RETENTION_SECONDS)
+    return syncing.lost
+
+
+def files_with(guid, *copies):
+    return [str(path) for copy in copies for path in pathlib.Path(copy.home.path).rglob("*u.*")
+            if path.is_file() and f"Subject: {guid}".encode() in path.read_bytes()]
+
+
+def set_aside(copy):
+    return [name for name in disk.names(f"{copy.home.state}/removed") if name.endswith((".unreadable", ".torn"))]
+
+
+@pytest.mark.parametrize("offset", [0, 50_000])
+def test_the_last_copy_of_a_message_does_not_expire_while_it_is_unreadable(pair, monkeypatch, offset):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, body=b"x" * 100_000))
+    former.observe()
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, offset)
+        successor.open("second").sync(former)
+        scrub.purge(former.mailbox, time.time() + 1)
+    successor.syncing(former).scrub(lambda _size: None)
+    assert former.guids() == successor.guids() == [M1, M2]
+
+
+@pytest.mark.parametrize("deleted", [False, True])
+def test_an_unreadable_file_is_deleted_once_its_message_was_replayed(pair, monkeypatch, deleted):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q"))
+    former.observe()
+    give_bad_sector(monkeypatch, path, 0)
+    successor.open("second").sync(former)
+    assert set_aside(former)
+    uid = successor.append("INBOX", M3, queue_id="4Q")
+    successor.observe()
+    if deleted:
+        successor.expunge("INBOX", uid)
+    successor.sync(former)
+    scrub.purge(former.mailbox, time.time() + 1)
+    assert not set_aside(former)
+
+
+@pytest.mark.parametrize("observed", [False, True])
+def test_a_truncated_file_that_no_other_copy_has_does_not_expire(pair, tmp_path, observed):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, body=b"x" * 1000))
+    if observed:
+        former.observe()
+    os.truncate(path, 500)
+    successor.open("second").sync(former)
+    full_scrub(successor, former, expire=True)
+    assert files_with(M2, former)
+    retired = tmp_path / ".replication/retired"
+    retired.mkdir(parents=True)
+    os.rename(former.home.path, retired / "1.former")
+    os.rename(successor.home.path, retired / "1.successor")
+    scrub.purge_retired(str(tmp_path), time.time())
+    assert os.listdir(retired) == ["1.former"]
+
+
+@pytest.mark.parametrize("damage", ["read error", "torn"])
+def test_the_last_copy_on_the_primary_does_not_expire(pair, monkeypatch, damage):
+    primary, replica = pair
+    path = primary.home.message("INBOX", primary.append("INBOX", M2, body=b"x" * 100_000))
+    primary.observe()
+    with monkeypatch.context() as patch:
+        if damage == "read error":
+            give_bad_sector(patch, path)
+        else:
+            os.truncate(path, 90_000)
+        primary.sync(replica)
+        assert full_scrub(primary, replica, expire=True)
+    assert files_with(M2, *pair)
+    if damage == "read error":
+        assert full_scrub(primary, replica) == []
+        assert primary.guids() == replica.guids() == [M1, M2]
+
+
+@pytest.mark.parametrize("inbox_deleted", [False, True])
+def test_the_second_sieve_file_of_a_delivery_returns(pair, monkeypatch, inbox_deleted):
+    former, successor = pair
+    former.create("Archive")
+    former.sync(successor)
+    former.append("INBOX", M2, queue_id="4Q")
+    path = former.home.message("Archive", former.append("Archive", M3, queue_id="4Q"))
+    successor.open("second")
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        successor.sync(former)
+        assert full_scrub(successor, former) and set_aside(former)
+    if inbox_deleted:
+        successor.expunge("INBOX", max(successor.contents()["INBOX"]))
+    assert full_scrub(successor, former) == []
+    assert successor.guids("Archive") == [M3]
+
+
+def test_a_substitute_does_not_inherit_deleted(pair, monkeypatch):
+    former, successor = pair
+    uid = former.append("INBOX", M2, body=b"x" * 100_000)
+    former.create("Archive")
+    former.sync(successor)
+    former.copy("INBOX", uid, "Archive")
+    former.observe()
+    give_bad_sector(monkeypatch, former.home.message("Archive", 1))
+    successor.open("second")
+    with index_writer.locked(successor.home.folder("INBOX")) as locked:  # STORE +FLAGS \Deleted on the source
+        locked.commit(index_writer._record(index.FLAG_UPDATE, struct.pack("<IIBB2x", uid, uid, 4, 0)))
+    successor.sync(former)
+    assert list(index.read(successor.home.folder("Archive")).flags.values()) == [0]
+
+
+@pytest.mark.parametrize("sweep", [False, True])
+def test_an_interrupted_expunge_is_removed_also_if_the_sweep_comes_first(pair, sweep):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2)
+    primary.sync(replica)
+    path = pathlib.Path(primary.home.message("INBOX", uid))
+    content = path.read_bytes()
+    primary.expunge("INBOX", uid)
+    path.write_bytes(content)
+    primary.sync(replica)
+    if sweep:
+        service = mock.MagicMock()
+        service.settings.root = primary.root
+        service.seats.states = {"seat01": mock.Mock()}
+        service.has_moved.return_value = False
+        service.store.use.return_value.__enter__.return_value = primary.mailbox
+        peer_api._token(service, replica.node, "seat01", NAME)
+        assert not primary.mailbox.served
+    replica.open(primary.floor).append("INBOX", M3)
+    replica.sync(primary)
+    assert primary.home.uids("INBOX") == {1, 3}
+
+
+def test_every_scrub_reports_a_torn_message_that_the_catalog_knew(pair):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q", body=b"x" * 1000))
+    former.observe()
+    os.truncate(path, 500)
+    successor.open("second").sync(former)
+    assert set_aside(former)
+    assert full_scrub(successor, former)
+
+
+def test_the_tombstone_of_a_move_whose_target_was_lost_does_not_delete_the_last_copy(pair, monkeypatch):
+    former, successor = pair
+    path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q"))
+    former.observe()
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        successor.open("second").sync(former)
+        uid = successor.append("INBOX", M3, queue_id="4Q")
+        successor.observe()
+        successor.move("INBOX", uid, "Archive")
+        os.unlink(successor.home.message("Archive", 1))
+        assert full_scrub(successor, former)
+    assert files_with(M2, *pair) + files_with(M3, *pair)
