@@ -4,6 +4,7 @@
 
 import os
 import pathlib
+import shutil
 import struct
 import time
 from unittest import mock
@@ -177,3 +178,75 @@ def test_the_tombstone_of_a_move_whose_target_was_lost_does_not_delete_the_last_
         os.unlink(successor.home.message("Archive", 1))
         assert full_scrub(successor, former)
     assert files_with(M2, *pair) + files_with(M3, *pair)
+
+
+@pytest.mark.parametrize("action", ["delete", "move"])
+@pytest.mark.parametrize("where", ["former", "primary"])
+def test_a_file_that_becomes_readable_does_not_revive_its_deleted_replay(pair, monkeypatch, action, where):
+    first, second = pair
+    path = first.home.message("INBOX", first.append("INBOX", M2, queue_id="4Q"))
+    primary, replica = (second.open("second"), first) if where == "former" else (first, second)
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        primary.sync(replica)
+        primary.sync(replica, compare=True)
+        uid = primary.append("INBOX", M3, queue_id="4Q")  # journal replay
+        primary.sync(replica)
+        if action == "delete":
+            primary.expunge("INBOX", uid)
+        else:
+            primary.move("INBOX", uid, "Archive")
+        primary.sync(replica)
+    full_scrub(primary, replica)
+    assert primary.guids() == ([M1] if action == "delete" else [M1, M3])
+
+
+def truncate_on_both(primary, replica, folder, uid):
+    for copy in (primary, replica):
+        os.truncate(copy.home.message(folder, uid), 100)
+    assert full_scrub(primary, replica)
+
+
+@pytest.mark.parametrize("case", ["control", "other folder, deleted", "same folder, deleted before a scrub", "sieve"])
+def test_a_restored_message_is_no_longer_reported_as_lost(pair, case):
+    primary, replica = pair
+    if case == "sieve":
+        primary.append("INBOX", "0" * 31 + "1", queue_id="4Q")
+    queue_id = "4Q" if case == "sieve" else ""
+    uid = primary.append("Work", M2, queue_id=queue_id)
+    primary.sync(replica)
+    truncate_on_both(primary, replica, "Work", uid)
+    folder = "Restored 2026/Work" if case.startswith("other") else "Work"
+    uid = primary.append(folder, M2, queue_id=queue_id)
+    os.utime(primary.home.message(folder, uid), (time.time() + 86400,) * 2)  # the restore is a day later
+    primary.sync(replica)
+    if case.startswith("other"):
+        assert full_scrub(primary, replica, expire=True) == []
+    if "deleted" in case:
+        primary.expunge(folder, uid)
+        primary.sync(replica)
+    full_scrub(primary, replica, expire=True)
+    assert full_scrub(primary, replica, expire=True) == []
+
+
+def test_an_unreadable_second_sieve_file_on_the_primary_does_not_expire(pair, monkeypatch):
+    primary, replica = pair
+    primary.append("INBOX", M3, queue_id="4Q")
+    path = primary.home.message("Work", primary.append("Work", M2, queue_id="4Q", body=b"x" * 100_000))
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path)
+        primary.sync(replica)
+        full_scrub(primary, replica, expire=True)
+    assert files_with(M2, primary, replica)
+
+
+def test_an_unreadable_stray_of_a_replicated_message_is_not_reported(pair, monkeypatch):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2)
+    path = replica.home.message("INBOX", uid)  # apply was cut between the link and the index
+    shutil.copyfile(primary.home.message("INBOX", uid), path)
+    give_bad_sector(monkeypatch, path, 0)
+    primary.sync(replica)
+    assert primary.guids() == replica.guids() == [M1, M2]
+    full_scrub(primary, replica, expire=True)
+    assert full_scrub(primary, replica, expire=True) == []

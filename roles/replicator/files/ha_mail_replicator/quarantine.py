@@ -70,12 +70,13 @@ def entries(home: Home, only_folder: str = "") -> list[Kept]:
     return found
 
 
-def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: list[object] | None) -> None:
+def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: list[object] | None, *, guid: str) -> None:
     """Link a file that cannot be read into a batch of its own, from which a scrub can return it."""
     uid = path.rpartition(".")[2]
     directory = mailbox.home.removed_path(f"{folder}.{UNREADABLE}")
     disk.make_directory(directory)
-    disk.write_json(f"{directory}/folder.json", {"folder": folder, "name": name, "messages": {uid: details}})
+    about = {"folder": folder, "name": name, "messages": {uid: details}, "guids": {uid: guid}}
+    disk.write_json(f"{directory}/folder.json", about)
     os.link(path, f"{directory}/u.{uid}")
     disk.sync(directory)
     log.error(f"{mailbox.name}: UID {uid} of {name!r} cannot be read for a salvage. Each scrub tries {directory} "
@@ -101,7 +102,7 @@ def readable_entries(mailbox: Mailbox) -> list[Kept]:
             found.append(entry)
         except message.Damaged:
             details = [entry.id, entry.flags, entry.keywords, entry.siblings]
-            _set_aside(mailbox, entry.folder, entry.folder_name, path, details)
+            _set_aside(mailbox, entry.folder, entry.folder_name, path, details, guid=entry.guid)
             disk.remove(path)
     return found
 
@@ -115,8 +116,11 @@ def id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
     return row.key if catalog.database.execute(query, (f"%.{row.guid}",)).fetchone() else delivery
 
 
-def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -> None:
-    """Link files of a folder into the quarantine, durably. The caller may remove the originals afterwards."""
+def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], verify: bool = False) -> None:
+    """Link files of a folder into the quarantine, durably. The caller may remove the originals afterwards.
+
+    :param verify: read each file to its end, and set it aside at once if that fails
+    """
     home, uids = mailbox.home, sorted(uids)
     if not uids:
         return
@@ -139,10 +143,10 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int]) -
     for uid in uids:
         path, row = home.message(folder_name, uid), mailbox.catalog.row(folder, uid)
         try:
-            found = message.read(path, checksum=False)
+            found = message.read(path, checksum=verify)
         except message.Damaged as error:
             if os.path.exists(path) and (row or isinstance(error, message.ReadError)):
-                _set_aside(mailbox, folder, name, path, details_of(row) if row else None)
+                _set_aside(mailbox, folder, name, path, details_of(row) if row else None, guid=row.guid if row else "")
             elif os.path.exists(path):
                 _set_torn_aside(home, path)
             continue

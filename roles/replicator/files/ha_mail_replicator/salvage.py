@@ -162,7 +162,7 @@ class Editor:
 
     def give_up(self, folder: str, uids: list[int]) -> None:
         """Take messages without a usable file out of the index, with no tombstone: a copy may still return them."""
-        quarantine.keep(self.mailbox, folder, self.names()[folder], uids)
+        quarantine.keep(self.mailbox, folder, self.names()[folder], uids, verify=True)
         with self.catalog.transaction():
             self.catalog.drop(Row(folder, uid, "", "", None) for uid in uids)
             self.catalog.set(LOST_AT, time.time())

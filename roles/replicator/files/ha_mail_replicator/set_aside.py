@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from typing import Any
 
@@ -9,18 +10,40 @@ from ha_mail_replicator import disk, message
 from ha_mail_replicator.catalog import Row
 from ha_mail_replicator.home import MESSAGE_FILE
 from ha_mail_replicator.mailbox import Mailbox
-from ha_mail_replicator.quarantine import TORN, UNKNOWN_FOLDER, UNREADABLE, Kept, id_of_unlisted, is_present
+from ha_mail_replicator.quarantine import TORN, UNKNOWN_FOLDER, UNREADABLE, id_of_unlisted
 
 
-def _set_aside_id(about: dict[str, Any], uid: str) -> str:
+def _id_and_guid(about: dict[str, Any], uid: str) -> tuple[str, str]:
+    """For a file that was never readable: ``FOLDER.UID``, and no GUID."""
     details = about.get("messages", {}).get(uid)
-    return str(details[0]) if details else f"{about.get('folder', UNKNOWN_FOLDER)}.{uid}"
+    identity = str(details[0]) if details else f"{about.get('folder', UNKNOWN_FOLDER)}.{uid}"
+    return identity, about.get("guids", {}).get(uid) or (identity.rpartition(".")[2] if details else "")
 
 
-def _is_present_or_deleted(mailbox: Mailbox, identity: str) -> bool:
-    # A key ends with the GUID, which a message from a backup has too.
-    return mailbox.catalog.has_tombstone(identity) or bool(
-        mailbox.catalog.rows("id = ? OR guid = ?", identity, identity.rpartition(".")[2]))
+def _has_tombstone_like(mailbox: Mailbox, pattern: str, earliest: int = 0, latest: int = 2**62) -> bool:
+    query = "SELECT 1 FROM tombstones WHERE id LIKE ? AND at BETWEEN ? AND ? LIMIT 1"
+    return mailbox.catalog.database.execute(query, (pattern, earliest, latest)).fetchone() is not None
+
+
+def _is_present_or_deleted(mailbox: Mailbox, batch: str, identity: str, guid: str) -> bool:
+    """A message from a backup has another id, and may be in another folder, but has the same GUID."""
+    catalog = mailbox.catalog
+    if catalog.has_tombstone(identity):
+        return True
+    # An earlier tombstone with the GUID is that of a MOVE, or of another copy.
+    if guid and _has_tombstone_like(mailbox, f"%.{guid}", int(batch.partition(".")[0]) // 10**9):
+        return True
+    names = {folder_guid: folder.name for folder_guid, folder in catalog.folders().items()}
+    for row in catalog.rows("id = ? OR guid = ?", identity, guid):
+        with contextlib.suppress(KeyError, message.Damaged):
+            if row.checksum in (None, message.read(mailbox.home.message(names[row.folder], row.uid)).checksum):
+                return True
+    return False
+
+
+def _is_replaced(mailbox: Mailbox, folder: str, uid: int) -> bool:
+    """Whether the primary has sent a message under this UID. Probably the same one, but that justifies no deletion."""
+    return bool(mailbox.catalog.row(folder, uid)) or _has_tombstone_like(mailbox, f"{folder}.{uid}.%")
 
 
 def may_be_last_copy(name: str) -> bool:
@@ -30,22 +53,13 @@ def may_be_last_copy(name: str) -> bool:
 
 def release(mailbox: Mailbox) -> None:
     """Let the unreadable files of messages expire that have a tombstone, or are in the mailbox in a readable file."""
-    home, catalog = mailbox.home, mailbox.catalog
-    names = {guid: folder.name for guid, folder in catalog.folders().items()}
-
-    def is_redundant(about: dict[str, Any], uid: str) -> bool:
-        identity = _set_aside_id(about, uid)
-        details = about.get("messages", {}).get(uid) or [identity, 0, [], []]
-        entry = Kept("", about.get("name", "INBOX"), about.get("folder", UNKNOWN_FOLDER), int(uid),
-                     identity.rpartition(".")[2], *details)
-        return catalog.has_tombstone(identity) or is_present(mailbox, entry, names)
-
+    home = mailbox.home
     for name in disk.names(f"{home.state}/removed"):
         directory = f"{home.state}/removed/{name}"
         if name.endswith(f".{UNREADABLE}"):
             about = disk.read_json(f"{directory}/folder.json") or {}
             files = filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory)))
-            if all(is_redundant(about, file[1]) for file in files):
+            if all(_is_present_or_deleted(mailbox, name, *_id_and_guid(about, file[1])) for file in files):
                 # Not deleted yet: the tombstone may come from a MOVE whose target was lost.
                 os.rename(directory, home.removed_path("damaged"))
 
@@ -53,7 +67,10 @@ def release(mailbox: Mailbox) -> None:
 def _id_of_retried(mailbox: Mailbox, row: Row, delivery: str) -> str:
     """Sieve may have stored the delivery in a second folder too, and that file may have taken its id meanwhile."""
     catalog, identity = mailbox.catalog, id_of_unlisted(mailbox, row, delivery)
-    is_taken = catalog.has_tombstone(delivery) or catalog.rows("id = ? AND +folder <> ?", delivery, row.folder)
+    is_taken = bool(catalog.rows("id = ? AND +folder <> ?", delivery, row.folder))
+    for (deleted_at,) in catalog.database.execute("SELECT at FROM tombstones WHERE id = ?", (delivery,)).fetchall():
+        # A deletion leaves a second tombstone with the same time, which starts with the folder.
+        is_taken = not _has_tombstone_like(mailbox, f"{row.folder}.%", deleted_at, deleted_at)
     return f"{delivery} {row.folder}" if identity == delivery and is_taken else identity
 
 
@@ -74,7 +91,9 @@ def retry(mailbox: Mailbox) -> list[str]:
                 details[file[1]] = details.get(file[1]) or [_id_of_retried(mailbox, row, found.delivery), 0, [], []]
                 is_readable = True
             except message.Damaged:
-                if not _is_present_or_deleted(mailbox, identity := _set_aside_id(about, file[1])):
+                identity, guid = _id_and_guid(about, file[1])
+                if not (_is_present_or_deleted(mailbox, batch, identity, guid)
+                        or (not guid and _is_replaced(mailbox, folder, int(file[1])))):
                     absent.append(identity)
         if is_readable:
             disk.write_json(f"{directory}/folder.json", about)
