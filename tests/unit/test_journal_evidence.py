@@ -150,3 +150,13 @@ def test_the_nodes_own_copy_is_on_its_disk_before_the_message_is_accepted(site, 
     site.accept()
     path = Kept.of(site.ours).path(site.queue, NAME, "accepted")
     assert synced[path] == os.path.getsize(path) and os.path.dirname(path) in synced
+
+
+def test_a_node_without_space_for_its_own_copy_logs_a_warning(site, tmp_path, capsys):
+    kept = Kept.of(site.ours)
+    os.makedirs(kept.folder, exist_ok=True)
+    kept.reserve = 2**62
+    with open(tmp_path / "message", "w+b") as source:
+        kept.keep_own(site.queue, NAME, source, b"")
+    assert f"<4>{NAME}: this node cannot keep a journal copy" in capsys.readouterr().out
+    assert not os.path.exists(kept.path(site.queue, NAME, "accepted"))

@@ -18,6 +18,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import mmap
 import os
@@ -307,23 +308,27 @@ class Kept:
         If that node loses its disks, this is the last copy, so it has to survive a power cut.
         """
         path = self.path(queue, name, "accepted")
-        if not os.path.exists(path) and self._room(os.fstat(source.fileno()).st_size):
-            source.seek(0)
-            try:
-                os.makedirs(os.path.dirname(path), exist_ok=True)
-                with open(path, "wb") as file:
-                    if self.keep:
-                        shutil.copyfileobj(source, file, PIECE)
-                    file.write(trailer)
-                    if self.keep:
-                        file.flush()
-                        os.fsync(file.fileno())
-                        self.sync(queue, "accepted")
-                # Earlier releases filed a message there when it arrived.
-                self.remove(queue, name, "delivered")
-            except OSError:
-                with contextlib.suppress(OSError):
-                    os.unlink(path)
+        if os.path.exists(path):
+            return
+        source.seek(0)
+        try:
+            if not self._room(os.fstat(source.fileno()).st_size):
+                raise OSError(errno.ENOSPC, "the disk has less free space than the journal's reserve")
+            os.makedirs(os.path.dirname(path), exist_ok=True)
+            with open(path, "wb") as file:
+                if self.keep:
+                    shutil.copyfileobj(source, file, PIECE)
+                file.write(trailer)
+                if self.keep:
+                    file.flush()
+                    os.fsync(file.fileno())
+                    self.sync(queue, "accepted")
+            # Earlier releases filed a message there when it arrived.
+            self.remove(queue, name, "delivered")
+        except OSError as error:
+            print(f"<4>{name}: this node cannot keep a journal copy of its own in {self.folder}: {error}", flush=True)
+            with contextlib.suppress(OSError):
+                os.unlink(path)
 
     def owners(self, queue: str, name: str) -> Owners:
         """What was recorded when a message of this node's queue arrived."""
