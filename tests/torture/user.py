@@ -25,6 +25,7 @@ MEAN_PAUSE_SECONDS = 0.5
 MEAN_DELIVERY_PAUSE_SECONDS = 2.5
 MAX_OWN_FOLDERS = 6
 CROWDED_FOLDER = 60
+RENAMED_INBOX = "INBOX before its rename"
 FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Draft", "$Forwarded", "$label1", "project-x")
 SCRIPT_NAMES = ("main", "two words", "-dash", "ferien-ü", "old.lock")
 
@@ -43,6 +44,7 @@ class User:
         self.deleted_folders: list[str] = []
         # An unanswered DELETE may still run on a frozen server, and would destroy whatever was stored there since.
         self.abandoned_folders: set[str] = set()
+        self.selected: dict[Imap, str] = {}  # the folder that a session read last
         self.stopping, self.output_lock = threading.Event(), threading.Lock()
 
     def write(self, record: Record) -> None:
@@ -90,6 +92,7 @@ class User:
 
     def read(self, imap: Imap, folder: str) -> list[Record]:
         """Select a folder and record what it shows."""
+        self.selected[imap] = folder
         with self.operation("read", folder=folder) as record:
             record["messages"] = imap.messages_in(folder)
         return [message for message in record["messages"] if message["token"]]
@@ -111,6 +114,8 @@ class User:
         """APPEND a new message."""
         folder, token, flags = self.destination(imap), self.new_token(), self.some_flags()
         with self.operation("append", to=folder, messages=[{"token": token, "flags": flags}]) as record:
+            if folder == "INBOX" and self.selected.get(imap) == RENAMED_INBOX:
+                record["selected_before_rename"] = True
             answer = imap.ok(imap.append(quote(folder), f"({' '.join(flags)})", "", messages.compose(token)))
             record["assigned"] = [{"token": token, "uidvalidity": int(uidvalidity), "uid": int(uid)}
                                   for uidvalidity, uid in re.findall(r"APPENDUID (\d+) (\d+)", answer[-1].decode())]
@@ -185,6 +190,8 @@ class User:
             if inbox:  # after a RENAME, Dovecot has no INBOX to rename until something opens it
                 imap.ok(imap.select("INBOX", readonly=True))
                 imap.ok(imap.unselect())
+                self.selected = {session: RENAMED_INBOX if name == "INBOX" else name
+                                 for session, name in self.selected.items() if session is not imap}
             with self.operation("rename", folder=old, names=names):
                 imap.ok(imap.rename(quote(old), quote(new)))
 
@@ -270,6 +277,7 @@ class User:
                 self.write({"owner": self.owner, "op": "reconnect", "begin": now, "end": now, "outcome": "unknown",
                             "error": repr(error)[:200]})
                 if number in self.sessions:
+                    self.selected.pop(self.sessions[number], None)
                     with contextlib.suppress(OSError):
                         self.sessions.pop(number).shutdown()
 

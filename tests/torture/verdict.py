@@ -154,7 +154,8 @@ def judge_user(owner: str, history: list[Record], views: dict[str, Record], exce
         findings = []
         if operation["op"] in ("read", "pop3-read") and operation["outcome"] == "ok":
             findings = list(compare_read(model, operation))
-        elif operation["outcome"] == "refused" and operation["op"] != "deliver" and exceptions.is_faultless(operation):
+        elif (operation["outcome"] == "refused" and operation["op"] != "deliver" and exceptions.is_faultless(operation)
+              and not operation.get("selected_before_rename")):
             findings = [Finding("refused", operation.get("folder", ""), f"{operation['op']}: {operation['error']}")]
         for finding in findings:
             timed = dataclasses.replace(finding, text=f"{finding.text} (read at {operation['end']:.3f})")

@@ -61,6 +61,8 @@ EXPUNGED = op("expunge", 2, M, folder="INBOX")
     ([STORED, op("subscribe", 2, folder="a", value=True)], {"INBOX": [M]}, {"subscription"}),
     ([STORED, op("sieve", 2, scripts={"a": "keep;"}, active="a")], {"INBOX": [M]}, {"script", "active"}),
     ([STORED, op("create", 2, folder="a", outcome="refused")], {"INBOX": [M]}, {"refused"}),
+    ([STORED, op("append", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M]}, {"refused"}),
+    ([STORED, op("append", 2, N, to="INBOX", outcome="refused", selected_before_rename=True)], {"INBOX": [M]}, set()),
     ([], {}, {"idle"}),
 ])
 def test_without_faults(history, folders, expected):
