@@ -7,11 +7,9 @@ import pathlib
 import shutil
 import struct
 import time
-from unittest import mock
 
 import pytest
-from ha_mail_replicator import disk, index, index_writer, peer_api, scrub
-from replicator_copies import NAME
+from ha_mail_replicator import disk, index, index_writer, scrub
 from test_replicator_sync import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
 
 
@@ -132,29 +130,6 @@ def test_a_substitute_does_not_inherit_deleted(pair, monkeypatch):
     assert list(index.read(successor.home.folder("Archive")).flags.values()) == [0]
 
 
-@pytest.mark.parametrize("sweep", [False, True])
-def test_an_interrupted_expunge_is_removed_also_if_the_sweep_comes_first(pair, sweep):
-    primary, replica = pair
-    uid = primary.append("INBOX", M2)
-    primary.sync(replica)
-    path = pathlib.Path(primary.home.message("INBOX", uid))
-    content = path.read_bytes()
-    primary.expunge("INBOX", uid)
-    path.write_bytes(content)
-    primary.sync(replica)
-    if sweep:
-        service = mock.MagicMock()
-        service.settings.root = primary.root
-        service.seats.states = {"seat01": mock.Mock()}
-        service.has_moved.return_value = False
-        service.store.use.return_value.__enter__.return_value = primary.mailbox
-        peer_api._token(service, replica.node, "seat01", NAME)
-        assert not primary.mailbox.served
-    replica.open(primary.floor).append("INBOX", M3)
-    replica.sync(primary)
-    assert primary.home.uids("INBOX") == {1, 3}
-
-
 def test_every_scrub_reports_a_torn_message_that_the_catalog_knew(pair):
     former, successor = pair
     path = former.home.message("INBOX", former.append("INBOX", M2, queue_id="4Q", body=b"x" * 1000))
@@ -208,7 +183,8 @@ def truncate_on_both(primary, replica, folder, uid):
 
 
 @pytest.mark.parametrize("case", ["control", "other folder, deleted", "same folder, deleted before a scrub", "sieve"])
-def test_a_restored_message_is_no_longer_reported_as_lost(pair, case):
+def test_a_restored_message_is_no_longer_reported_as_lost(pair, monkeypatch, case):
+    monkeypatch.setattr("ha_mail_replicator.set_aside.CLOCK_MARGIN_SECONDS", 0)  # in place of a day's wait
     primary, replica = pair
     if case == "sieve":
         primary.append("INBOX", "0" * 31 + "1", queue_id="4Q")
@@ -250,3 +226,63 @@ def test_an_unreadable_stray_of_a_replicated_message_is_not_reported(pair, monke
     assert primary.guids() == replica.guids() == [M1, M2]
     full_scrub(primary, replica, expire=True)
     assert full_scrub(primary, replica, expire=True) == []
+
+
+def test_an_unrelated_deletion_does_not_delete_the_second_sieve_file(pair, monkeypatch):
+    former, successor = pair
+    unrelated = former.append("Archive", "4" * 32)
+    former.sync(successor)
+    former.append("INBOX", M2, queue_id="4Q")
+    path = former.home.message("Archive", former.append("Archive", M3, queue_id="4Q"))
+    successor.open("second")
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        successor.sync(former)
+        assert full_scrub(successor, former)
+    successor.expunge("INBOX", max(successor.contents()["INBOX"]))
+    successor.expunge("Archive", unrelated)
+    full_scrub(successor, former)
+    assert successor.guids("Archive") == [M3]
+
+
+def test_a_move_just_before_a_read_error_is_no_deletion(pair, monkeypatch):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2, body=b"x" * 100_000)
+    primary.observe()
+    primary.move("INBOX", uid, "Archive")
+    primary.observe()
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, primary.home.message("Archive", 1))
+        primary.sync(replica)
+        assert full_scrub(primary, replica, expire=True)
+    full_scrub(primary, replica)
+    assert primary.guids("Archive") == [M2]
+
+
+@pytest.mark.parametrize("replayed_to", ["", "INBOX", "Work"])
+def test_a_new_file_with_a_readable_header_keeps_its_id_and_flags(pair, monkeypatch, replayed_to):
+    primary, replica = pair
+    uid = primary.append("INBOX", M2, queue_id="4Q", flags=10, keywords=["Tax"], body=b"x" * 100_000)
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, primary.home.message("INBOX", uid))
+        primary.sync(replica)
+        if replayed_to:
+            primary.append(replayed_to, M3, queue_id="4Q")
+        full_scrub(primary, replica)
+        assert bool(full_scrub(primary, replica)) != bool(replayed_to)
+    full_scrub(primary, replica)
+    assert primary.guids() == [M1, M3 if replayed_to else M2]
+    if not replayed_to:
+        state, uid = index.read(primary.home.folder("INBOX")), max(primary.contents()["INBOX"])
+        assert (state.flags[uid], state.keywords_of(uid)) == (10, ["Tax"])
+
+
+def test_an_unreadable_file_that_only_the_replica_had_does_not_expire(pair, monkeypatch):
+    primary, replica = pair
+    path = replica.home.message("INBOX", replica.append("INBOX", M2))
+    primary.append("INBOX", M3)
+    with monkeypatch.context() as patch:
+        give_bad_sector(patch, path, 0)
+        primary.sync(replica)
+        full_scrub(primary, replica, expire=True)
+    assert files_with(M2, *pair)

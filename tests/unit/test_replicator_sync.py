@@ -7,11 +7,12 @@ import os
 import pathlib
 import random
 import shutil
+from unittest import mock
 
 import pytest
-from ha_mail_replicator import disk, index, observe, quarantine, sync
+from ha_mail_replicator import disk, index, observe, peer_api, quarantine, sync
 from ha_mail_replicator.mailbox import sync_token
-from replicator_copies import Copy, message_file
+from replicator_copies import NAME, Copy, message_file
 
 M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
 
@@ -411,7 +412,8 @@ def test_a_bad_sector_in_the_quarantine_does_not_lock_the_user_out(pair, monkeyp
     assert primary.open("second").guids() == [M1]
 
 
-def test_the_file_of_an_interrupted_expunge_is_removed_after_a_handover(pair):
+@pytest.mark.parametrize("sweep_first", [False, True])
+def test_the_file_of_an_interrupted_expunge_is_removed_after_a_handover(pair, sweep_first):
     primary, replica = pair
     uid = primary.append("INBOX", M2)
     primary.sync(replica)
@@ -420,6 +422,14 @@ def test_the_file_of_an_interrupted_expunge_is_removed_after_a_handover(pair):
     primary.expunge("INBOX", uid)
     path.write_bytes(content)
     primary.sync(replica)
+    if sweep_first:
+        service = mock.MagicMock()
+        service.settings.root = primary.root
+        service.seats.states = {"seat01": mock.Mock()}
+        service.has_moved.return_value = False
+        service.store.use.return_value.__enter__.return_value = primary.mailbox
+        peer_api._token(service, replica.node, "seat01", NAME)
+        assert not primary.mailbox.served
     replica.open(primary.floor).append("INBOX", M3)
     primary.requests.clear()
     replica.requests.clear()

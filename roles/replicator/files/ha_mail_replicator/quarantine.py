@@ -92,6 +92,19 @@ def _set_torn_aside(home: Home, path: str) -> None:
     disk.sync(directory)
 
 
+def _is_readable(path: str) -> bool:
+    try:
+        message.read(path)
+    except message.Damaged:
+        return False
+    return True
+
+
+def label_of_replaced(path: str, uid: int, is_known: bool) -> str:
+    """The name in removed/ of a file that a sync replaces. An unknown, unreadable one may be the last copy."""
+    return f"damaged.u.{uid}" if is_known or _is_readable(path) else f"u.{uid}.{TORN}"
+
+
 def readable_entries(mailbox: Mailbox) -> list[Kept]:
     """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
     home, found = mailbox.home, []
@@ -143,7 +156,7 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
     for uid in uids:
         path, row = home.message(folder_name, uid), mailbox.catalog.row(folder, uid)
         try:
-            found = message.read(path, checksum=verify)
+            found = message.read(path, checksum=False)
         except message.Damaged as error:
             if os.path.exists(path) and (row or isinstance(error, message.ReadError)):
                 _set_aside(mailbox, folder, name, path, details_of(row) if row else None, guid=row.guid if row else "")
@@ -156,7 +169,11 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
             delivery = "" if found.delivery in deliveries else found.delivery
             row = row._replace(id=arriving.get("ids", {}).get(row.key) or id_of_unlisted(mailbox, row, delivery))
             deliveries.add(found.delivery)
-        if row.key not in already:
+        if verify and not _is_readable(path):
+            if mailbox.catalog.rows("id = ? AND +folder <> ?", row.id, folder):  # Sieve stored it in two folders
+                row = row._replace(id=f"{row.id} {folder}")
+            _set_aside(mailbox, folder, name, path, details_of(row), guid=row.guid)
+        elif row.key not in already:
             details[uid] = details_of(row)
     if not details:
         return

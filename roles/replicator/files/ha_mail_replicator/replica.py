@@ -264,8 +264,9 @@ class Replica:
         for row in rows:
             path = self.home.message(names[row.folder], row.uid)
             if os.path.lexists(path):
-                if not self.mailbox.catalog.row(row.folder, row.uid) or row[:2] in damaged:
-                    os.link(path, self.home.removed_path(f"damaged.u.{row.uid}"))
+                is_known = self.mailbox.catalog.row(row.folder, row.uid) is not None
+                if not is_known or row[:2] in damaged:
+                    os.link(path, self.home.removed_path(quarantine.label_of_replaced(path, row.uid, is_known)))
                 os.unlink(path)
             os.link(self.incoming.path(name_of(row)), path)
         for folder in {row.folder for row in rows}:

@@ -12,6 +12,9 @@ from ha_mail_replicator.home import MESSAGE_FILE
 from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.quarantine import TORN, UNKNOWN_FOLDER, UNREADABLE, id_of_unlisted
 
+# Tombstones are dated in whole seconds, possibly by the other node's clock.
+CLOCK_MARGIN_SECONDS = 5
+
 
 def _id_and_guid(about: dict[str, Any], uid: str) -> tuple[str, str]:
     """For a file that was never readable: ``FOLDER.UID``, and no GUID."""
@@ -20,9 +23,9 @@ def _id_and_guid(about: dict[str, Any], uid: str) -> tuple[str, str]:
     return identity, about.get("guids", {}).get(uid) or (identity.rpartition(".")[2] if details else "")
 
 
-def _has_tombstone_like(mailbox: Mailbox, pattern: str, earliest: int = 0, latest: int = 2**62) -> bool:
-    query = "SELECT 1 FROM tombstones WHERE id LIKE ? AND at BETWEEN ? AND ? LIMIT 1"
-    return mailbox.catalog.database.execute(query, (pattern, earliest, latest)).fetchone() is not None
+def _has_tombstone_like(mailbox: Mailbox, pattern: str, earliest: int = 0) -> bool:
+    query = "SELECT 1 FROM tombstones WHERE id LIKE ? AND at >= ? LIMIT 1"
+    return mailbox.catalog.database.execute(query, (pattern, earliest)).fetchone() is not None
 
 
 def _is_present_or_deleted(mailbox: Mailbox, batch: str, identity: str, guid: str) -> bool:
@@ -31,7 +34,8 @@ def _is_present_or_deleted(mailbox: Mailbox, batch: str, identity: str, guid: st
     if catalog.has_tombstone(identity):
         return True
     # An earlier tombstone with the GUID is that of a MOVE, or of another copy.
-    if guid and _has_tombstone_like(mailbox, f"%.{guid}", int(batch.partition(".")[0]) // 10**9):
+    set_aside_at = int(batch.partition(".")[0]) // 10**9
+    if guid and _has_tombstone_like(mailbox, f"%.{guid}", set_aside_at + CLOCK_MARGIN_SECONDS):
         return True
     names = {folder_guid: folder.name for folder_guid, folder in catalog.folders().items()}
     for row in catalog.rows("id = ? OR guid = ?", identity, guid):
@@ -69,8 +73,10 @@ def _id_of_retried(mailbox: Mailbox, row: Row, delivery: str) -> str:
     catalog, identity = mailbox.catalog, id_of_unlisted(mailbox, row, delivery)
     is_taken = bool(catalog.rows("id = ? AND +folder <> ?", delivery, row.folder))
     for (deleted_at,) in catalog.database.execute("SELECT at FROM tombstones WHERE id = ?", (delivery,)).fetchall():
-        # A deletion leaves a second tombstone with the same time, which starts with the folder.
-        is_taken = not _has_tombstone_like(mailbox, f"{row.folder}.%", deleted_at, deleted_at)
+        # A deletion leaves a second tombstone with the same time, which starts with the folder. If several folders
+        # have one, the deleted message may be the other file, so this one stays.
+        keys = catalog.database.execute("SELECT id FROM tombstones WHERE at = ? AND id LIKE '%.%.%'", (deleted_at,))
+        is_taken = {key[:32] for (key,) in keys if key[32:33] == "."} != {row.folder}
     return f"{delivery} {row.folder}" if identity == delivery and is_taken else identity
 
 
