@@ -33,8 +33,8 @@ drill:          ## break one thing, watch, judge: make drill FAULT=mailserver-cu
 	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1)
 drills:         ## all of them, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]
 	@lab/bootstrap && lab/enter tests/drills
-torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1]
-	@lab/bootstrap && lab/enter python -m tests.torture --seed $(or $(SEED),1) --minutes $(or $(MINUTES),5) --faults "$(FAULTS)" $(if $(KEEP_DISKS),--keep-disks)
+torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1] [RESTORE=1]
+	@lab/bootstrap && lab/enter python -m tests.torture --seed $(or $(SEED),1) --minutes $(or $(MINUTES),5) --faults "$(FAULTS)" $(if $(KEEP_DISKS),--keep-disks) $(if $(RESTORE),--restore)
 docs:           ## fill in what is generated from argument specs
 	@tools/run python docs/generate.py
 requirements:   ## pin .config/requirements.in anew

@@ -1,12 +1,14 @@
-# Gives back what was lost, while people go on working. What is newer stays.
-#   ansible-playbook -i inventories/mysite playbooks/restore.yml -e what=mail -e address=anna@example.org [--check]
-#   -e what=mail        messages that somebody deleted, into a folder "Restored TIME"; a choice of them with
+# Gives back what was lost, while people go on working. What is newer stays. docs/backups.md has the cases.
+#   ansible-playbook -i inventories/mysite playbooks/restore.yml -e what=mail -e address=anna@example.org -e merge=true [--check]
+#   -e what=mail        deleted messages that are still missing, below a folder "Restored TIME"; a choice of them with
 #                       -e folder=Sent -e sender=ben@ -e recipient=info@ -e subject=offer -e since=2026-02-01 -e before=2026-03-01
-#      -e merge=true    into the folders where they were, without those that are still there
-#   -e what=account     an account that is gone, with password, aliases, filters and mail; -e domain=example.org for all of a domain
+#      -e merge=true    into their own folders instead
+#      -e deleted_since=2026-02-20     by default within the last two weeks
+#   -e what=account     a whole account, with password, aliases, filters and mail; -e domain=example.org for those of a domain that are gone
+#      -e to=anna.old@example.org      under another address, if its own has a new owner
 #   -e what=directory   all domains, accounts and aliases as they were; --check --diff shows what differs
-#   -e what=all         everything, into a cluster that site.yml has made on empty machines
-#   -e at=2026-02-28T10:00      as it was then, in UTC; without it as in the last backup
+#   -e what=all         everything, after site.yml has set up empty machines or empty mail disks
+#   -e at=2026-02-28T10:00      as it was then, in UTC
 # Times of backups: playbooks/show-backups.yml
 - name: 1. Find a backup host that answers
   hosts: backups:!mailservers:!databases
@@ -20,16 +22,19 @@
 - name: 2. Check what is asked for, and look into the backups
   hosts: localhost
   gather_facts: false
-  vars: &restore
+  vars:
     __restore_kinds: [mail, account, directory, all]
     __restore_hosts: >-
       {{ __backups | map(attribute='name') | map('extract', hostvars) | selectattr('__restore_ping.ping', 'defined') | map(attribute='inventory_hostname') }}
-    __restore_program: [runuser, -u, ha-mail-backup, --, /usr/local/lib/ha-mail/backup]
-    __restore_at: "{{ ['--at', at] if at | default('') else [] }}"
+    __restore_program: &program [runuser, -u, ha-mail-backup, --, /usr/local/lib/ha-mail/backup]
+    # Each value follows its option after "=", so that none can be taken for an option.
+    __restore_common: "{{ (['--at=' ~ at] if at | default('') else []) + (['--look'] if ansible_check_mode else []) }}"
+    __restore_whose: >-
+      {{ (['--address=' ~ address] if address | default('') else []) + (['--domain=' ~ domain] if domain | default('') else [])
+         + (['--to=' ~ to] if to | default('') else []) }}
     __restore_choice: >-
-      {{ (['mailbox', folder] if folder | default('') else []) + (['from', sender] if sender | default('') else [])
-         + (['to', recipient] if recipient | default('') else []) + (['subject', subject] if subject | default('') else [])
-         + (['since', since] if since | default('') else []) + (['before', before] if before | default('') else []) }}
+      {{ {'from': sender | default(''), 'to': recipient | default(''), 'subject': subject | default(''), 'since': since | default(''),
+          'before': before | default('')}.items() | rejectattr(1, 'equalto', '') | flatten | map('string') }}
   tasks:
     - name: Check what is to come back
       ansible.builtin.assert:
@@ -60,8 +65,8 @@
     - name: Find out which entries of the directory have to change
       ansible.builtin.command:
         argv: >-
-          {{ __restore_program + ['accounts'] + (__restore_at or ['--lost']) + (['--address', address] if what == 'account' and address | default('') else [])
-             + (['--domain', domain] if what == 'account' and domain | default('') else []) }}
+          {{ __restore_program + ['accounts'] + __restore_common + ([] if at | default('') else ['--lost']) + (__restore_whose if what == 'account' else []) }}
+        expand_argument_vars: false
       register: __restore_found
       changed_when: false
       check_mode: false
@@ -79,17 +84,19 @@
     - name: Save them, and what the next steps need
       ansible.builtin.set_fact:
         __restore_host: "{{ __restore_hosts | first }}"
-        __restore_words: "{{ __restore_program + ['site'] + __restore_at }}"
+        __restore_name: "{{ now(utc=true, fmt='%Y%m%d%H%M%S%f') }}"
+        __restore_options: "{{ __restore_common }}"
+        __restore_mail: >-
+          {{ ['--address=' ~ address | default(''), '--folder=' ~ folder | default('')] + (['--merge'] if merge | default(false) | bool else [])
+             + (['--deleted-since=' ~ deleted_since] if deleted_since | default('') else []) + ['--'] + __restore_choice }}
         __restore_lists: >-
           {{ {'mail_domains': [], 'mail_accounts': [], 'mail_aliases': []} if __restore_found is skipped else __restore_found.stdout | from_json }}
       no_log: true
 
     - name: Check that there is something to do
       ansible.builtin.assert:
-        that: what != 'account' or __restore_lists.changes > 0
-        fail_msg: >-
-          {{ address | default(domain | default('')) }} {{ 'is there, and nothing of it is missing. Its mail comes back with -e what=mail.'
-          if __restore_lists.mailboxes | default({}) else 'was not there then, expected a time at which it was.' }}
+        that: what != 'account' or __restore_lists.changes > 0 or __restore_lists.to_restore | length > 0
+        fail_msg: "{{ address | default(domain | default('')) }} is there, and nothing of it is missing. Its mail comes back with -e what=mail."
         quiet: true
 
 - name: 3. Change the directory
@@ -99,69 +106,135 @@
     mail_accounts: "{{ hostvars['localhost'].__restore_lists.mail_accounts }}"
     mail_aliases: "{{ hostvars['localhost'].__restore_lists.mail_aliases }}"
 
-# On the host itself, for Ansible does not see the end of a long command that a task delegates.
-- name: 4. Give all accounts their mail back
+# A mailserver that fails here stops nothing: the restore names the mailboxes that it could not reach.
+- name: 4. Serve the seats of which every mail disk is new
+  hosts: mailservers
+  gather_facts: false
+  vars:
+    __restore_program: *program
+  tasks:
+    - name: Serve them
+      when: what == 'all' and __replicated
+      block:
+        - name: Find them
+          ansible.builtin.command: /usr/local/lib/ha-mail/replicator serve-empty
+          register: __restore_empty
+          changed_when: false
+          check_mode: false
+          ignore_unreachable: true
+          failed_when: false # shown below
+
+        - name: Say why that is not known
+          mail.ha.show:
+            text: "{{ inventory_hostname }}: {{ __restore_empty.stderr | default('', true) or __restore_empty.msg }}"
+          when: __restore_empty.rc | default(1) != 0
+
+        - name: Serve them, with their accounts paused until their mail is back
+          when: __restore_empty.rc | default(1) == 0 and __restore_empty.stdout | from_json | length > 0 and not ansible_check_mode
+          block:
+            - name: Pause the accounts
+              ansible.builtin.command:
+                argv: "{{ __restore_program + ['pause'] + __restore_empty.stdout | from_json }}"
+              changed_when: false
+              delegate_to: "{{ hostvars['localhost'].__restore_host }}"
+
+            - name: Serve the seats
+              ansible.builtin.command: /usr/local/lib/ha-mail/replicator serve-empty --force
+              changed_when: true
+
+# On the host itself, because Ansible does not see the end of a long command that a task delegates.
+- name: 5. Give the mail back
   hosts: backups:!mailservers:!databases
   gather_facts: false
+  vars:
+    __restore_program: *program
+    __restore_is_needed: >-
+      {{ inventory_hostname == hostvars['localhost'].__restore_host
+         and (what in ['mail', 'all'] or hostvars['localhost'].__restore_lists.to_restore | length > 0) }}
+    __restore_empty_seats: >-
+      {{ groups['mailservers'] | map('extract', hostvars) | selectattr('__restore_empty.rc', 'defined') | selectattr('__restore_empty.rc', 'equalto', 0)
+         | map(attribute='__restore_empty.stdout') | map('from_json') | flatten }}
   tasks:
-    - name: Give it back, the smallest mailboxes first
-      ansible.builtin.command:
-        argv: "{{ hostvars['localhost'].__restore_words }}"
-      async: 864000
-      poll: 10
-      register: __restore_site
-      changed_when: true
-      failed_when: false # judged below
-      when: what == 'all' and inventory_hostname == hostvars['localhost'].__restore_host and not ansible_check_mode
+    - name: Give it back
+      when: __restore_is_needed
+      check_mode: false
+      block:
+        - name: Start the restore
+          ansible.builtin.command:
+            argv: >-
+              {{ __restore_program + ['mail' if what == 'mail' else 'site', '--progress=' ~ hostvars['localhost'].__restore_name]
+                 + hostvars['localhost'].__restore_options
+                 + (hostvars['localhost'].__restore_mail if what == 'mail' else ['--only'] if what != 'all'
+                    else __restore_empty_seats | map('regex_replace', '^', '--empty-seat=') | list) }}
+            stdin: "{{ [hostvars['localhost'].__restore_lists] | mail.ha.only_keys('system', 'to_restore') | first | to_json }}"
+            expand_argument_vars: false
+          async: 864000
+          poll: 0
+          register: __restore_job
+          changed_when: false
 
-- name: 5. Give mail back, and say what came
+        - name: Follow it
+          ansible.builtin.command:
+            argv: "{{ __restore_program + ['follow', hostvars['localhost'].__restore_name, '--seconds=' ~ [5 + item, 300] | min] }}"
+          loop: "{{ range(3000) | list }}"
+          loop_control:
+            label: "{{ (__restore_progress.stdout | default('{}', true) | from_json).line | default('') }}"
+            break_when: __restore_progress.rc | default(1) != 0 or (__restore_progress.stdout | from_json).ended
+          register: __restore_progress
+          changed_when: false
+
+        - name: Wait for its result
+          ansible.builtin.async_status:
+            jid: "{{ __restore_job.ansible_job_id }}"
+          register: __restore_given
+          until: __restore_given is finished
+          retries: 864000
+          delay: 1
+          changed_when: >-
+            '--look' not in hostvars['localhost'].__restore_options and __restore_given.stdout | default('') | length > 0
+            and (__restore_given.stdout | from_json).changed > 0
+          failed_when: false # judged below
+
+- name: 6. Say what came back
   hosts: localhost
   gather_facts: false
   vars:
-    <<: *restore
-    # An account that came back has an empty mailbox, or the one that was still kept.
-    __restore_came: "{{ __restore_lists.back if what in ['account', 'directory'] else [] }}"
-    __restore_site: "{{ hostvars[__restore_host].__restore_site }}"
-    __restore_mail: "{{ [address] if what == 'mail' else __restore_came if not ansible_check_mode else [] }}"
+    __restore_given: "{{ hostvars[__restore_host].__restore_given | default({}) }}"
+    __restore_was_needed: "{{ what in ['mail', 'all'] or __restore_lists.to_restore | length > 0 }}"
+    __restore_result: "{{ __restore_given.stdout | default('{}', true) | from_json }}"
+    __restore_came: "{{ 'would come' if ansible_check_mode else 'came' }} back"
   tasks:
-    - name: Give messages back
-      ansible.builtin.command:
-        argv: >-
-          {{ __restore_program + ['mail', '--address', item] + __restore_at + (['--merge'] if merge | default(what != 'mail') | bool else [])
-             + (['--look'] if ansible_check_mode else [])
-             + (['--source', __restore_lists.mailboxes[item]] if what != 'mail' else []) + ['--'] + __restore_choice }}
-      loop: "{{ __restore_mail }}"
-      register: __restore_given
-      changed_when: not ansible_check_mode and __restore_given.rc == 0 and (__restore_given.stdout | from_json).messages > 0
-      check_mode: false
-      failed_when: false # judged below
-      delegate_to: "{{ __restore_hosts | first }}"
-
     - name: Say what came back
       mail.ha.show:
         text: |-
-          {% for one in __restore_given.results | selectattr('rc', 'equalto', 0) %}
-          {% set found = one.stdout | from_json %}
-          {{ one.item }}: {{ found.messages }} messages {{ 'would come' if ansible_check_mode else 'came' }} back from the backup of {{ found.backup }}
-          {% for name, number in found.folders.items() %}
+          {% if __restore_result and what == 'mail' %}
+          {{ address }}: {{ __restore_result.messages }} messages {{ __restore_came }}{{ ' from the backup of ' ~ __restore_result.backup
+            if __restore_result.backup else '' }}{{ '; ' ~ __restore_result.undeleted ~ ' of them were still among the deleted ones'
+            if __restore_result.undeleted else '' }}
+          {% for name in (__restore_result.folders | list + __restore_result.created) | unique(case_sensitive=true) | sort %}
+            {{ __restore_result.folders.get(name, 0) }} in {{ name }}
+          {% endfor %}
+          {% elif __restore_result %}
+          {{ __restore_result.mailboxes }} mailboxes with {{ __restore_result.messages }} messages {{ __restore_came }} from the backup of {{
+            __restore_result.backup }}
+          {% for owner, folders in __restore_result.accounts.items() if what != 'all' %}
+          {{ owner }}: {{ folders.values() | sum }} messages {{ __restore_came }}
+          {% for name, number in folders.items() %}
             {{ number }} in {{ name }}
           {% endfor %}
           {% endfor %}
-          {% if __restore_site is not skipped and __restore_site.rc | default(1) == 0 %}
-          {% set found = __restore_site.stdout | from_json %}
-          {{ found.mailboxes }} mailboxes with {{ found.messages }} messages came back from the backup of {{ found.backup }}
           {% endif %}
           {% if what != 'mail' %}
           {{ __restore_lists.changes }} entries of the directory {{ 'would be' if ansible_check_mode else 'are' }} as they were
           {% endif %}
+          {% for note in __restore_lists.notes | default([]) + __restore_result.notes | default([]) %}
+          {{ note }}
+          {% endfor %}
 
     - name: Check that all of it came back
       ansible.builtin.assert:
-        that: __restore_wrong | length == 0
-        fail_msg: "{{ __restore_wrong | join(' ') }}"
+        that: not __restore_was_needed or __restore_given.rc | default(1) == 0
+        fail_msg: >-
+          {{ __restore_result.problems | default([]) | join('\n') or __restore_given.stderr_lines | default([]) | last | default('')
+             or 'The restore did not end. Run this again; no message comes back twice.' }}
         quiet: true
-      vars:
-        __restore_failed: "{{ __restore_given.results | rejectattr('rc', 'equalto', 0) | map(attribute='stderr') | list }}"
-        __restore_wrong: >-
-          {{ __restore_failed + ([] if __restore_site is skipped else (__restore_site.stdout | from_json).problems if __restore_site.rc | default(1) == 0
-                                 else [__restore_site.stderr | default('It did not end.')]) }}

@@ -185,6 +185,14 @@ parts:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restores.py
     covers: [backup, playbooks/restore.yml, playbooks/backup.yml, playbooks/prove-restore.yml, playbooks/show-backups.yml, tests/e2e/test_restores.py]
     lab: cluster
+  restore-requests:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restore_requests.py
+    covers: [backup, playbooks/restore.yml, tests/e2e/test_restore_requests.py]
+    lab: cluster
+  backup-contents:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_backup_contents.py
+    covers: [backup, tests/e2e/test_backup_contents.py]
+    lab: cluster
   backups-go-wrong:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_backups_go_wrong.py
     covers: [backup, tests/e2e/test_backups_go_wrong.py]
@@ -261,6 +269,10 @@ parts:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
     core: true
+    lab: cluster
+  torture-restore:
+    run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore
+    covers: [backup, playbooks/restore.yml, tests/torture/site_restore.py]
     lab: cluster
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, bare: true}
 

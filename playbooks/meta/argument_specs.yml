@@ -340,13 +340,19 @@ argument_specs:
         description: All accounts of this domain that are gone.
       at:
         type: str
-        description: As it was then, in UTC, such as 2026-02-28T10:00. Without it as in the last backup.
+        description: As it was then, in UTC, such as 2026-02-28T10:00. Without it the backups are searched.
+      deleted_since:
+        type: str
+        description: Only messages that were deleted after this time, in UTC. Without it those of the last two weeks.
+      to:
+        type: str
+        description: Another address for the account, if its own has a new owner.
       merge:
         type: bool
         description: Whether messages come back into the folders where they were, not into one of their own.
       folder:
         type: str
-        description: Only messages of this folder.
+        description: Only this folder and those below it.
       sender:
         type: str
         description: Only messages from this address, or a part of it.

@@ -75,7 +75,7 @@ def test_messages_that_somebody_deleted():
     put(ANNA, "Test/Offers", "four")
     found = {"what": "mail", "address": ANNA, "folder": "Test/Offers", "at": moment}
     _result, said = restore("--check", **found)
-    assert "3 messages would come back" in said and not seen(ANNA, "mailbox", "Restored*")
+    assert "1 messages would come back" in said and not seen(ANNA, "mailbox", "Restored*")
     began = time.monotonic()
     _result, said = restore(**found, subject="one")
     assert time.monotonic() - began < 30 and "1 messages came back" in said
@@ -112,8 +112,9 @@ def test_an_account_that_is_gone_for_good():
     _result, said = restore(what="account", address=DAVE, at=moment)
     assert ("Test/Work", "a contract") in seen(DAVE) and "probe ACTIVE" in on("mail1", "doveadm", "sieve", "list", "-u", DAVE)
     assert on("mail1", "doveadm", "auth", "lookup", DAVE) == password
-    result, said = restore(what="account", address=DAVE, at=moment, check=False)
-    assert result.returncode == 2 and "is there, and nothing of it is missing. Its mail comes back with -e what=mail." in said
+    before = seen(DAVE)
+    _result, said = restore(what="account", address=DAVE, at=moment)
+    assert "with 0 messages came back" in said and seen(DAVE) == before
 
 
 def test_the_directory_after_a_bad_import():
@@ -182,6 +183,8 @@ def test_a_good_backup_is_one():
     ({"what": "mail", "address": ANNA, "at": "2001-01-01T10:00"}, "Found no backup of 2001-01-01 10:00 UTC or before. The first is of"),
     ({"what": "mail", "address": ANNA, "at": "2001-01-01"}, "at: found '2001-01-01', expected a time before the loss"),
     ({"what": "account", "address": BEN}, "at: found '', expected a time before the loss"),
+    ({"what": "mail", "address": ANNA, "since": "last week"}, "the choice of messages is not valid"),
+    ({"what": "mail", "address": ANNA, "folder": "Inbx"}, "found no folder 'Inbx' in the mailbox or its backups. Near names: 'INBOX'"),
 ])
 def test_it_is_refused(given, sentence):
     result, said = restore(check=False, **given)

@@ -64,8 +64,8 @@ def playbook(name, code=0, **variables):
 class Account:
     """A new account. Other attributes are the methods of User in outside/mail_user.py."""
 
-    def __init__(self, seat):
-        self.address, self.password = f"u{secrets.token_hex(4)}@{DOMAIN}", secrets.token_hex(12)
+    def __init__(self, seat, address=""):
+        self.address, self.password = address or f"u{secrets.token_hex(4)}@{DOMAIN}", secrets.token_hex(12)
         self.primary, self.replica = seats()[seat]
         self.insert = ("INSERT INTO mail.accounts (address, password, seat) "
                        f"VALUES ('{self.address}', '{{PLAIN}}{self.password}', '{seat}')")
@@ -87,7 +87,7 @@ class Account:
         return functools.partial(self._call, method)
 
     def home_on(self, node):
-        return on(node, "doveadm", "user", "-f", "home", self.address, check=False).strip()
+        return on(node, "doveadm", "user", "-f", "home", "--", self.address, check=False).strip()
 
     def fill(self, folder, subjects):
         self.imap("create", f'"{folder}"')
@@ -127,9 +127,9 @@ def fixture_domain():
 def fixture_new_account():
     accounts = []
 
-    def new_account(seat):
+    def new_account(seat, address=""):
         until(settled, 180, "all seats at home, and all copies the same")
-        accounts.append(Account(seat))
+        accounts.append(Account(seat, address))
         return accounts[-1]
 
     yield new_account

@@ -20,6 +20,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--minutes", type=float, default=5, help="no round of faults starts after this time")
     parser.add_argument("--faults", default="", help=f"none, or some of: {' '.join(schedule.KINDS)}")
     parser.add_argument("--keep-disks", action="store_true", help="leave the loop-mounted disks for the next run")
+    parser.add_argument("--restore", action="store_true", help="at the end, back up, empty all mail disks, and restore")
     parser.add_argument("--recovery-seconds", type=float, default=240, help="timeout of each wait for the cluster")
     parser.add_argument("--judge", type=pathlib.Path, metavar="DIRECTORY", help="only print the verdict of a saved run")
     arguments = parser.parse_args()
@@ -41,11 +42,12 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
             raise LabError(f"another run is using lab {lab.name!r}; wait for it to end") from None
         directory.mkdir(parents=True)
         faults = f' FAULTS="{arguments.faults}"' if arguments.faults else ""
+        faults += " RESTORE=1" * arguments.restore
         (directory / "command").write_text(f"make torture SEED={arguments.seed} MINUTES={arguments.minutes:g}{faults}")
         print(f"Seed {arguments.seed}; histories and logs are in {directory}", flush=True)
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, signal.default_int_handler)
-        run = Run(lab, arguments.seed, arguments.kinds, arguments.recovery_seconds)
+        run = Run(lab, arguments.seed, arguments.kinds, arguments.recovery_seconds, arguments.restore)
         run.execute(arguments.minutes * 60, each_kind=bool(arguments.faults), keep_disks=arguments.keep_disks)
     return directory
 

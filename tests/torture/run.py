@@ -6,7 +6,7 @@ import json
 import time
 from collections.abc import Iterator, Sequence
 
-from . import cleanup, disks, report, schedule, verdict
+from . import cleanup, disks, report, schedule, site_restore, verdict
 from .accounts import Account, Accounts
 from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
@@ -20,7 +20,8 @@ VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
 class Run:
     """Writes its events, the histories and the views into the lab's output directory."""
 
-    def __init__(self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float) -> None:
+    def __init__(self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float, restore: bool = False) -> None:
+        self.restore = restore
         self.lab, self.seed, self.kinds, self.recovery_seconds = lab, seed, kinds, recovery_seconds
         self.results = Results(lab.output)
         self.injectors: dict[schedule.Fault, Injector] = {}
@@ -82,7 +83,7 @@ class Run:
     def set_up(self) -> None:
         """Disks, programs, accounts and users."""
         cleanup.heal_everything(self.lab)
-        if set(self.kinds) & set(schedule.NEED_DISKS):
+        if self.restore or set(self.kinds) & set(schedule.NEED_DISKS):
             in_parallel(lambda node: disks.script(node, "attach"), self.lab.mailservers)
         in_parallel(Node.install_programs, [self.lab.outside, *self.lab.mailservers])
         self.wait_for_redundancy()
@@ -180,6 +181,15 @@ class Run:
             self.note("rereading", "the views differ from the model")
             time.sleep(REREAD_SECONDS)
 
+    def restore_site(self) -> None:
+        """Lose all mail and restore it. The verdict then judges the restored mailboxes."""
+        before = self.results.views()
+        for step in site_restore.lose_and_restore(self.lab, self.accounts, self.recovery_seconds):
+            self.note("restore", step)
+        self.settle_and_read()
+        for change in site_restore.changes(before, self.results.views()):
+            self.note("problem", change)
+
     def clean_up(self, keep_disks: bool) -> None:
         """Leave the lab as `make lab` made it."""
         for injector in self.injectors.values():
@@ -213,6 +223,8 @@ class Run:
                         injector.abort()
                     cleanup.heal_everything(self.lab)
                 self.settle_and_read()
+                if self.restore:
+                    self.restore_site()
         finally:
             self.note("cleaning", "up")
             self.clean_up(keep_disks)

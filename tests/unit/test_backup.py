@@ -1,18 +1,13 @@
-"""What backups decide: which mailboxes are proved, what is missing in a log or a mailbox, what of the directory has to change, what is overdue."""
+"""What backups decide: which mailboxes are proved, what is missing in a log, what is overdue."""
 
 from __future__ import annotations
 
 import datetime
-import pathlib
 import random
-import subprocess
-import sys
-from collections import Counter
 
 import pytest
-from ha_mail import Problem
 
-from ha_mail_backup import directory, mailboxes, prove, report, restore, settings, words
+from ha_mail_backup import directory, mailboxes, prove, report, words
 
 NOW = datetime.datetime(2026, 3, 1, 12, tzinfo=datetime.UTC)
 
@@ -39,38 +34,6 @@ def test_whatever_is_taken_out_of_a_log_is_missed():
         assert [name[8:] for name in directory.missing(left, names[0])] == [piece(first + number)[8:] for number in sorted(gone)]
 
 
-def test_messages_that_were_moved_do_not_come_back():
-    old = {"INBOX": Counter(a=1, b=1, c=2), "Sent": Counter(d=1)}
-    assert restore.missing(old, {"Archive": Counter(a=1), "INBOX": Counter(b=1)}) == {"INBOX": Counter(c=2), "Sent": Counter(d=1)}
-    assert restore.missing(old, old) == {} and restore.missing(old, {}) == old
-
-
-def lists(accounts, domains=("a.test",), aliases=()):
-    return {"mail_accounts": [{"address": address, "quota": quota} for address, quota in accounts.items()],
-            "mail_domains": [{"name": name} for name in domains], "mail_aliases": [{"address": address} for address in aliases],
-            "mailboxes": {address: address.partition("@")[0] for address in accounts}}
-
-
-def test_what_of_the_directory_has_to_change():
-    then, now = lists({"anna@a.test": 1, "ben@a.test": 1}, aliases=["info@a.test"]), lists({"ben@a.test": 2, "new@a.test": 1}, ("a.test", "b.test"))
-    only = directory.wanted(then, now, as_it_was=False)
-    assert (only["back"], only["changes"]) == (["anna@a.test"], 2), "Anna and the alias"
-    assert {"address": "ben@a.test", "quota": 2} in only["mail_accounts"] and {"address": "new@a.test", "quota": 1} in only["mail_accounts"], "newer stays"
-    whole = directory.wanted(then, now, as_it_was=True)
-    assert whole["mail_accounts"] == [{"address": "ben@a.test", "quota": 1}, {"address": "new@a.test", "state": "absent"},
-                                      {"address": "anna@a.test", "quota": 1}]
-    assert {"name": "b.test", "state": "absent"} in whole["mail_domains"] and whole["changes"] == 5
-    assert directory.wanted(now, now, as_it_was=True)["changes"] == 0
-
-
-def test_an_account_is_in_its_aliases_again():
-    then, now = lists({"anna@a.test": 1}), lists({"ben@a.test": 1})
-    then["mail_aliases"] = [{"address": "info@a.test", "destinations": ["anna@a.test", "left@a.test"]}]
-    now["mail_aliases"] = [{"address": "info@a.test", "destinations": ["ben@a.test"]}, {"address": "new@a.test", "destinations": ["ben@a.test"]}]
-    found = directory.wanted(then, now, as_it_was=False)
-    assert found["mail_aliases"] == [{"address": "info@a.test", "destinations": ["ben@a.test", "anna@a.test"]}, now["mail_aliases"][1]]
-
-
 def test_every_mailbox_has_its_turn_within_a_month_and_the_largest_always():
     every = [mailboxes.Mailbox(f"{number}@a.test", f"a.test/{number}", "seat01") for number in range(100)]
     proved = {}
@@ -81,33 +44,6 @@ def test_every_mailbox_has_its_turn_within_a_month_and_the_largest_always():
     assert len(proved) == 100
     new = mailboxes.Mailbox("new@a.test", "a.test/new", "seat01")
     assert new in prove.choose([*every, new], proved, {}) and prove.choose([], {}, {}) == []
-
-
-def test_a_damaged_copy_stays_until_there_is_a_new_one(tmp_path, monkeypatch):
-    ours = settings.Settings(str(tmp_path), 1, "slot", 1, {}, 1)
-    anna, answers = mailboxes.Mailbox("anna@a.test", "a.test/anna", "seat01"), [1] * 5
-    old = tmp_path / "present/mail/a.test/anna/old"
-    old.parent.mkdir(parents=True)
-    old.touch()
-    (tmp_path / "work").mkdir()
-
-    def doveadm(_address, place, *_words):
-        if not answers[0]:
-            pathlib.Path(place, "new").touch()
-        return subprocess.CompletedProcess([], answers.pop(0), "", "no such message")
-
-    monkeypatch.setattr(mailboxes, "doveadm", doveadm)
-    monkeypatch.setattr(mailboxes.time, "sleep", lambda _seconds: None)
-    with pytest.raises(Problem, match="no such message"):
-        mailboxes.fetch(ours, anna)
-    assert old.exists()
-    answers += [1] * mailboxes.ATTEMPTS + [0]
-    mailboxes.fetch(ours, anna)
-    assert [path.name for path in old.parent.iterdir()] == ["new"] and not list((tmp_path / "work").iterdir())
-
-
-def test_folders_that_differ():
-    assert prove.differences({"INBOX": "1", "Sent": "2"}, {"INBOX": "1", "Sent": "3", "Work": "4"}) == ["Sent", "Work"]
 
 
 @pytest.mark.parametrize("text, hour", [("2026-02-28T10:00", 10), ("2026-02-28 10:00", 10), ("2026-02-28T10:00+02:00", 8), ("2026-02-28 10:00:00 UTC", 10),
@@ -145,11 +81,3 @@ def test_the_report():
     assert "! mail_backups.key_kept is 012345678901, which is another key" in report.text({**known, "key": {"given": "012345678901", "right": False}})
     assert report.text({"archive": {"times": [], "bytes": 0}, "key": {"given": "012345678901", "right": True}}) == "no backup yet"
     assert "ha_mail_backup_saved_timestamp_seconds 1772362800\n" in report.prometheus(known)
-
-
-def test_a_mailbox_with_more_errors_than_a_pipe_holds(monkeypatch):
-    monkeypatch.setattr(mailboxes, "told", lambda *_words: [["mailbox"], ["INBOX"]])
-    script = "import signal, sys; signal.alarm(10); sys.exit('a message is missing\\n' * 50_000 + 'the last one too')"
-    monkeypatch.setattr(mailboxes, "_command", lambda *_words: [sys.executable, "-c", script])
-    with pytest.raises(Problem, match=r"INBOX cannot be read: .* the last one too$"):
-        mailboxes.digests("anna@example.org", "/nowhere")

@@ -116,7 +116,8 @@ def test_it_is_mended_where_it_is_served(repair, log, restored, capsys):
     log.write_bytes(GOOD + bytes(20))
     node = Node(repair, log)
     assert repair.main() == 0 and log.read_bytes() == GOOD
-    assert ("doveadm", "-o", "doveadm_port=0", "force-resync", "-u", "anna@alpha.test", "INBOX") in node.calls and ("doveadm", "kick", "anna@alpha.test") in node.calls
+    assert ("doveadm", "-o", "doveadm_port=0", "force-resync", "-u", "anna@alpha.test", "--", "INBOX") in node.calls
+    assert ("doveadm", "kick", "--", "anna@alpha.test") in node.calls
     assert "INBOX is open again" in capsys.readouterr().out
 
 
@@ -136,7 +137,7 @@ def test_another_user_s_log_is_left_alone(repair, log, restored):
 def test_what_is_mended_already_is_not_touched(repair, log, restored):
     log.write_bytes(GOOD)
     node = Node(repair, log)
-    assert repair.main() == 0 and log.read_bytes() == GOOD and not node.resyncs and ("doveadm", "kick", "anna@alpha.test") not in node.calls
+    assert repair.main() == 0 and log.read_bytes() == GOOD and not node.resyncs and ("doveadm", "kick", "--", "anna@alpha.test") not in node.calls
 
 
 def test_whoever_had_read_the_garbage_adds_to_it_once_more(repair, log, restored):

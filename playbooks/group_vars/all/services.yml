@@ -31,6 +31,8 @@ mail_cluster_ports:
   replicator: 10103
   replicator_copies: 24246
   replicator_questions: 24247 # unused and closed; the rules of a site may still name it
+  # at the seats: backup hosts ask which mailboxes have changed, and whether a restore is on both copies
+  replicator_backups: 24249
   # between mailservers: copies of what each has in its queue
   queue_journal: 24248
   # databases
@@ -69,6 +71,7 @@ __flows_of_the_cluster:
   - {name: second copies of mailboxes, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.replicator_copies }}"]}
   - {name: copies of accepted mail, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.queue_journal }}"]}
   - {name: administration of mailboxes, from: [backups, mailservers], to: [mailservers], ports: ["{{ mail_ports.doveadm }}"]}
+  - {name: state of mailboxes, from: [backups], to: [mailservers], ports: ["{{ mail_ports.replicator_backups }}"]}
   - {name: directory, from: [mailservers, databases, monitors, backups], to: [databases], ports: ["{{ mail_ports.postgresql }}"]}
   - {name: patroni, from: [databases, monitors], to: [databases], ports: ["{{ mail_ports.patroni }}"]}
   - {name: etcd, from: [databases], to: [databases], ports: ["{{ mail_ports.etcd_client }}", "{{ mail_ports.etcd_peer }}"]}

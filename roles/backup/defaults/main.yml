@@ -10,3 +10,6 @@ backup_upload_rate: 0
 backup_workers: 4
 backup_recipients: []
 backup_control_node: []
+backup_writer_password: ''
+backup_replicator_port: 0
+backup_deleted_folder: Recently deleted

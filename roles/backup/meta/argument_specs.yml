@@ -35,6 +35,19 @@ argument_specs:
         type: str
         required: true
         description: Key of the archive. Without it nothing comes back, so the control node has it too.
+      backup_writer_password:
+        type: str
+        default: ''
+        no_log: true
+        description: Password of the database role mail_writer. A restore of accounts needs it to read and pause them.
+      backup_replicator_port:
+        type: int
+        default: 0
+        description: Port of the replicators at the seats. With 0, as on a shared store, each backup opens every mailbox.
+      backup_deleted_folder:
+        type: str
+        default: Recently deleted
+        description: The folder in which Dovecot keeps what users delete; empty if it keeps nothing.
       backup_packages:
         type: list
         elements: str

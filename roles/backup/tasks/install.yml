@@ -2,6 +2,11 @@
   ansible.builtin.import_role:
     name: node_library
 
+- name: Create the group that may read the node's key
+  ansible.builtin.group:
+    name: ha-mail-tls
+    system: true
+
 - name: Create the user that makes backups
   ansible.builtin.user:
     name: ha-mail-backup
@@ -9,6 +14,9 @@
     home: /var/lib/ha-mail-backup # whatever backup_path is: of a user who is at work it cannot be changed
     create_home: false
     shell: /usr/sbin/nologin
+    # It shows the replicators the node's certificate.
+    groups: ha-mail-tls
+    append: true
 
 # Only their programs are used.
 - name: Keep Dovecot and PostgreSQL from serving anybody here

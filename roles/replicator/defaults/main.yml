@@ -4,3 +4,5 @@ replicator_workers: 4
 replicator_boot_wait: 60
 replicator_scrub_days: 7
 replicator_questions_port: 24247
+replicator_backups_port: 24249
+replicator_backup_hosts: []

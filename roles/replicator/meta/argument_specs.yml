@@ -74,6 +74,15 @@ argument_specs:
         type: int
         required: true
         description: Port where mailservers bring each other changes. Only who has a certificate of a mailserver gets in.
+      replicator_backups_port:
+        type: int
+        default: 24249
+        description: Port where backup hosts ask for the state of mailboxes.
+      replicator_backup_hosts:
+        type: list
+        elements: str
+        default: []
+        description: Names in the certificates of the backup hosts. Without any, that port stays closed.
       replicator_questions_port:
         type: int
         description: Not used any more.

@@ -10,6 +10,7 @@ import imaplib
 import json
 import os
 import pathlib
+import poplib
 import re
 import sys
 import time
@@ -28,7 +29,7 @@ def retried(attempt):
     while True:
         try:
             return attempt()
-        except (OSError, imaplib.IMAP4.error):
+        except (OSError, imaplib.IMAP4.error, poplib.error_proto):
             if time.monotonic() > deadline:
                 raise
             time.sleep(1)
@@ -92,6 +93,52 @@ class User:
         """``{folder: sorted subjects}`` of the folders that are not empty."""
         found = {folder: sorted(subject for _uid, subject in self.uids(folder)[1]) for folder in self.folders()}
         return {folder: subjects for folder, subjects in found.items() if subjects}
+
+    def everything(self):
+        """All that a client can see of the folders: names as IMAP encodes them, and each message whole."""
+        def names(lines):
+            found = {}
+            for line in filter(None, lines):
+                attributes, name = (line[0], line[1]) if isinstance(line, tuple) else line.split(b' "/" ', 1)
+                quoted = not isinstance(line, tuple) and name.startswith(b'"')
+                found[(re.sub(rb"\\(.)", rb"\1", name[1:-1]) if quoted else name).decode()] = attributes
+            return found
+
+        self.folders()
+        found = {"subscribed": sorted(names(self.imap("lsub"))), "folders": {}}
+        for name, attributes in names(self.imap("list")).items():
+            if b"Noselect" not in attributes:
+                count = int(self.imap("select", self.session._quote(name), True)[0])
+                uidvalidity = int(self.session.response("UIDVALIDITY")[1][-1])
+                parts = self.imap("fetch", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])") if count else []
+                messages = [(*re.search(rb'UID (\d+) FLAGS \((.*?)\) INTERNALDATE "(.*?)"', part[0]).groups(), part[1])
+                            for part in parts if isinstance(part, tuple)]
+                found["folders"][name] = [uidvalidity, [
+                    [int(uid), sorted(set(flags.decode().split()) - {"\\Recent"}), date.decode(), text.decode("latin-1")]
+                    for uid, flags, date, text in messages]]
+        return found
+
+    def try_to_fill(self, name, messages):
+        """Create a folder with ``[flags, date, text]`` messages; whether Dovecot accepts the name."""
+        self.imap("noop")
+        name = self.session._quote(name)
+        if self.session.create(name)[0] != "OK":
+            return False
+        for flags, date, text in messages:
+            self.imap("append", name, flags or None, f'"{date}"', text.encode("latin-1"))
+        return True
+
+    def uidls(self):
+        """Of POP3."""
+        def attempt():
+            client = mail_clients.POP3S(VIP, 995, NAME, TIMEOUT_SECONDS, CONTEXT)
+            client.user(self.address)
+            client.pass_(self.password)
+            found = [line.split()[1].decode() for line in client.uidl()[1]]
+            client.quit()
+            return found
+
+        return retried(attempt)
 
     def receive(self, subject, sender="shop@foreign.test"):
         """A foreign server sends the user a message."""

@@ -11,6 +11,8 @@ replicator_shared_path: "{{ dovecot_mail_path if __moving else '' }}"
 replicator_sync_timeout: "{{ __objectives.timers.replicator_sync_timeout }}"
 replicator_port: "{{ mail_ports.replicator }}"
 replicator_copies_port: "{{ mail_ports.replicator_copies }}"
+replicator_backups_port: "{{ mail_ports.replicator_backups }}"
+replicator_backup_hosts: "{{ __backups | map(attribute='fqdn') | list }}"
 replicator_questions_port: "{{ mail_ports.replicator_questions }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md). The copies themselves are part of the check of the mail store.

@@ -1,10 +1,15 @@
-"""Copies of all that the service holds, on a host that the others cannot reach: fetched from them, archived, given back, and proved.
+"""Backups of all mail and of the directory, on a host that the other nodes cannot reach.
 
 Everything is below one folder::
 
-    present/mail/DOMAIN/NAME    each mailbox as the service has it, fetched by Dovecot's own means
-    present/directory           the database: whole copies (base), and its log without a gap (wal)
-    present/site                what the control node has sent, encrypted
-    archive                     all of present as it was, in tiers (restic)
+    present/mail/DOMAIN/NAME    a copy of each mailbox, by its id, with a manifest
+    present/directory           the database: base backups, and its WAL without a gap
+    present/*.json              what the last run lacks, held snapshots, and the former ids of mailboxes (history.py)
+    archive                     snapshots of present (restic)
+    restores                    the last restore of each mailbox, for a repeated request
     state.json                  what was done when, and what went wrong
+
+Backing up: run, fetch, manifest, remotes, prove. Restoring mail: restore, copies, messages, whole, plan, transfer,
+replace, pause. Restoring the directory: recovery, accounts. Other systems: archive (restic), directory and mailboxes
+(PostgreSQL), doveadm and store (Dovecot), replicator.
 """

@@ -28,8 +28,6 @@ PATIENCE = 3600
 # What a server that replays has to have as large as the one that wrote the log.
 AS_LARGE = {"max_connections": "max_connections", "max_worker_processes": "max_worker_processes", "max_wal_senders": "max_wal_senders",
             "max_prepared_xacts": "max_prepared_transactions", "max_locks_per_xact": "max_locks_per_transaction"}
-# The lists that accounts.yml takes, and what their entries are known by.
-KINDS = {"mail_domains": "name", "mail_accounts": "address", "mail_aliases": "address"}
 # Of pg_receivewal: the log that it wants next is nowhere any more.
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer")
 
@@ -158,17 +156,6 @@ def _know(settings: Settings) -> None:
         known.write_text(f"{now} {datetime.datetime.now(datetime.UTC).strftime(STAMP)}\n", encoding="utf-8")
 
 
-def founded(settings: Settings) -> datetime.datetime:
-    """Since when these databases are known.
-
-    :raises Problem: none are
-    """
-    known = place(settings) / "system"
-    if not known.exists():
-        raise Problem("No database has given its log yet, expected a running cluster; look at ha-mail-backup-log.service.")
-    return datetime.datetime.strptime(known.read_text(encoding="utf-8").split()[1], STAMP).replace(tzinfo=datetime.UTC)
-
-
 @contextlib.contextmanager
 def as_of(settings: Settings, kept: pathlib.Path, when: datetime.datetime | None) -> Iterator[str]:
     """Start a database of our own with what the directory held at a moment, on no port; give what psql connects with.
@@ -254,38 +241,16 @@ def quoted(text: str) -> str:
 def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, Any]:
     """What accounts.yml takes, to have accounts and domains again as they are in a database; all of them if none is named.
 
-    An account comes with the aliases that lead to it. ``mailboxes`` says where the mail of each was.
+    An account comes with the aliases that lead to it. ``mailboxes`` has the id of each one's mailbox, ``system`` the identifier of the database.
     """
     def among(names: list[str]) -> str:
         return f"({', '.join(quoted(name) for name in ['', *names])})"
 
     every = "true" if not addresses and not domains else "false"
-    text = LISTS.replace("EVERY", every).replace("ADDRESSES", among(addresses)).replace("DOMAINS", among(domains))
-    found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text))
+    values = {"EVERY": every, "ADDRESSES": among(addresses), "DOMAINS": among(domains)}
+    text = re.sub("|".join(values), lambda word: values[word[0]], LISTS)
+    found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text, seconds=PATIENCE))
     found["mailboxes"] = {account["address"]: account.pop("mailbox") for account in found["mail_accounts"]}
-    return found
-
-
-def wanted(then: dict[str, Any], now: dict[str, Any], as_it_was: bool) -> dict[str, Any]:
-    """The whole directory as it should be, for accounts.yml.
-
-    :param then, now: as as_lists() gives them; ``now`` is everything
-    :param as_it_was: in all that ``then`` has, and without what has come since; otherwise only what is gone comes back, and all else stays
-    :returns: the lists, ``mailboxes`` as they were, ``back``, the accounts that are gone now, and ``changes``, the number of all entries that differ
-    """
-    there = {account["address"] for account in now["mail_accounts"]}
-    back = [account["address"] for account in then["mail_accounts"] if account["address"] not in there]
-    found: dict[str, Any] = {"mailboxes": then["mailboxes"], "back": back, "changes": 0}
-    for kind, name in KINDS.items():
-        before, after = ({entry[name]: entry for entry in lists[kind]} for lists in (then, now))
-        target = {**after, **before} if as_it_was else {**before, **after}
-        if kind == "mail_aliases" and not as_it_was:
-            # Whoever removed an account had to take it out of these first.
-            target |= {key: {**after[key], "destinations": after[key]["destinations"] + again} for key in before.keys() & after.keys()
-                       if (again := sorted(set(before[key]["destinations"]) & set(back) - set(after[key]["destinations"])))}
-        newer = {key: {name: key, "state": "absent"} for key in after if as_it_was and key not in before}
-        found[kind] = list({**target, **newer}.values())
-        found["changes"] += sum(after.get(entry[name]) != entry for entry in found[kind])
     return found
 
 
@@ -294,6 +259,7 @@ WITH a AS (SELECT * FROM mail.accounts WHERE EVERY OR address IN ADDRESSES OR do
      l AS (SELECT * FROM mail.aliases WHERE EVERY OR address IN ADDRESSES OR domain IN DOMAINS
                                          OR address IN (SELECT alias FROM mail.alias_destinations WHERE destination IN ADDRESSES))
 SELECT json_build_object(
+    'system', (SELECT system_identifier::text FROM pg_control_system()),
     'mail_domains', (SELECT coalesce(json_agg(json_build_object('name', name, 'catch_all', coalesce(catch_all, ''), 'enabled', enabled) ORDER BY name), '[]')
                      FROM mail.domains WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
     'mail_accounts', (SELECT coalesce(json_agg(json_build_object(

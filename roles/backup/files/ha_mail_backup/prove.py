@@ -1,29 +1,53 @@
-"""Proof that the archive gives back what the service has: some mailboxes and the directory are restored for real, and compared."""
+"""The nightly restore test: the directory and some mailboxes are restored for real, and compared with the service.
+
+Nothing that the backup used is trusted. The mailboxes that have to be there come from the mail disks and from the
+restored directory, and the messages are read from the primary by another way than dsync.
+"""
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
+import itertools
 import pathlib
-import shutil
-import tempfile
 import time
+from collections.abc import Collection, Sequence
 from typing import Any
 
 from ha_mail import Problem, commands
 
-from ha_mail_backup import archive, directory, mailboxes, state
+from ha_mail_backup import archive, directory, fetch, mailboxes, manifest, progress, replicator, run, state, store
+from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings
+from ha_mail_backup.store import Folder, Message
 
-# Every mailbox is proved once in so many nights, and as large a part of the archive is read from disk each night.
+# Every mailbox is tested once in so many nights, and as large a part of the archive is read from disk each night.
 NIGHTS = 28
-# How often a mailbox is copied again because somebody has changed it meanwhile.
-ATTEMPTS = 5
+MAILBOXES_PER_RESTORE = 100
 VIEWS = ("active_domains", "active_accounts", "logins", "routes", "sender_logins")
+STORED = "SELECT name FROM mail.mailboxes WHERE kept_until IS NULL OR kept_until > now()"
+
+
+@dataclasses.dataclass(frozen=True)
+class Contents:
+    """Of a mailbox."""
+
+    folders: list[Folder]
+    messages: list[Message]
+    checksums: dict[tuple[str, int], str]
+    scripts: store.Scripts
+
+    @classmethod
+    def of(cls, mailbox: store.Store) -> Contents:
+        """Reads every message. The folders come last, so they show any change during the reading."""
+        assert isinstance(mailbox, (store.Copy, store.Live))
+        messages, checksums, scripts = mailbox.messages(), mailbox.runner.checksums(), mailbox.scripts()
+        return cls(mailbox.folders(), messages, checksums, scripts)
 
 
 def choose(wanted: list[Mailbox], proved: dict[str, str], sizes: dict[str, int]) -> list[Mailbox]:
-    """A part of all mailboxes: those whose last proof is the longest ago, and always the largest and the newest.
+    """A part of all mailboxes: those whose last test is the longest ago, and always the largest.
 
     :param proved: ``{address: when}``; a new mailbox is in none
     """
@@ -33,106 +57,132 @@ def choose(wanted: list[Mailbox], proved: dict[str, str], sizes: dict[str, int])
     return list(dict.fromkeys([*chosen, *([largest] if largest else [])]))
 
 
-def differences(ours: dict[str, str], theirs: dict[str, str]) -> list[str]:
-    """Folders that are not the same."""
-    return sorted(folder for folder in ours.keys() | theirs.keys() if ours.get(folder) != theirs.get(folder))
+def differences(restored: Contents, live: Contents, as_fetched: Collection[Folder]) -> list[str]:
+    """The names of folders that came back wrong.
 
-
-def _quiet_copy(settings: Settings, mailbox: Mailbox, place: str) -> dict[str, str]:
-    """Copy a mailbox twice from the service, here and into what is archived, at a moment when nobody changes it -> its checksums.
-
-    :raises Problem: it changes all the time
+    :param as_fetched: the live folders at the time of the backup. In one that has changed since, only the messages
+        that are older than the backup and still there can be compared
     """
-    for attempt in range(ATTEMPTS):
-        mailboxes.fetch(settings, mailbox, place)
-        before = mailboxes.digests(mailbox.address, place)
-        mailboxes.fetch(settings, mailbox)
-        mailboxes.fetch(settings, mailbox, place)
-        after = mailboxes.digests(mailbox.address, place)
-        if before == after:
-            return after
-        time.sleep(attempt)
-    raise Problem(f"{mailbox.address} changed during each of {ATTEMPTS} copies, so nothing can be said about it tonight.")
+    theirs, ours = ({message[:2]: message for message in side.messages} for side in (live, restored))
+    copies, unchanged = {folder.guid: folder for folder in restored.folders}, set(as_fetched) & set(live.folders)
+    exact = {folder.guid for folder in unchanged}
+    wrong = {folder.guid for folder in unchanged if not (copy := copies.get(folder.guid))
+             or (copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages)}
+    for key, checksum in live.checksums.items():
+        if key[0] in copies and key[1] < copies[key[0]].next_uid and (restored.checksums.get(key) != checksum or (
+                key[0] in exact and ours.get(key) != theirs.get(key))):
+            wrong.add(key[0])
+    return sorted(folder.name for folder in live.folders if folder.guid in wrong)
+
+
+def _prove_mailbox(settings: Settings, seats: fetch.Seats, mailbox: Mailbox, home: str) -> None:
+    known = manifest.read(home)
+    if not known or known.incomplete_since:
+        raise Problem("the archive has no complete copy of it, expected one.")
+    try:
+        restored = Contents.of(store.Copy(mailbox.user, home))
+    except Problem as problem:
+        raise fetch.CopyDamaged(str(problem)) from None
+    with seats.watching(mailbox.seat), mailbox.live(settings) as live:
+        live.allow_for(len(restored.messages))
+        theirs = Contents.of(live)
+    wrong = list(map(repr, differences(restored, theirs, known.folders)[:5]))
+    if restored.scripts != theirs.scripts and known.stamp and replicator.stamps(settings, [mailbox])[1][0][1:] == known.stamp[1:]:
+        wrong.append("its Sieve scripts")
+    if wrong:
+        raise fetch.CopyDamaged(f"{', '.join(wrong)} came back from the archive with other contents than the service has.")
+
+
+def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: list[Mailbox], problems: list[str]) -> list[Mailbox]:
+    """Return those that passed."""
+    seats, passed, waiting = fetch.Seats(settings), [], iter(chosen)
+    shown = progress.Progress("Comparing", len(chosen), len(chosen))
+    while batch := list(itertools.islice(waiting, MAILBOXES_PER_RESTORE)):
+        with state.scratch(settings) as work:
+            archive.bring(settings, snapshot, "mail", work, only=[mailbox.name for mailbox in batch])
+            for mailbox, error in mailboxes.in_parallel(
+                    lambda mailbox: _prove_mailbox(settings, seats, mailbox, f"{work}/{mailbox.name}"), batch, settings.workers):
+                shown.finish(mailbox.name, 1)
+                if not error:
+                    passed.append(mailbox)
+                    continue
+                problems.append(f"{mailbox.address}: {mailboxes.describe(error)}")
+                if isinstance(error, fetch.CopyDamaged):
+                    _fetch_anew(settings, mailbox)
+    return passed
+
+
+def _fetch_anew(settings: Settings, mailbox: Mailbox) -> None:
+    with state.lock(settings, "backup"):
+        if known := manifest.read(settings.mailbox(mailbox.name)):
+            manifest.write(settings, settings.mailbox(mailbox.name), dataclasses.replace(known, damaged=True), True)
 
 
 def _rows(dsn: str) -> dict[str, str]:
-    """What Postfix and Dovecot read, each view as one checksum.
+    """What Postfix and Dovecot read, each view as one checksum."""
+    query = " UNION ALL ".join(f"SELECT '{view}', count(*) || ' ' || coalesce(md5(string_agg(t::text, ',' ORDER BY "
+                               f"t::text)), '') FROM mail.{view} t" for view in VIEWS)
+    return {view: checksum for view, checksum in mailboxes.ask(query, [dsn])}  # noqa: C416 - rows are lists
 
-    :raises Problem: the database does not answer
-    """
-    question = " UNION ALL ".join(f"SELECT '{view}', count(*) || ' ' || coalesce(md5(string_agg(t::text, ',' ORDER BY t::text)), '') FROM mail.{view} t"
-                                  for view in VIEWS)
-    return dict(line.split("|", 1) for line in commands.output("psql", "-XAtd", dsn, "-c", question).splitlines() if "|" in line)
+
+def _prove_directory(settings: Settings, snapshot: Snapshot, expected: dict[str, str]) -> set[str]:
+    """Restore it, start it and compare it; return the ids of its mailboxes."""
+    with state.scratch(settings) as work:
+        archive.bring(settings, snapshot, "directory", work)
+        if torn := directory.gaps(pathlib.Path(work)):
+            raise Problem(f"the log has no {torn[0]}, expected all from the oldest copy on.")
+        with directory.as_of(settings, pathlib.Path(work), None) as dsn:
+            found, names = _rows(dsn), set(commands.output("psql", "-XAtd", dsn, "-c", STORED).split())
+    wrong = [view for view in VIEWS if found.get(view) != expected.get(view)]
+    # An account that was changed meanwhile shows in the service too.
+    if wrong and _rows("service=directory") == expected:
+        raise Problem(f"{', '.join(wrong)} came back with other rows than the databases have.")
+    return names
+
+
+def _absent(settings: Settings, snapshot: Snapshot, names: Collection[str]) -> list[str]:
+    archived = archive.directories(settings, snapshot, "mail")
+    return sorted(name for name in names if name not in archived)
+
+
+def _on_disks(settings: Settings, listed: Sequence[Mailbox], problems: list[str]) -> set[str]:
+    names: set[str] = set()
+    for mailbox in {mailbox.seat: mailbox for mailbox in listed if mailbox.seat}.values():
+        with run.collecting(problems):
+            names.update(replicator.stored(settings, mailbox))
+    return names
 
 
 def everything(settings: Settings) -> dict[str, Any]:
-    """Copy, archive, restore, compare -> ``{began, seconds, mailboxes, messages?, problems}``."""
-    began, clock, problems = state.now(), time.monotonic(), list[str]()
-    known = state.read(settings)
-    proved: dict[str, str] = dict(known.get("proved", {}))
-    wanted: list[Mailbox] = []
-    with tempfile.TemporaryDirectory(prefix="proof-", dir=settings.work) as work:
-        try:
-            every = mailboxes.all_of_them()
-            proved = {mailbox.address: proved[mailbox.address] for mailbox in every if mailbox.address in proved}
-            wanted = choose(every, proved, {mailbox.address: mailboxes.size(settings.mailbox(mailbox.name)) for mailbox in every})
-            live = {}
-            for mailbox in wanted:
-                print(f"copying the mailbox of {mailbox.address}", flush=True)
-                try:
-                    live[mailbox] = _quiet_copy(settings, mailbox, f"{work}/live/{mailbox.name}")
-                except Problem as problem:
-                    problems.append(str(problem))
-            directory.refresh(settings)
-            rows = _rows("service=directory")
-            archive.begin(settings)
-            archive.save(settings)
-            snapshot = archive.times(settings)[-1][1]
-            for mailbox, expected in live.items():
-                print(f"restoring the mailbox of {mailbox.address}", flush=True)
-                found = _prove_mailbox(settings, mailbox, snapshot, f"{work}/old/{mailbox.name}", expected)
-                problems += found
-                if found:
-                    # Where it was the copy here that is damaged, the next backup has a good one.
-                    mailboxes.renew(settings, mailbox)
-                else:
-                    proved[mailbox.address] = began
-            print("restoring the directory", flush=True)
-            problems += _prove_directory(settings, snapshot, f"{work}/directory", rows)
-            print("reading a part of the archive", flush=True)
+    """Back up, restore and compare; ``{began, seconds, mailboxes, problems, warnings}``."""
+    began, clock, problems, warnings = state.now(), time.monotonic(), list[str](), list[str]()
+    proved, chosen = dict(state.read(settings).get("proved", {})), list[Mailbox]()
+    with run.collecting(problems):
+        listed = mailboxes.all_of_them()
+        on_disks, rows = _on_disks(settings, listed, problems), _rows("service=directory")
+        existing = {name for (name,) in mailboxes.ask(STORED, ["service=writer"])}
+        with state.lock(settings, "backup"):
+            failures, is_saved = run.snapshot(settings)
+        problems += failures
+        if not is_saved:
+            raise Problem("Nothing was restored, because no backup could be made.")
+        with state.lock(settings, "archive", shared=True):
+            snapshot = archive.times(settings)[-1]
+            proved = {mailbox.address: proved[mailbox.address] for mailbox in listed if mailbox.address in proved}
+            manifests = ((mailbox, manifest.read(settings.mailbox(mailbox.name))) for mailbox in listed)
+            chosen = choose(listed, proved, {mailbox.address: sum(folder.size for folder in known.folders)
+                                             for mailbox, known in manifests if known})
+            with run.collecting(problems):
+                proved |= {mailbox.address: began for mailbox in _prove_mailboxes(settings, snapshot, chosen, problems)}
+            with run.collecting(problems, "Directory: "):
+                existing &= _prove_directory(settings, snapshot, rows)
+            absent = _absent(settings, snapshot, existing | on_disks - set(mailboxes.expired()))
+            if missing := [name for name in absent if name in existing]:
+                problems.append(f"The archive has no mailbox {state.named(missing)}, expected each one of the directory.")
+            if unknown := [name for name in absent if name not in existing]:
+                warnings.append(f"No backup has {state.named(unknown)}, which a mail disk has and the directory does not.")
             archive.check(settings, f"{datetime.date.today().toordinal() % NIGHTS + 1}/{NIGHTS}")
-        except Problem as problem:
-            problems.append(str(problem))
-    report = {"began": began, "seconds": round(time.monotonic() - clock), "mailboxes": [mailbox.address for mailbox in wanted], "problems": problems}
+    report = {"began": began, "seconds": round(time.monotonic() - clock), "problems": problems[:state.MAX_NAMED * 2],
+              "warnings": warnings, "mailboxes": [mailbox.address for mailbox in chosen]}
     state.note(settings, proof=report, proved=proved, **({} if problems else {"well_proved": began}))
     return report
-
-
-def _prove_mailbox(settings: Settings, mailbox: Mailbox, snapshot: str, place: str, expected: dict[str, str]) -> list[str]:
-    """Restore one, read it with Dovecot, compare -> what is wrong."""
-    try:
-        if not archive.bring(settings, snapshot, f"mail/{mailbox.name}", place):
-            return [f"{mailbox.address}: the archive has no mailbox, expected one."]
-        wrong = differences(mailboxes.digests(mailbox.address, place), expected)
-        return [f"{mailbox.address}: {', '.join(wrong)} came back from the archive with other contents than the service has."] if wrong else []
-    except Problem as problem:
-        return [str(problem)]
-    finally:
-        shutil.rmtree(place, ignore_errors=True)
-
-
-def _prove_directory(settings: Settings, snapshot: str, place: str, expected: dict[str, str]) -> list[str]:
-    """Restore it, start it, compare -> what is wrong. An account that was changed meanwhile shows in the service, too."""
-    try:
-        archive.bring(settings, snapshot, "directory", place)
-        torn = directory.gaps(pathlib.Path(place))
-        if torn:
-            return [f"Directory: the log has no {torn[0]}, expected all from the oldest copy on."]
-        with directory.as_of(settings, pathlib.Path(place), None) as dsn:
-            found = _rows(dsn)
-        wrong = [view for view in VIEWS if found.get(view) != expected.get(view)]
-        if wrong and _rows("service=directory") == expected:
-            return [f"Directory: {', '.join(wrong)} came back with other rows than the databases have."]
-        return []
-    except Problem as problem:
-        return [f"Directory: {problem}"]

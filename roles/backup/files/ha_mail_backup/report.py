@@ -52,13 +52,18 @@ def text(known: State) -> str:
     there, run, proof = known["archive"], known.get("run"), known.get("proof")
     lines = [f"{len(there['times'])} backups, the first of {there['times'][0]} and the last of {there['times'][-1]} UTC; they take {size(there['bytes'])}"
              if there["times"] else f"! {there['problem']}" if "problem" in there else "no backup yet"]
+    held = {reason for reasons in known.get("held", {}).values() for reason in reasons[:5]}
     if run:
         new = f", {size(run['new_bytes'])} of {size(run['bytes'])} were new" if "new_bytes" in run else ""
-        lines.append(f"last run   {short(run['began'])}, {run['mailboxes']} mailboxes in {run['seconds']} s{new}")
+        verdict = "" if run.get("complete", True) else ", INCOMPLETE"
+        lines.append(f"last run   {short(run['began'])}{verdict}, {run['mailboxes']} mailboxes in {run['seconds']} s{new}")
+        lines += [f"  {warning}" for warning in run.get("warnings", []) if warning not in held]
         lines += [f"  ! {problem}" for problem in run["problems"]]
         late = sorted((when, address) for address, when in known.get("mailboxes", {}).items() if when != run["began"])
         lines += [f"  ! {address} was last fetched {short(when)}" for when, address in late[:10]]
         lines += [f"  ! ... and {len(late) - 10} more" for _once in late[10:11]]
+    for when, reasons in list(known.get("held", {}).items())[-10:]:
+        lines.append(f"held       the last backup before {when[:19]}: {' '.join(reasons[:5])}")
     for name, when in known.get("places", {}).items():
         lines.append(f"{name:10} has what was here {short(when)}")
     if run and "bytes" in run:
@@ -68,6 +73,7 @@ def text(known: State) -> str:
     if proof:
         lines.append(f"last proof {short(proof['began'])}, the directory and {len(proof['mailboxes'])} mailboxes restored and compared in {proof['seconds']} s")
         lines += [f"  ! {problem}" for problem in proof["problems"]]
+        lines += [f"  {warning}" for warning in proof.get("warnings", [])]
     return "\n".join(lines)
 
 
@@ -80,5 +86,7 @@ def prometheus(known: State) -> str:
     for name in ("run", "proof"):
         if known.get(name):
             values |= {f"{name}_problems": len(known[name]["problems"]), f"{name}_seconds": known[name]["seconds"]}
+    if known.get("run"):
+        values["run_warnings"] = known["run"].get("warning_count", 0)
     return "".join(f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:g}\n" if value < 1e6 else
                    f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:.0f}\n" for name, value in values.items()).rstrip("\n")

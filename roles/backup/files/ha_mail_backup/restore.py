@@ -1,186 +1,287 @@
-"""Mail that comes back: from the archive into a mailbox that people go on using."""
+"""The restores: some messages of one mailbox, or whole mailboxes. None of them waits for a backup or a restore test."""
 
 from __future__ import annotations
 
-import concurrent.futures
 import contextlib
 import dataclasses
 import datetime
-import os
-import pathlib
-import sys
-import tempfile
 import time
-from collections import Counter
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Collection, Iterator, Sequence
+from typing import Any, TypeVar
 
 from ha_mail import Problem
 
-from ha_mail_backup import archive, directory, mailboxes, state
-from ha_mail_backup.mailboxes import Mailbox, Messages
+from ha_mail_backup import (
+    archive,
+    doveadm,
+    fetch,
+    history,
+    mailboxes,
+    manifest,
+    plan,
+    progress,
+    remotes,
+    replicator,
+    state,
+    transfer,
+    whole,
+)
+from ha_mail_backup.archive import Snapshot
+from ha_mail_backup.copies import BULK_MAILBOXES, Copies
+from ha_mail_backup.history import Identity
+from ha_mail_backup.mailboxes import Mailbox
+from ha_mail_backup.messages import Search, Wish
+from ha_mail_backup.pause import Pause
 from ha_mail_backup.settings import Settings
 
-# Of the arguments of one command.
-MOST = 5000
+__all__ = ["Wish", "mail", "site"]
 
+# A failover ends a restore of a mailbox, which is then repeated.
+ATTEMPTS = 3
+MAX_LISTED = 50
 
-@dataclasses.dataclass(frozen=True)
-class Wish:
-    """What somebody wants to have again."""
-
-    mailbox: Mailbox
-    when: datetime.datetime
-    source: str = ""                       # place of the mailbox then, if it was another
-    query: tuple[str, ...] = ()            # as doveadm-search-query(7) has it; everything if empty
-    merge: bool = False                    # into the folders where it was, without what is there; otherwise into a folder of its own
-
-
-def missing(old: Messages, present: Messages) -> Messages:
-    """What a mailbox had and has not any more, wherever it was moved."""
-    there = {guid for folder in present.values() for guid in folder}
-    left = {folder: Counter({guid: count for guid, count in guids.items() if guid not in there}) for folder, guids in old.items()}
-    return {folder: guids for folder, guids in left.items() if guids}
+Result = TypeVar("Result")
 
 
 @contextlib.contextmanager
-def directory_of(settings: Settings, when: datetime.datetime | None) -> Iterator[pathlib.Path]:
-    """What is kept of the directory: here, or, for a moment before that, from the archive.
-
-    :raises Problem: there is no backup of then
-    """
-    here = directory.copies(directory.place(settings))
-    if when is None or (here and here[0][0] <= when):
-        yield directory.place(settings)
-        return
-    later = [name for saved, name in archive.times(settings) if saved >= when]
-    with tempfile.TemporaryDirectory(prefix="directory-", dir=settings.work) as work:
-        if later:
-            archive.bring(settings, later[0], "directory", work)
-        yield pathlib.Path(work)
+def reading(settings: Settings) -> Iterator[Copies]:
+    """The archive, safe from a prune. A new backup host first gets it from the remote repositories."""
+    remotes.create_archive(settings)
+    for place in settings.places:
+        try:
+            remotes.pull(settings, place, remotes.LONGEST_SECONDS)
+        except Problem as problem:
+            progress.say(f"{problem} Its backups may be missing here.")
+    state.remove_abandoned(settings)
+    with state.lock(settings, "archive", shared=True), state.scratch(settings) as work:
+        yield Copies(settings, work, mailboxes.system())
 
 
-@contextlib.contextmanager
-def directory_in_backup(settings: Settings, when: datetime.datetime) -> Iterator[pathlib.Path]:
-    """What the last backup before a moment has of the directory.
+def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result]) -> Result:
+    with state.lock(seats.settings, mailbox.name, busy="another restore of this mailbox is running; wait for its end."), \
+            seats.watching(mailbox.seat):
+        for attempt in range(1, ATTEMPTS):
+            try:
+                return work()
+            except doveadm.Unreachable as error:
+                if not seats.wait_for(mailbox.seat):
+                    raise
+                progress.say(f"{mailbox.address}: {error} Trying again.")
+                time.sleep(attempt)
+        return work()
 
-    :raises Problem: there is none
-    """
-    with tempfile.TemporaryDirectory(prefix="directory-", dir=settings.work) as work:
-        archive.bring(settings, archive.at(settings, when)[1], "directory", work)
-        yield pathlib.Path(work)
 
-
-@contextlib.contextmanager
-def then(settings: Settings, wish: Wish) -> Iterator[tuple[str, datetime.datetime]]:
-    """The mailbox as it was, on this host -> its place, and the time of the backup.
-
-    :raises Problem: there is no backup of then, or none of this mailbox
-    """
-    when, snapshot = archive.at(settings, wish.when)
-    source = wish.source or wish.mailbox.name
-    with tempfile.TemporaryDirectory(prefix="mailbox-", dir=settings.work) as work:
-        if not archive.bring(settings, snapshot, f"mail/{source}", f"{work}/old"):
-            raise Problem(f"The backup of {when:%Y-%m-%d %H:%M} UTC has no mailbox of {wish.mailbox.address}, expected one; name a later time.")
-        yield f"{work}/old", when
+def _messages(copies: Copies, wish: Wish, only_look: bool) -> dict[str, Any]:
+    settings, mailbox = copies.settings, wish.mailbox
+    with mailbox.live(settings) as live:
+        search = Search(wish, copies, live)
+        search.run()
+        wanted = search.plan
+        used = plan.usage(search.folders, [settings.deleted_folder])
+        if refusal := plan.quota_refusal(mailbox.quota, used, wanted.size(), leave_room=True):
+            raise Problem(refusal)
+        if not only_look:
+            search.remember()
+            transfer.create_folders(live, search.new_folders, lambda _name: True)
+            shown = progress.Progress("Restoring", sum(step.message.size for step in wanted.steps))
+            transfer.carry_out(wanted, live, search.open_copy, True, lambda done: shown.update("", done))
+            replicator.confirm(settings, mailbox)
+    used_sources = sorted({search.sources[step.source] for step in wanted.steps if step.source is not None})
+    return {"backup": " and ".join(map(str, (used_sources or search.sources[:1])[::-1][:3])), "messages": len(wanted.steps),
+            "undeleted": sum(step.source is None for step in wanted.steps), "folders": wanted.counts(),
+            "changed": int(bool(wanted.steps or search.new_folders - {folder.name for folder in search.folders})),
+            "created": sorted(search.new_folders - {folder.name for folder in search.folders}), "notes": search.notes}
 
 
 def mail(settings: Settings, wish: Wish, only_look: bool = False) -> dict[str, Any]:
-    """Give mail back -> ``{backup, messages, folders: {name: number}}``. What is there stays as it is.
+    """Give deleted messages back; ``{backup, messages, undeleted, folders: {name: number}, created, notes}``.
 
     :param only_look: say what would come back
     :raises Problem: nothing can come back, or not all of it did
     """
-    with then(settings, wish) as (old, when):
-        parent = "" if wish.merge else f"Restored {when:%Y-%m-%d %H.%M}"
-        folders = _give(settings, wish, old, parent, only_look)
-        return {"backup": f"{when:%Y-%m-%d %H:%M} UTC", "messages": sum(folders.values()), "folders": folders}
+    try:
+        with reading(settings) as copies:
+            return _attempts(fetch.Seats(settings), wish.mailbox, lambda: _messages(copies, wish, only_look))
+    except Problem as problem:
+        raise Problem(f"{wish.mailbox.address}: {problem}") from None
 
 
-def site(settings: Settings, when: datetime.datetime, places: dict[str, str]) -> dict[str, Any]:
-    """Give all accounts their mail back, the smallest mailboxes first, so that most people soon have theirs -> ``{backup, mailboxes, messages, problems}``.
+@dataclasses.dataclass(frozen=True, slots=True)
+class Task:
+    """One mailbox of a restore of whole mailboxes."""
 
-    :param places: where the mailbox of an address was then
-    :raises Problem: there is no backup of then
-    """
-    (saved, snapshot), clock = archive.at(settings, when), time.monotonic()
-    with tempfile.TemporaryDirectory(prefix="site-", dir=settings.work) as work:
-        print("reading the archive", file=sys.stderr, flush=True)
-        archive.bring(settings, snapshot, "mail", work)
-        size = mailboxes.size(work)
-        there = [mailbox for mailbox in mailboxes.all_of_them() if os.path.isdir(f"{work}/{places.get(mailbox.address, mailbox.name)}")]
-        given, problems = 0, list[str]()
+    mailbox: Mailbox
+    identities: Sequence[Identity]
+    exists: bool = True  # in a check, the account may have yet to be created
+    final: Snapshot | None = None  # of a mailbox that was deleted for good: the last one before that
 
-        def one(mailbox: Mailbox) -> int | Problem:
+
+class Mailboxes:
+    """A restore of whole mailboxes from one snapshot."""
+
+    def __init__(self, copies: Copies, snapshot: Snapshot, with_losses: bool, only_look: bool,
+                 empty_seats: Collection[str] = ()) -> None:
+        """:param empty_seats: in a check, those that the restore would start to serve"""
+        self.copies, self.settings, self.snapshot = copies, copies.settings, snapshot
+        self.with_losses, self.only_look, self.empty_seats = with_losses, only_look, empty_seats
+        self.seats = fetch.Seats(self.settings)
+
+    def _is_new(self, task: Task) -> bool:
+        with self.seats.watching(task.mailbox.seat), task.mailbox.live(self.settings) as live:
+            return bool(history.last_restore(self.settings, task.mailbox.name).get("stage")) or (
+                manifest.created(live.folders()) > self.snapshot.time.timestamp())
+
+    def _size(self, task: Task) -> int:
+        for _system, name in task.identities:
+            if home := self.copies.stored(self.snapshot, name):
+                known = manifest.read(home)
+                return 50_000 + (sum(folder.size for folder in known.folders) if known else state.size(home))
+        return 0
+
+    def _one(self, task: Task, pause: Pause | None, shown: progress.Progress) -> whole.Result:
+        mailbox = task.mailbox
+
+        def attempt() -> whole.Result:
+            with state.scratch(self.settings) as work, mailbox.live(self.settings) as live:
+                sources = whole.versions(self.copies, self.snapshot, task.identities, mailbox, work,
+                                         with_losses=self.with_losses)
+                if task.final and task.final > self.snapshot:
+                    sources[:0] = whole.versions(self.copies, task.final, task.identities, mailbox, f"{work}/final")
+                if not sources:
+                    return whole.Result()
+                if not task.exists or (self.only_look and mailbox.seat_name in self.empty_seats):
+                    return whole.from_backup_alone(sources)
+                restore = whole.Restore(self.copies, mailbox, sources, live)
+                if shown.mailboxes == 1:
+                    shown.total = sum(folder.size for folder in restore.then[0])
+                return restore.run(pause, lambda done: shown.update(mailbox.name, done))
+
+        try:
+            return _attempts(self.seats, mailbox, attempt) if task.exists else attempt()
+        finally:
+            if pause and history.last_restore(self.settings, mailbox.name).get("stage") == whole.SENDING:
+                pause.abandon(mailbox)
+            elif pause:
+                pause.release([mailbox.name])
+
+    def _replay(self, lost: dict[str, tuple[Mailbox, Snapshot]]) -> list[str]:
+        """What was delivered between the backup and the loss may still be in the queue journal."""
+        problems, began = [], {snapshot: self.copies.began(snapshot) for _mailbox, snapshot in lost.values()}
+        for mailbox, snapshot in lost.values():
             try:
-                return sum(_give(settings, Wish(mailbox, when), f"{work}/{places.get(mailbox.address, mailbox.name)}", "").values())
+                replicator.replay(self.settings, mailbox, began[snapshot])
             except Problem as problem:
-                return problem
+                problems.append(f"Mail for {mailbox.seat_name} since the backup was not replayed: {problem}")
+        return problems
 
-        there.sort(key=lambda mailbox: mailboxes.size(f"{work}/{places.get(mailbox.address, mailbox.name)}"))
-        with concurrent.futures.ThreadPoolExecutor(settings.workers) as pool:
-            for number, result in enumerate(pool.map(one, there), 1):
-                if isinstance(result, Problem):
-                    problems.append(str(result))
+    def run(self, tasks: list[Task]) -> dict[str, Any]:
+        """The smallest mailboxes first, so that most users soon have theirs."""
+        report: dict[str, Any] = {"backup": str(self.snapshot), "mailboxes": 0, "messages": 0, "changed": 0,
+                                  "accounts": {}, "notes": [], "problems": []}
+        lost, absent, clock = dict[str, tuple[Mailbox, Snapshot]](), list[str](), time.monotonic()
+        with contextlib.nullcontext() if self.only_look else Pause(self.settings) as pause:
+            if pause and len(tasks) > 1:
+                # Before the archive is read: a client that sees an empty mailbox discards its cache.
+                pause.take_over()
+                pause.add(task.mailbox for task, is_new in mailboxes.in_parallel(self._is_new, tasks, self.settings.workers)
+                          if is_new is True)
+            if len(tasks) > BULK_MAILBOXES:
+                self.copies.bring_all(self.snapshot)
+            sizes = {task.mailbox.name: self._size(task) or 1 for task in tasks}
+            tasks.sort(key=lambda task: sizes[task.mailbox.name])
+            shown = progress.Progress("Checking" if self.only_look else "Restoring", sum(sizes.values()), len(tasks))
+            for task, result in mailboxes.in_parallel(lambda task: self._one(task, pause, shown), tasks, self.settings.workers):
+                mailbox = task.mailbox
+                shown.finish(mailbox.name, sizes[mailbox.name])
+                if isinstance(result, Exception):
+                    report["problems"].append(f"{mailbox.address}: {mailboxes.describe(result)}")
+                    progress.say(report["problems"][-1])
+                elif not result.snapshot:
+                    absent.append(mailbox.address)
                 else:
-                    given += result
-                print(f"{number} of {len(there)} mailboxes, {given} messages", file=sys.stderr, flush=True)
-        # From it show-backups.yml says how long it takes the next time.
-        state.note(settings, restore_rate=round(size / (time.monotonic() - clock)))
-        return {"backup": f"{saved:%Y-%m-%d %H:%M} UTC", "mailboxes": len(there), "messages": given, "problems": problems}
+                    self._count(report, mailbox, result)
+                    if result.was_lost and result.snapshot <= lost.get(mailbox.seat, (mailbox, result.snapshot))[1]:
+                        lost[mailbox.seat] = mailbox, result.snapshot
+        if not self.only_look:
+            report["problems"] += self._replay(lost)
+            if lost and len(tasks) > BULK_MAILBOXES and not report["problems"]:
+                # From it show-backups.yml says how long it takes the next time.
+                state.note(self.settings, restore_rate=max(1, round(sum(sizes.values()) / (time.monotonic() - clock))))
+        return self._finish(report, tasks, absent)
+
+    def _count(self, report: dict[str, Any], mailbox: Mailbox, result: whole.Result) -> None:
+        report["mailboxes"] += 1
+        report["messages"] += sum(result.folders.values())
+        report["changed"] += bool(result.folders or result.changes)
+        report["notes"] += result.notes
+        if result.snapshot != self.snapshot:
+            report["notes"].append(f"{mailbox.address} is from the backup of {result.snapshot}, its last good one.")
+        if result.folders and len(report["accounts"]) < MAX_LISTED:
+            report["accounts"][mailbox.address] = result.folders
+
+    def _finish(self, report: dict[str, Any], tasks: list[Task], absent: list[str]) -> dict[str, Any]:
+        lacks = self.copies.summary(self.snapshot).get("lacks", {})
+        stale = {task.mailbox.address for task in tasks if any(name in lacks for _system, name in task.identities)}
+        # These had mail under another id, which is nowhere else.
+        moved = {task.mailbox.address for task in tasks
+                 if not task.exists or task.identities[0] != (self.copies.systems.current, task.mailbox.name)}
+        if never := sorted((stale | moved).intersection(absent)):
+            report["problems"].append(f"The backup of {self.snapshot} has no mailbox of {state.named(never)}, expected "
+                                      "one. Name another time.")
+        if older := sorted(stale.difference(absent)):
+            report["notes"].insert(0, f"That backup could not fetch {state.named(older)}, and has an earlier copy.")
+        if newer := sorted(set(absent) - stale - moved):
+            report["notes"].insert(0, f"That backup has no mailbox of {state.named(newer)}.")
+        for kind in ("notes", "problems"):
+            if more := len(report[kind][MAX_LISTED:]):
+                report[kind][MAX_LISTED:] = [f"... and {more} more."]
+        return report
 
 
-def _give(settings: Settings, wish: Wish, old: str, parent: str, only_look: bool = False) -> dict[str, int]:
-    """Give back what an old copy has -> ``{folder: number of messages}``.
+def tasks_for(copies: Copies, system: str, places: dict[str, str], only_look: bool, everybody: bool) -> list[Task]:
+    """Pair the mailboxes of a directory of the past with today's.
 
-    :param parent: a folder for all of it; without one it goes where it was, and what is in the mailbox already is left out
-    :raises Problem: not all of it came back
+    :param places: ``{address today: id then}``. The address counts only if the id has no successor
+    :param everybody: also today's mailboxes that are not among those
     """
-    mailbox, address, query = wish.mailbox, wish.mailbox.address, list(wish.query)
-    present = settings.mailbox(mailbox.name)
-    wanted = mailboxes.messages(address, old, query)
-    if not parent or not only_look:
-        mailboxes.fetch(settings, mailbox)
-    if not parent:
-        wanted = missing(wanted, mailboxes.messages(address, present, []))
+    current, listed = copies.systems.current, mailboxes.all_of_them()
+    by_name, by_address = {one.name: one for one in listed}, {one.address: one for one in listed}
+    deleted = mailboxes.deleted_at() if system == current and not everybody else {}
+    tasks, predecessors = dict[str, Task](), dict[Identity, Identity]()
+    for address, name in places.items():
+        successors = [by_name[later] for its_system, later in copies.lineage.later((system, name))
+                      if its_system == current and later in by_name and (only_look or not by_name[later].removed)]
+        final = archive.before(copies.snapshots, deleted[name]) if name in deleted else None
+        mailbox = next(iter(successors), None) or by_address.get(address)
+        if mailbox:
+            predecessors |= {} if successors else {(current, mailbox.name): (system, name)}
+            tasks[mailbox.name] = Task(mailbox, copies.lineage.earlier((system, name)), final=final)
+        elif only_look:
+            tasks[address] = Task(Mailbox(address, name, ""), copies.lineage.earlier((system, name)), False, final)
+        else:
+            raise Problem(f"{address} is no account, expected one; restore.yml creates it first.")
     if not only_look:
-        if not parent:
-            _keep_only(address, old, wanted)
-            _filters(address, old, present)
-        mailboxes.told(address, present, "import", f"sdbox:{old}/mail", parent, *(query or ["all"]))
-        mailboxes.send(settings, mailbox)
-        _check(settings, mailbox, wanted)
-    return {f"{parent}/{folder}".lstrip("/"): sum(guids.values()) for folder, guids in wanted.items()}
+        history.record_lineage(copies.settings, predecessors)
+    for mailbox in listed if everybody else ():
+        tasks.setdefault(mailbox.name, Task(mailbox, copies.lineage.earlier((current, mailbox.name))))
+    return list(tasks.values())
 
 
-def _filters(address: str, old: str, present: str) -> None:
-    """Sieve scripts come back where there are none.
+def site(settings: Settings, when: datetime.datetime | None, places: dict[str, str], system: str = "", *,
+         everybody: bool = True, only_look: bool = False, empty_seats: Collection[str] = ()) -> dict[str, Any]:
+    """Give whole mailboxes back; ``{backup, mailboxes, messages, changed, accounts, notes, problems}``.
 
-    :raises Problem: Dovecot does not take one
+    :param when: None for the last good copy of each mailbox in the directory with this system identifier
+    :param places: as :func:`tasks_for` takes them
+    :raises Problem: there is no such backup
     """
-    if os.path.isdir(f"{old}/sieve") and not os.path.exists(f"{present}/sieve"):
-        for name, active in mailboxes.told(address, old, "sieve list")[1:]:
-            mailboxes.told(address, present, "sieve put", *(["-a"] if active else []), name, f"{old}/sieve/{name}.sieve")
-
-
-def _keep_only(address: str, place: str, wanted: Messages) -> None:
-    """Remove all other messages from a copy that is ours alone."""
-    others: dict[str, list[str]] = {}
-    for folder, uid, guid in mailboxes.told(address, place, "fetch", "mailbox uid guid", "all")[1:]:
-        if guid not in wanted.get(folder, {}):
-            others.setdefault(folder, []).append(uid)
-    for folder, uids in others.items():
-        for first in range(0, len(uids), MOST):
-            mailboxes.told(address, place, "expunge", "mailbox", folder, "uid", ",".join(uids[first:first + MOST]))
-
-
-def _check(settings: Settings, mailbox: Mailbox, wanted: Messages) -> None:
-    """See that the service has them.
-
-    :raises Problem: some are missing
-    """
-    mailboxes.fetch(settings, mailbox)
-    there = {guid for guids in mailboxes.messages(mailbox.address, settings.mailbox(mailbox.name), []).values() for guid in guids}
-    lost = sum(guid not in there for guids in wanted.values() for guid in guids)
-    if lost:
-        raise Problem(f"{mailbox.address}: {lost} messages did not arrive, expected all. If the mailbox is full, give it more room (quota), and start again.")
+    with reading(settings) as copies:
+        system = system or copies.systems.current
+        snapshots = copies.snapshots
+        if not when and system != copies.systems.current:
+            snapshots = [next(one for one in reversed(snapshots) if copies.systems.of(one) == system)]
+        tasks = tasks_for(copies, system, places, only_look, everybody)
+        if when and snapshots and not everybody:  # an account may be older than the first backup
+            when = max(when, snapshots[0].time)
+        snapshot = archive.at(snapshots, when or datetime.datetime.now(datetime.UTC))
+        return Mailboxes(copies, snapshot, not when, only_look, empty_seats).run(tasks)

@@ -1,84 +1,120 @@
-"""One backup of everything."""
+"""One backup of everything. What can be saved is saved, whatever else fails."""
 
 from __future__ import annotations
 
-import concurrent.futures
+import collections
+import contextlib
+import os
+import shutil
 import time
+from collections.abc import Iterator
 
-from ha_mail import Problem
+from ha_mail import commands
 
-from ha_mail_backup import archive, directory, mailboxes, state
+from ha_mail_backup import archive, directory, fetch, history, mailboxes, manifest, progress, remotes, state
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings
 
-# Seconds between two words about how far it is; and between two times at which what is too old is removed.
-PROGRESS, THIN = 10, 20 * 3600
+
+@contextlib.contextmanager
+def collecting(problems: list[str], prefix: str = "") -> Iterator[None]:
+    """A step that fails is reported, and the run goes on."""
+    try:
+        yield
+    except Exception as error:
+        problems.append(prefix + mailboxes.describe(error))
 
 
-def fetch(settings: Settings, wanted: list[Mailbox]) -> dict[str, str]:
-    """Fetch mailboxes, several at a time -> {address: why it failed}."""
-    problems: dict[str, str] = {}
-    said = time.monotonic()
+def _remove_expired(settings: Settings, system: str) -> None:
+    """Of mailboxes that the service has deleted for good. The archive has them for as long as its tiers say."""
+    for name in mailboxes.expired():
+        known = manifest.read(settings.mailbox(name))
+        if not known or known.system == system:
+            shutil.rmtree(settings.mailbox(name), ignore_errors=True)
 
-    def one(mailbox: Mailbox) -> tuple[str, str]:
-        try:
-            mailboxes.fetch(settings, mailbox)
-        except Problem as problem:
-            return mailbox.address, str(problem)
-        return mailbox.address, ""
 
-    with concurrent.futures.ThreadPoolExecutor(settings.workers) as pool:
-        for number, (address, problem) in enumerate(pool.map(one, wanted), 1):
-            if problem:
-                problems[address] = problem
-            if time.monotonic() - said > PROGRESS:
-                said = time.monotonic()
-                print(f"{number} of {len(wanted)} mailboxes", flush=True)
-    return problems
+def _fetch_all(fetcher: fetch.Fetcher, wanted: list[Mailbox]) -> dict[str, str]:
+    failed = fetcher.all_of(wanted)
+    if not failed:
+        return failed
+    # An account may have been paused, moved or removed meanwhile.
+    listed = {mailbox.name: mailbox for mailbox in wanted if mailbox.name in failed}
+    with contextlib.suppress(Exception):
+        now = [mailbox for mailbox in mailboxes.all_of_them() if mailbox.name in failed]
+        again = [mailbox for mailbox in now if mailbox != listed[mailbox.name]]
+        return {mailbox.name: failed[mailbox.name] for mailbox in now if mailbox not in again} | fetcher.all_of(again)
+    return failed
+
+
+def _lacking(wanted: list[Mailbox], failed: dict[str, str]) -> list[str]:
+    by_reason = collections.defaultdict[str, list[str]](list)
+    for mailbox in wanted:
+        if mailbox.name in failed:
+            by_reason[failed[mailbox.name]].append(mailbox.address)
+    lines = [f"{state.named(addresses)}: {reason}" for reason, addresses in by_reason.items()]
+    for line in lines[state.MAX_NAMED:]:
+        progress.say(line)
+    return [f"The backup is incomplete: {len(failed)} of {len(wanted)} mailboxes could not be fetched, so the archive "
+            "has them as they were.", *lines[:state.MAX_NAMED]] if failed else []
+
+
+def snapshot(settings: Settings) -> tuple[list[str], bool]:
+    """Fetch everything and save it on this host; return what went wrong, and whether there is a new snapshot."""
+    began, began_seconds, clock, problems = state.now(), time.time(), time.monotonic(), list[str]()
+    known, summary = state.read(settings), history.read(settings, history.SUMMARY)
+    system, wanted, failed, size = summary.get("system", ""), list[Mailbox](), dict[str, str](), dict[str, int]()
+    warnings, changed, is_listed = list[str](), 0, False
+    with collecting(problems):
+        state.remove_abandoned(settings)
+        if not summary:
+            # Nothing here says what the last snapshot of an earlier host or release has.
+            history.hold(settings, began_seconds)
+        system, wanted, is_listed = mailboxes.system(), mailboxes.all_of_them(), True
+        fetcher = fetch.Fetcher(settings, system, began_seconds, known.get("flushed", 0), is_new_host=not summary)
+        failed = _fetch_all(fetcher, wanted)
+        warnings, changed = fetcher.warnings, fetcher.changed
+        _remove_expired(settings, system)
+    problems += _lacking(wanted, failed)
+    with collecting(problems, "Directory: "), state.lock(settings, "directory"):
+        directory.refresh(settings)
+    with collecting(problems):
+        os.makedirs(settings.present, exist_ok=True)
+        flushed = time.time()
+        commands.output("sync", "--file-system", "--", settings.present, seconds=3600)
+        if is_listed:
+            state.write_json(settings, f"{settings.present}/{history.SUMMARY}",
+                             {"began": began_seconds, "system": system, "lacks": failed})
+            # A copy that could not be fetched again may still be torn.
+            state.note(settings, flushed=flushed if not failed or known.get("boot") == manifest.boot() else
+                       known.get("flushed", 0), boot=known.get("boot") if failed else manifest.boot())
+    with collecting(problems):
+        remotes.create_archive(settings)
+        tags = [*([archive.SYSTEM_TAG + system] if system else []), *(["incomplete"] if problems else [])]
+        size = archive.save(settings, tags)
+    earlier = known.get("mailboxes", {})
+    fetched = {mailbox.address: earlier.get(mailbox.address) if mailbox.name in failed or not size else began
+               for mailbox in wanted} if is_listed else earlier
+    report = {"began": began, "seconds": round(time.monotonic() - clock), "mailboxes": len(wanted) - len(failed),
+              "changed": changed, "complete": not problems, "problems": problems, "warnings": warnings[:state.MAX_NAMED],
+              "warning_count": len(warnings), **size}
+    for warning in warnings:
+        progress.say(f"<4>{warning}")
+    state.note(settings, run=report, mailboxes={address: when for address, when in fetched.items() if when},
+               saved=known.get("saved") if problems else began)
+    return problems, bool(size)
 
 
 def everything(settings: Settings) -> list[str]:
-    """Fetch, archive, and bring other places up to date -> what went wrong, one sentence each.
-
-    What can be saved is saved, whatever else fails.
-    """
-    began, clock, problems = state.now(), time.monotonic(), list[str]()
-    wanted: list[Mailbox] = []
-    try:
-        wanted = mailboxes.all_of_them()
-        mailboxes.forget(settings)
-    except Problem as problem:
-        problems.append(str(problem))
-    failed = fetch(settings, wanted)
-    if failed:
-        problems.append(f"{len(failed)} of {len(wanted)} mailboxes could not be fetched, so the archive has them as they were: " +
-                        " ".join(list(failed.values())[:3]))
-    known = state.read(settings)
-    thinned, size = known.get("thinned", 0.0), {}
-    try:
-        directory.refresh(settings)
-    except Problem as problem:
-        problems.append(f"Directory: {problem}")
-    try:
-        archive.begin(settings)
-        size = archive.save(settings)
-        if time.time() - thinned > THIN:
-            archive.thin(settings)
-            thinned = time.time()
-    except Problem as problem:
-        problems.append(str(problem))
-    names = {place.name for place in settings.places}
-    places = {name: when for name, when in known.get("places", {}).items() if name in names}
-    for place in settings.places if size else ():
-        try:
-            archive.copy(settings, place)
-            archive.thin(settings, place)
-            places[place.name] = began
-        except Problem as problem:
-            problems.append(str(problem))
-    fetched = {mailbox.address: began for mailbox in wanted if mailbox.address not in failed}
-    old = {address: when for address, when in known.get("mailboxes", {}).items() if address in {mailbox.address for mailbox in wanted}}
-    run = {"began": began, "seconds": round(time.monotonic() - clock), "mailboxes": len(fetched), "problems": problems, **size}
-    state.note(settings, run=run, mailboxes={**old, **fetched}, thinned=thinned, places=places,
-               saved=began if size and not failed and wanted else known.get("saved"))
+    """The local snapshot first, then retention and the remote repositories; return what went wrong."""
+    with state.lock(settings, "backup"):
+        problems, _is_saved = snapshot(settings)
+    report = state.read(settings)["run"]
+    with state.lock(settings, "remotes"):
+        if archive.exists(settings):
+            with collecting(problems):
+                remotes.prune_archive(settings)
+            with collecting(problems):
+                problems += remotes.update_all(settings, report["began"])
+    if problems != report["problems"]:
+        state.note(settings, run={**report, "problems": problems})
     return problems

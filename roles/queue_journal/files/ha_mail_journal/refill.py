@@ -16,7 +16,7 @@ import re
 import time
 from collections.abc import Callable, Iterator
 
-from ha_mail import Problem, commands
+from ha_mail import Problem, commands, doveadm
 
 from ha_mail_journal import queue_file
 from ha_mail_journal.directory import AccountClosed, Directory, Target, Undeliverable, account_of
@@ -60,8 +60,9 @@ def stored_deliveries(address: str) -> set[tuple[str, str]]:
     with contextlib.suppress(Problem, ValueError, KeyError):
         # Without a port doveadm would read this node's copy.
         if commands.output("doveconf", "-h", "doveadm_port").strip() not in ("", "0"):
-            mails = json.loads(commands.output("doveadm", "-f", "json", "fetch", "-u", account_of(address),
-                                               "hdr.received hdr.delivered-to", "savedsince", "7d", seconds=10))
+            command = doveadm.command("fetch", "hdr.received hdr.delivered-to", "savedsince", "7d",
+                                      user=account_of(address), output="json")
+            mails = json.loads(commands.output(*command, seconds=10))
             # The topmost headers are ours; those below are the sender's.
             return {(found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower())
                     for mail in mails if (found := QUEUE_ID.search(mail["hdr.received"]))}

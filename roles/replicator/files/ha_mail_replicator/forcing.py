@@ -70,3 +70,30 @@ def promote(service: Service, seat: str, force: bool) -> list[str]:
                           'counts as complete from now on. Look at "journalctl -u keepalived".')
         lines.append(f"{settings.node} serves {seat} now.")
     return lines
+
+
+def serve_empty(service: Service, force: bool) -> list[str]:
+    """The seats that prefer this node and that no disk has a copy of. With ``force`` it serves them, for a restore.
+
+    :raises Problem: a seat is not served, and a node has or may have a copy of it
+    """
+    settings, seats = service.settings, service.seats
+    heard, empty = service.membership.heard(time.monotonic()), []
+    for seat, holders in settings.seats.items():
+        states = {name: heard[name].states.get(seat) if name in heard else None for name in settings.keepers(seat)}
+        states[settings.node] = seats.states[seat]
+        if holders[0] != settings.node or any(state and state.filled for name, state in states.items() if name in holders):
+            continue
+        if silent := [name for name, state in states.items() if not state]:
+            raise Problem(f"{seat} has no copy here, and {' and '.join(silent)} does not answer. Start it, or use "
+                          "promote-seat.yml if it is lost.")
+        if filled := [name for name, state in states.items() if state and state.filled]:
+            raise Problem(f'{filled[0]} has a copy of {seat}; run "replicator give-back {seat}" there first.')
+        empty.append(seat)
+    for seat in empty if force else ():
+        seats.awaiting_restore.add(seat)
+        try:
+            promote(service, seat, force=True)
+        finally:
+            seats.awaiting_restore.discard(seat)
+    return empty

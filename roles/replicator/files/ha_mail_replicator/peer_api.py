@@ -79,6 +79,7 @@ def answer(service: Service, header: dict[str, Any], contents: list[bytes]) -> r
         "primary": lambda: service.seats.primary_of(arguments["seat"]),
         "retire": lambda: moving.retire(service, **arguments),
         "promote": lambda: forcing.promote(service, **arguments),
+        "serve-empty": lambda: forcing.serve_empty(service, **arguments),
         "served": lambda: scrubber.served(service),
         "scrub": lambda: scrubber.scrub_now(service, **arguments),
     }
@@ -115,13 +116,18 @@ def server(service: Service) -> socketserver.BaseServer:
                         header, contents = dict(_describe(service, error)), []
                     wire.send(self.request, header, contents)
 
+    return listen(service.settings.socket, Handler)
+
+
+def listen(path: str, handler: type[socketserver.BaseRequestHandler]) -> socketserver.BaseServer:
+    """A server on a socket that the tunnel may use."""
+
     class Server(socketserver.ThreadingUnixStreamServer):
         daemon_threads = True
         request_queue_size = 128
 
-    path = service.settings.socket
     disk.remove(path)
-    created = Server(path, Handler)
+    created = Server(path, handler)
     with contextlib.suppress(KeyError, PermissionError):  # there is no such group in tests
         os.chown(path, -1, grp.getgrnam(GROUP).gr_gid)
     os.chmod(path, 0o660)

@@ -61,6 +61,8 @@ class Seats:
         self.changed, self.wake, self._save_now = threading.Condition(), threading.Event(), threading.Event()
         self.draining: set[str] = set()  # seats that may still have sessions although their gate is closed
         self.forced_until: dict[str, float] = {}
+        # Promoted for a restore, which asks for the replay when the mailboxes are back.
+        self.awaiting_restore: set[str] = set()
         self.connected = True
         self._stored: dict[str, State] = {}
         self._report_number, self._shape = 0, object()
@@ -161,7 +163,8 @@ class Seats:
             self.service.sessions.set_gate(seat, (new.term, new.master_since))
             self.forced_until.pop(seat, None)
         unplanned = new.floor != old.floor or old.role is Role.SUSPECT
-        if new.own and new.epoch != old.epoch and unplanned and old.epoch != NO_EPOCH:
+        if new.own and new.epoch != old.epoch and unplanned and old.epoch != NO_EPOCH \
+                and seat not in self.awaiting_restore:
             self.service.replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
         if (new.epoch, new.filled) != (old.epoch, old.filled):
             self._save_now.set()

@@ -14,7 +14,7 @@ from typing import Any
 
 from ha_mail import Problem, files
 
-from ha_mail_replicator import disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, wire
+from ha_mail_replicator import backup_api, disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
 from ha_mail_replicator.link import Link
@@ -202,7 +202,7 @@ class Service:
 
     def start(self) -> None:
         """Start all threads."""
-        servers = [module.server(self) for module in (hook_api, sieve_barrier, peer_api)]
+        servers = [module.server(self) for module in (hook_api, sieve_barrier, peer_api, backup_api)]
         self.seats.start()
         for target in (*(server.serve_forever for server in servers), self.seats.run, self.seats.save,
                        self._follow_directory, self._exchange_replays, self._watch_sessions):

@@ -1,0 +1,111 @@
+"""Gets the copies of mailboxes out of the archive, and makes sure whose they are."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import json
+import os
+import shutil
+import threading
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ha_mail import Problem
+
+from ha_mail_backup import archive, history, manifest, progress, store
+from ha_mail_backup.archive import Snapshot
+from ha_mail_backup.history import Identity
+from ha_mail_backup.manifest import Manifest
+from ha_mail_backup.settings import Settings
+
+# Each run of restic loads the whole index. From so many mailboxes on, one run reads all of a snapshot.
+BULK_MAILBOXES = 10
+# A run of an earlier release did not say when it began.
+ASSUMED_RUN_SECONDS = 3600
+
+
+@dataclasses.dataclass(frozen=True)
+class Version:
+    """A mailbox as one snapshot has it, in a temporary directory."""
+
+    snapshot: Snapshot
+    copy: store.Copy
+    manifest: Manifest | None
+
+
+class Copies:
+    """For one restore. Any thread may call."""
+
+    def __init__(self, settings: Settings, work: str, system: str) -> None:
+        self.settings, self.work = settings, work
+        self.snapshots, self.systems = archive.times(settings), archive.Systems(settings, system)
+        self.lineage = history.lineage(settings)
+        self._trees: dict[Snapshot, bool] = {}
+        self._asked = collections.defaultdict[Snapshot, set[str]](set)
+        self._lock = threading.Lock()
+
+    def bring_all(self, snapshot: Snapshot) -> None:
+        """Read all mailboxes of a snapshot at once. If the archive is damaged, each one is tried by itself later."""
+        with self._lock:
+            if snapshot in self._trees:
+                return
+            reading = progress.Progress(f"Reading the backup of {snapshot}", 0)
+            try:
+                archive.bring(self.settings, snapshot, "mail", f"{self.work}/{snapshot.id}",
+                              on_progress=lambda done, total: reading.update("", done, total))
+                self._trees[snapshot] = True
+            except Problem as problem:
+                progress.say(f"{problem} The mailboxes are read one by one.")
+                shutil.rmtree(f"{self.work}/{snapshot.id}", ignore_errors=True)
+                self._trees[snapshot] = False
+
+    def stored(self, snapshot: Snapshot, name: str) -> str:
+        """Where :meth:`bring_all` has put a mailbox; empty if it has not read the snapshot."""
+        return f"{self.work}/{snapshot.id}/{name}" if self._trees.get(snapshot) else ""
+
+    def _bring(self, snapshot: Snapshot, name: str, home: str) -> bool:
+        with self._lock:
+            self._asked[snapshot].add(name)
+        if len(self._asked[snapshot]) > BULK_MAILBOXES:
+            self.bring_all(snapshot)
+        if not (stored := self.stored(snapshot, name)):
+            return archive.bring(self.settings, snapshot, f"mail/{name}", home)
+        if not os.path.isdir(stored):
+            return False
+        shutil.rmtree(home, ignore_errors=True)
+        # Dovecot changes an index in place, and never a message.
+        shutil.copytree(stored, home, symlinks=True, copy_function=lambda source, target: (
+            os.link if os.path.basename(source).startswith("u.") else shutil.copy2)(source, target))
+        return True
+
+    def get(self, snapshot: Snapshot, identities: Sequence[Identity], user: str, home: str) -> Version | None:
+        """The first of these mailboxes that a snapshot has. What the directory had before is replaced."""
+        os.makedirs(os.path.dirname(home), exist_ok=True)
+        for system, name in identities:
+            if self._bring(snapshot, name, home) and os.path.isdir(f"{home}/mail"):
+                known = manifest.read(home)
+                if (known.system if known and known.system else self.systems.of(snapshot)) == system:
+                    return Version(snapshot, store.Copy(user, home), known)
+        return None
+
+    def going_back(self, identities: Sequence[Identity], user: str, home: str) -> Iterator[Version]:
+        """Each state of a mailbox in the archive, the newest first, all in the same directory."""
+        unchanged_since, was_there = float("inf"), False
+        for snapshot in reversed(self.snapshots):
+            if snapshot.time.timestamp() >= unchanged_since:
+                continue
+            if version := self.get(snapshot, identities, user, home):
+                known, was_there = version.manifest, True
+                unchanged_since = known.fetched if known and known.fetched else unchanged_since
+                yield version
+            elif was_there and len(identities) == 1:
+                return
+
+    def began(self, snapshot: Snapshot) -> float:
+        """When the run began that made a snapshot."""
+        return float(self.summary(snapshot).get("began", snapshot.time.timestamp() - ASSUMED_RUN_SECONDS))
+
+    def summary(self, snapshot: Snapshot) -> dict[str, Any]:
+        """Of that run."""
+        return dict(json.loads(archive.read(self.settings, snapshot, history.SUMMARY) or "{}"))

@@ -1,0 +1,111 @@
+"""The directory's part of a restore: reads it as it was and as it is, and says what accounts.yml has to write."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import pathlib
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from ha_mail import Problem
+
+from ha_mail_backup import accounts, archive, directory, mailboxes, restore, state
+from ha_mail_backup.archive import Snapshot
+from ha_mail_backup.copies import Copies
+from ha_mail_backup.settings import Settings
+
+# For so long after a directory was founded, what=all takes it for the successor of one that was lost.
+NEW_DIRECTORY_DAYS = 30
+# For so long an account that a restore has created is recognized before it has got its mail.
+INTENT_SECONDS = 86400
+NOTHING: dict[str, Any] = {"mail_domains": [], "mail_accounts": [], "mail_aliases": [], "mailboxes": {}, "back": [],
+                           "changes": 0, "notes": [], "to_restore": {}}
+
+
+def of_lost_directory(copies: Copies) -> Snapshot | None:
+    """The last snapshot of the directory that today's has replaced, unless the site has been restored from it."""
+    current = copies.systems.current
+    # PostgreSQL puts the time of initdb into the upper half of the identifier.
+    founded = int(current) >> 32
+    if state.read(copies.settings).get("site_restored") == current or time.time() - founded > NEW_DIRECTORY_DAYS * 86400:
+        return None
+    return next((snapshot for snapshot in reversed(copies.snapshots) if copies.systems.of(snapshot) != current), None)
+
+
+@contextlib.contextmanager
+def _from_archive(copies: Copies, snapshot: Snapshot | None) -> Iterator[pathlib.Path]:
+    with state.scratch(copies.settings) as work:
+        if snapshot:
+            archive.bring(copies.settings, snapshot, "directory", work)
+        yield pathlib.Path(work)
+
+
+def _source(copies: Copies, when: datetime.datetime) -> contextlib.AbstractContextManager[pathlib.Path]:
+    """Here, or for an earlier moment in the first later snapshot that has the same directory."""
+    here = directory.copies(directory.place(copies.settings))
+    if here and here[0][0] <= when:
+        return contextlib.nullcontext(directory.place(copies.settings))
+    earlier = archive.before(copies.snapshots, when.timestamp())
+    later = next((snapshot for snapshot in copies.snapshots if snapshot.time >= when), None)
+    if earlier and (not later or copies.systems.of(later) != copies.systems.of(earlier)):
+        return _from_archive(copies, earlier)
+    return _from_archive(copies, later)
+
+
+def _ownership(copies: Copies, then: accounts.Lists, now: accounts.Lists, by_address: bool) -> accounts.Ownership:
+    current, intents = copies.systems.current, state.read(copies.settings).get("creating", {})
+    passwords = [{one["address"]: one["password_hash"] for one in lists["mail_accounts"]} for lists in (then, now)]
+
+    def ids_today(address: str, name: str) -> list[str]:
+        ids = [later for system, later in copies.lineage.later((then["system"], name)) if system == current]
+        intent = intents.get(address, {})
+        if intent.get("for") == [then["system"], name] and time.time() - intent["at"] < INTENT_SECONDS \
+                and passwords[0][address] == passwords[1].get(address):
+            ids.append(now["mailboxes"][address])
+        return ids
+
+    kept = {name for (name,) in mailboxes.ask("SELECT name FROM mail.removed_mailboxes "
+                                              "WHERE kept_until > now() + interval '10 minutes'")}
+    return accounts.Ownership(ids_today, kept, by_address and then["system"] != current)
+
+
+def changes(settings: Settings, when: datetime.datetime | None, addresses: list[str], domains: list[str], *,
+            new_address: str = "", only_look: bool = False) -> dict[str, Any]:
+    """As accounts.wanted(), with the ``system`` identifier of then, and the mailboxes ``to_restore`` afterwards.
+
+    Without names it is about the whole directory.
+
+    :param when: None for the directory that was lost, if one was
+    """
+    if directory.torn(settings) or not directory.copies(directory.place(settings)):
+        with state.lock(settings, "directory"):
+            directory.refresh(settings)
+    with restore.reading(settings) as copies:
+        lost = None if when else of_lost_directory(copies)
+        if not when and not lost:
+            return {**NOTHING, "system": copies.systems.current}
+        with _source(copies, when) if when else _from_archive(copies, lost) as kept, \
+                directory.as_of(settings, kept, when) as dsn:
+            then = directory.as_lists(dsn, addresses, domains)
+        now = directory.as_lists("service=writer", [], [])
+        if (addresses and not then["mailboxes"].keys() & set(addresses) and not then["mail_aliases"]) or (
+                domains and not then["mail_domains"]):
+            raise Problem(f"{', '.join(addresses + domains)} was not there then, expected a time at which it was.")
+        if new_address:
+            if len(then["mailboxes"]) != 1:
+                raise Problem(f"to: found {len(then['mailboxes'])} accounts for it, expected one; name it with address.")
+            then |= accounts.under_other_address(then, new_address)
+        as_it_was = not addresses and not domains
+        found = accounts.wanted(then, now, _ownership(copies, then, now, as_it_was), as_it_was)
+    earlier = {address: intent for address, intent in state.read(settings).get("creating", {}).items()
+               if time.time() - intent["at"] < INTENT_SECONDS}
+    # Of a domain or the directory, only accounts that were gone get their mail, also when a restore is repeated.
+    back = set(found["back"])
+    found["to_restore"] = {address: name for address, name in found["mailboxes"].items() if addresses or address in back
+                           or earlier.get(address, {}).get("for") == [then["system"], name]}
+    if not only_look:
+        state.note(settings, creating=earlier | {
+            address: {"for": [then["system"], found["mailboxes"][address]], "at": time.time()} for address in found["back"]})
+    return {**found, "system": then["system"]}

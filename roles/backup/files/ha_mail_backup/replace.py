@@ -1,0 +1,124 @@
+"""Puts a copy in the place of a mailbox that was lost, with its UIDVALIDITY and UIDs, so that clients carry on.
+
+The account is paused. Folders that were created since the loss are renamed out of the way, dsync sends the copy, and
+their messages are then moved behind the restored ones. Every step can be repeated.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import threading
+from collections.abc import Callable, Iterator, Sequence
+
+from ha_mail import Problem
+
+from ha_mail_backup import plan, store, transfer
+from ha_mail_backup.store import Folder, Message
+
+# Clients may know UIDs and modification sequences that were given out after the backup. New ones start above them.
+UID_GAP, UIDS_PER_SECOND, MAX_UID_GAP, HIGHEST_UID = 100_000, 4, 10_000_000, 2**31 - 50_000_000
+MODSEQ_GAP = 1 << 32
+# dsync has created the folders by then. A listing before that would create another INBOX.
+WATCH_SECONDS = 15
+
+
+def _top(name: str) -> str:
+    return name.partition("/")[0]
+
+
+def differences(folders: Sequence[Folder], messages: Sequence[Message], live_folders: Sequence[Folder],
+                live_messages: Sequence[Message]) -> list[str]:
+    """The names of a copy's folders that clients would not find as they were."""
+    def contents(of_folders: Sequence[Folder], of_messages: Sequence[Message]) -> dict[str, tuple[int, list[object]]]:
+        by_guid: dict[str, list[object]] = {folder.guid: [] for folder in of_folders}
+        for message in sorted(of_messages):
+            by_guid.get(message.folder, []).append((*message[1:5], {flag.lower() for flag in message.flags}))
+        return {folder.name: (folder.uidvalidity, by_guid[folder.guid]) for folder in of_folders}
+
+    live = contents(live_folders, live_messages)
+    return [name for name, content in contents(folders, messages).items() if live.get(name) != content]
+
+
+def _drop_earlier_attempt(copy: store.Copy, live: store.Live, folders: list[Folder], messages: list[Message]) -> None:
+    """Expunge what an interrupted attempt has sent, so that it does not count twice for the quota."""
+    names = {folder.guid: (folder.name, folder.uidvalidity) for folder in folders}
+    sent = {(names[message.folder], message.uid, message.guid) for message in messages}
+    for folder in live.folders():
+        if (key := (folder.name, folder.uidvalidity)) in names.values():
+            live.expunge(folder.guid, [message.uid for message in live.messages(["mailbox-guid", folder.guid])
+                                       if (key, message.uid, message.guid) in sent])
+    # dsync would take the folders that are set aside for the same ones.
+    for folder in folders:
+        copy.update(folder.name, "-g", os.urandom(16).hex())
+
+
+@contextlib.contextmanager
+def _watching(live: store.Live, on_progress: Callable[[int], None]) -> Iterator[None]:
+    ended = threading.Event()
+
+    def watch() -> None:
+        with store.Live(live.runner.settings, live.runner.seat, live.runner.user) as own:
+            while not ended.wait(WATCH_SECONDS):
+                with contextlib.suppress(Problem):
+                    on_progress(sum(folder.size for folder in own.folders()))
+
+    threading.Thread(target=watch, daemon=True).start()
+    try:
+        yield
+    finally:
+        ended.set()
+
+
+def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: float,
+         on_progress: Callable[[int], None]) -> None:
+    """Give the live mailbox the folders of a temporary copy, and compare them.
+
+    :raises Problem: they differ
+    """
+    folders, messages = copy.folders(), copy.messages()
+    live.allow_for(len(messages) * 10)
+    if is_repeated:
+        _drop_earlier_attempt(copy, live, folders, messages)
+    copy.set_scripts(store.Scripts({}, ""))  # dsync could replace a newer script
+    aside = plan.ASIDE_PREFIX + os.urandom(6).hex()
+    in_the_way = {_top(folder.name) for folder in live.folders()} & {_top(folder.name) for folder in folders}
+    # INBOX last: any command that opens it creates a new one.
+    for name in sorted(in_the_way, key=lambda name: name == "INBOX"):
+        live.rename(name, f"{aside}/{name}")
+    with _watching(live, on_progress):
+        transfer.send(copy, live)
+    gap = min(UID_GAP + int(UIDS_PER_SECOND * age_seconds), MAX_UID_GAP)
+    for folder in folders:
+        live.update(folder.name, "-N", str(max(folder.next_uid, min(folder.next_uid + gap, HIGHEST_UID))),
+                    "-H", str(folder.modseq + MODSEQ_GAP))
+    if wrong := differences(folders, messages, live.folders(), live.messages()):
+        raise Problem(f"{', '.join(map(repr, wrong[:5]))} came back with other UIDs, flags or messages than the backup "
+                      "has. Run this again.")
+
+
+def return_set_aside(live: store.Live, deleted_folder: str) -> None:
+    """Move what was set aside into the folders of the same names, and remove the emptied folders."""
+    folders = live.folders()
+    aside = {folder.guid: (folder.name, found[1]) for folder in folders if (found := plan.ASIDE.fullmatch(folder.name))}
+    if not aside:
+        return
+    messages, names = live.messages(), {folder.guid: folder.name for folder in folders}
+    present = {(message.guid, names.get(message.folder)) for message in messages if message.folder not in aside}
+    waiting: dict[str, list[Message]] = {guid: [] for guid in aside}
+    for message in messages:
+        waiting.get(message.folder, []).append(message)
+    deliveries = live.deliveries() if deleted_folder and any(waiting.values()) else {}
+    guids = {guid for guid, _name in present}
+    delivered = {deliveries[guid] for guid in guids if guid in deliveries}
+    for guid, (_name, target) in aside.items():
+        twins = {message.uid for message in waiting[guid] if (message.guid, target) in present}
+        # The queue journal has delivered these to the empty mailbox again, and the backup has their first delivery.
+        replayed = {message.uid for message in waiting[guid]
+                    if message.guid not in guids and deliveries.get(message.guid) in delivered}
+        transfer.create_folders(live, [target, *([deleted_folder] if replayed else [])], lambda _name: False)
+        live.expunge(guid, twins)
+        live.move(guid, replayed, deleted_folder)
+        live.move(guid, {message.uid for message in waiting[guid]} - twins - replayed, target)
+    for name, _target in sorted(aside.values(), reverse=True):
+        live.delete_empty(name)
