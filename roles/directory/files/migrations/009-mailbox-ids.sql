@@ -36,7 +36,8 @@ BEGIN
     RETURN QUERY SELECT l.account, l.password, l.seat_address FROM mail.logins l WHERE l.username = asked;
     IF NOT FOUND AND protocol = 'doveadm' THEN
         -- Dovecot requires a password; none matches this one.
-        RETURN QUERY SELECT m.address, '{CRYPT}*'::text, m.seat_address FROM mail.mailbox_seats m WHERE m.address = asked;
+        RETURN QUERY SELECT m.address, '{CRYPT}*'::text, m.seat_address
+        FROM mail.mailbox_seats m WHERE m.address = asked;
         IF NOT FOUND THEN
             RETURN QUERY SELECT asked, '{CRYPT}*'::text, m.seat_address
             FROM mail.mailboxes_by_id m WHERE m.mailbox = mail.mailbox_of_id(asked) AND m.seat_address IS NOT NULL;
