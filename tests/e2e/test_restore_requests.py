@@ -172,6 +172,19 @@ def test_clients_carry_on_after_the_restore_of_a_lost_mailbox(user, backed_up_af
     user.expect({"INBOX": ["one", "two", "delivered", "after the loss"], "INBOX/Below": ["below"]})
 
 
+def test_the_queue_journal_adds_what_arrived_after_the_backup(user):
+    user.receive("before the backup")
+    until(user.view, 60, "the message is delivered")
+    save()
+    user.receive("after the backup")
+    until(lambda: len(user.view()["INBOX"]) == 2, 60, "the message is delivered")
+    lose(user)
+    whole(user)
+    until(lambda: len(user.view()["INBOX"]) > 1, 120, "the journal repeats the delivery")
+    assert mail(user, "--merge")["messages"] == 0
+    user.expect({"INBOX": ["before the backup", "after the backup"]})
+
+
 @pytest.mark.parametrize("kind", ["messages", "mailbox"])
 def test_an_interrupted_restore_is_repeated_and_doubles_nothing(user, kind):
     subjects = [f"message {number}" for number in range(120)]
@@ -194,7 +207,8 @@ def test_an_interrupted_restore_is_repeated_and_doubles_nothing(user, kind):
         on(user.primary, "sh", "-c", watch)
         on("ops1", "systemctl", "kill", "--signal=KILL", unit)
         assert not started.stdout.read(), "it had ended before it was interrupted"
-    time.sleep(1)
+    sql(f"UPDATE mail.accounts SET paused_until = now() WHERE address = '{user.address}'")
+    save()
     program(*words, stdin=whole_request(user))
     user.expect({"Work": subjects[:60], "INBOX": subjects[60:]})
     assert user.everything()["folders"].keys() == before["folders"].keys()

@@ -30,7 +30,8 @@ INCOMPLETE, MISSING = 3, 10
 # restic retries a failing request for a quarter of an hour.
 OPEN_SECONDS = 60
 SYSTEM_TAG = "directory-"
-NOT_FOUND = re.compile(r"path .* not found|path .*: not found")
+# Not "not found in repository", which is damage.
+NOT_FOUND = re.compile(r'path [^:]*: not found("|$)|not found in snapshot')
 
 
 class Missing(Problem):

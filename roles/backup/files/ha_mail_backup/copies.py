@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import functools
 import json
 import os
 import shutil
@@ -30,6 +31,7 @@ class Version:
     """A mailbox as one snapshot has it, in a temporary directory."""
 
     snapshot: Snapshot
+    name: str  # its id there
     copy: store.Copy
     manifest: Manifest | None
 
@@ -41,6 +43,8 @@ class Copies:
         self.settings, self.work = settings, work
         self.snapshots, self.systems = archive.times(settings), archive.Systems(settings, system)
         self.lineage = history.lineage(settings)
+        self.summary = functools.cache(self._summary)
+        self.doubts: list[str] = []  # why snapshots may be missing here
         self._trees: dict[Snapshot, bool] = {}
         self._asked = collections.defaultdict[Snapshot, set[str]](set)
         self._lock = threading.Lock()
@@ -86,7 +90,7 @@ class Copies:
             if self._bring(snapshot, name, home) and os.path.isdir(f"{home}/mail"):
                 known = manifest.read(home)
                 if (known.system if known and known.system else self.systems.of(snapshot)) == system:
-                    return Version(snapshot, store.Copy(user, home), known)
+                    return Version(snapshot, name, store.Copy(user, home), known)
         return None
 
     def going_back(self, identities: Sequence[Identity], user: str, home: str) -> Iterator[Version]:
@@ -102,10 +106,17 @@ class Copies:
             elif was_there and len(identities) == 1:
                 return
 
-    def began(self, snapshot: Snapshot) -> float:
-        """When the run began that made a snapshot."""
-        return float(self.summary(snapshot).get("began", snapshot.time.timestamp() - ASSUMED_RUN_SECONDS))
+    def last_of(self, system: str) -> Snapshot | None:
+        """The last snapshot of the directory with a system identifier."""
+        return next((snapshot for snapshot in reversed(self.snapshots) if self.systems.of(snapshot) == system), None)
 
-    def summary(self, snapshot: Snapshot) -> dict[str, Any]:
-        """Of that run."""
+    def complete_until(self, version: Version) -> float:
+        """When the last run began that has fetched this copy, or found it unchanged."""
+        for snapshot in reversed(self.snapshots[:self.snapshots.index(version.snapshot) + 1]):
+            summary = self.summary(snapshot)
+            if version.name not in summary.get("lacks", ()):
+                return float(summary.get("began", snapshot.time.timestamp() - ASSUMED_RUN_SECONDS))
+        return 0
+
+    def _summary(self, snapshot: Snapshot) -> dict[str, Any]:
         return dict(json.loads(archive.read(self.settings, snapshot, history.SUMMARY) or "{}"))

@@ -195,12 +195,14 @@ class Fetcher:
         except Problem:
             return Manifest(damaged=True)
 
-    def _lacks_mail(self, mailbox: Mailbox, copy: store.Copy, live: store.Live) -> int:
-        """After an unplanned promotion: the messages of the copy that are gone without a record of their deletion."""
-        with contextlib.suppress(Problem):
+    def _is_behind(self, mailbox: Mailbox, copy: store.Copy, live: store.Live) -> str:
+        """After an unplanned promotion: whether messages of the copy are gone without a record of their deletion."""
+        try:
             gone = {message.guid for message in copy.messages()} - {message.guid for message in live.messages()}
-            return len(gone - replicator.deletions(self.settings, mailbox).keys()) if gone else 0
-        return 0
+            lacking = len(gone - replicator.deletions(self.settings, mailbox).keys()) if gone else 0
+        except Problem as problem:
+            return f"could not be compared with its last backup after a failover: {problem}".rstrip(".")
+        return f"is served by a copy that was behind, and lacks {lacking} messages" if lacking else ""
 
     def _judge(self, job: Job, known: Manifest | None, copy: store.Copy, live: store.Live,
                folders: list[Folder]) -> Manifest:
@@ -214,9 +216,8 @@ class Fetcher:
         since = known.incomplete_since or self.began
         losses = [time for time in known.losses if time > self.began - history.HOLD_DAYS * 86400]
         reason = manifest.damage(known.folders, folders, self.settings.deleted_folder)
-        if not reason and known.promotion != job.promotion and known.promotion and (
-                lacking := self._lacks_mail(job.mailbox, copy, live)):
-            reason = f"is served by a copy that was behind, and lacks {lacking} messages"
+        if not reason and known.promotion not in ("", job.promotion):
+            reason = self._is_behind(job.mailbox, copy, live)
         if reason:
             self._hold(since, f"{job.mailbox.address} {reason}.")
         if manifest.was_lost(known.folders, folders):

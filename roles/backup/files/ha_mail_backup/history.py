@@ -62,6 +62,10 @@ class Lineage:
             for identity in identities:
                 self._later.setdefault(identity, []).append(later)
 
+    def crosses_into(self, system: str) -> bool:
+        """Whether a restore has brought mailboxes of another directory into this one."""
+        return any(later[0] == system != earlier[0] for later, all_of in self._earlier.items() for earlier in all_of)
+
     def earlier(self, identity: Identity) -> list[Identity]:
         """The mailbox and its predecessors, the nearest first."""
         return _reachable(self._earlier, identity)

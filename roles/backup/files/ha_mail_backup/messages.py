@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ha_mail import Problem
 
-from ha_mail_backup import archive, history, plan, progress, replicator, store
+from ha_mail_backup import archive, history, plan, progress, replicator, store, transfer
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version
 from ha_mail_backup.history import Identity
@@ -113,7 +113,9 @@ class Search:
         selects = self._selector()
         chosen = {folder.guid for folder in ordinary if selects(folder.name) or selects(names[folder.guid])}
         found = {message[:2] for message in copy.messages(self.wish.query)} if self.wish.query else None
-        self.plan.compare(number, [message for message in copy.messages() if message.folder in names], names,
+        theirs = copy.messages()
+        transfer.find_replays(self.plan, self.live, copy, theirs)
+        self.plan.compare(number, [message for message in theirs if message.folder in names], names,
                           lambda message: message.folder in chosen and (found is None or message[:2] in found),
                           self._target)
         if self.wish.folder and not self.wish.query:

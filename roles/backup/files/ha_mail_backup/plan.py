@@ -78,8 +78,9 @@ class Plan:
         # How many of the wanted messages are in which other folder now.
         self.moved = collections.Counter[str]()
         self._counted: set[str] = set()
+        self.messages = list(messages)
         names = {folder.guid: folder.name for folder in folders}
-        for message in messages:
+        for message in self.messages:
             name = names.get(message.folder, "")
             if (deleted_folder and name == deleted_folder) or STAGING.fullmatch(name):
                 self.waiting[message.guid].append(message)
@@ -125,9 +126,10 @@ class Plan:
         for message in sorted(missing):
             self.add(source, message, rename(names[message.folder]))
 
-    def alias(self, guid: str, same_as: str) -> None:
+    def alias(self, guid: str, replay: str) -> None:
         """The live message with one GUID stands for the backup's with another."""
-        self.places[guid] += self.places.pop(same_as, [])
+        if not self.places.get(guid):
+            self.places[guid] = list(self.places.get(replay, ()))
 
     def counts(self) -> dict[str, int]:
         """Messages by folder."""

@@ -29,7 +29,7 @@ def of_lost_directory(copies: Copies) -> Snapshot | None:
     current = copies.systems.current
     # PostgreSQL puts the time of initdb into the upper half of the identifier.
     founded = int(current) >> 32
-    if state.read(copies.settings).get("site_restored") == current or time.time() - founded > NEW_DIRECTORY_DAYS * 86400:
+    if copies.lineage.crosses_into(current) or time.time() - founded > NEW_DIRECTORY_DAYS * 86400:
         return None
     return next((snapshot for snapshot in reversed(copies.snapshots) if copies.systems.of(snapshot) != current), None)
 
@@ -68,7 +68,8 @@ def _ownership(copies: Copies, then: accounts.Lists, now: accounts.Lists, by_add
 
     kept = {name for (name,) in mailboxes.ask("SELECT name FROM mail.removed_mailboxes "
                                               "WHERE kept_until > now() + interval '10 minutes'")}
-    return accounts.Ownership(ids_today, kept, by_address and then["system"] != current)
+    is_first_restore = then["system"] != current and of_lost_directory(copies) is not None
+    return accounts.Ownership(ids_today, kept, by_address and is_first_restore)
 
 
 def changes(settings: Settings, when: datetime.datetime | None, addresses: list[str], domains: list[str], *,

@@ -97,7 +97,7 @@ def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: flo
                       "has. Run this again.")
 
 
-def return_set_aside(live: store.Live, deleted_folder: str) -> None:
+def return_set_aside(live: store.Live) -> None:
     """Move what was set aside into the folders of the same names, and remove the emptied folders."""
     folders = live.folders()
     aside = {folder.guid: (folder.name, found[1]) for folder in folders if (found := plan.ASIDE.fullmatch(folder.name))}
@@ -108,17 +108,15 @@ def return_set_aside(live: store.Live, deleted_folder: str) -> None:
     waiting: dict[str, list[Message]] = {guid: [] for guid in aside}
     for message in messages:
         waiting.get(message.folder, []).append(message)
-    deliveries = live.deliveries() if deleted_folder and any(waiting.values()) else {}
     guids = {guid for guid, _name in present}
-    delivered = {deliveries[guid] for guid in guids if guid in deliveries}
+    # The queue journal has delivered these to the empty mailbox again, and the backup has their first delivery.
+    new = live.deliveries(message for message in messages if message.folder in aside and message.guid not in guids)
+    restored = live.deliveries(message for message in messages if message.folder not in aside) if new else {}
+    replayed = {message for message, _first in store.replays(new, restored)}
     for guid, (_name, target) in aside.items():
-        twins = {message.uid for message in waiting[guid] if (message.guid, target) in present}
-        # The queue journal has delivered these to the empty mailbox again, and the backup has their first delivery.
-        replayed = {message.uid for message in waiting[guid]
-                    if message.guid not in guids and deliveries.get(message.guid) in delivered}
-        transfer.create_folders(live, [target, *([deleted_folder] if replayed else [])], lambda _name: False)
+        twins = {message.uid for message in waiting[guid] if message in replayed or (message.guid, target) in present}
+        transfer.create_folders(live, [target], lambda _name: False)
         live.expunge(guid, twins)
-        live.move(guid, replayed, deleted_folder)
-        live.move(guid, {message.uid for message in waiting[guid]} - twins - replayed, target)
+        live.move(guid, {message.uid for message in waiting[guid]} - twins, target)
     for name, _target in sorted(aside.values(), reverse=True):
         live.delete_empty(name)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime
+import math
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any, TypeVar
@@ -27,7 +28,7 @@ from ha_mail_backup import (
     whole,
 )
 from ha_mail_backup.archive import Snapshot
-from ha_mail_backup.copies import BULK_MAILBOXES, Copies
+from ha_mail_backup.copies import BULK_MAILBOXES, Copies, Version
 from ha_mail_backup.history import Identity
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.messages import Search, Wish
@@ -47,14 +48,17 @@ Result = TypeVar("Result")
 def reading(settings: Settings) -> Iterator[Copies]:
     """The archive, safe from a prune. A new backup host first gets it from the remote repositories."""
     remotes.create_archive(settings)
+    doubts = []
     for place in settings.places:
         try:
             remotes.pull(settings, place, remotes.LONGEST_SECONDS)
         except Problem as problem:
-            progress.say(f"{problem} Its backups may be missing here.")
+            doubts.append(f"This host has never got the backups that {place.name} may have. {problem}")
     state.remove_abandoned(settings)
     with state.lock(settings, "archive", shared=True), state.scratch(settings) as work:
-        yield Copies(settings, work, mailboxes.system())
+        copies = Copies(settings, work, mailboxes.system())
+        copies.doubts = doubts if len(doubts) == len(settings.places) else []
+        yield copies
 
 
 def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result]) -> Result:
@@ -90,7 +94,7 @@ def _messages(copies: Copies, wish: Wish, only_look: bool) -> dict[str, Any]:
     return {"backup": " and ".join(map(str, (used_sources or search.sources[:1])[::-1][:3])), "messages": len(wanted.steps),
             "undeleted": sum(step.source is None for step in wanted.steps), "folders": wanted.counts(),
             "changed": int(bool(wanted.steps or search.new_folders - {folder.name for folder in search.folders})),
-            "created": sorted(search.new_folders - {folder.name for folder in search.folders}), "notes": search.notes}
+            "created": sorted(search.new_folders - {folder.name for folder in search.folders}), "notes": search.notes + copies.doubts}
 
 
 def mail(settings: Settings, wish: Wish, only_look: bool = False) -> dict[str, Any]:
@@ -125,6 +129,7 @@ class Mailboxes:
         self.copies, self.settings, self.snapshot = copies, copies.settings, snapshot
         self.with_losses, self.only_look, self.empty_seats = with_losses, only_look, empty_seats
         self.seats = fetch.Seats(self.settings)
+        self._replayed: dict[str, float] = {}
 
     def _is_new(self, task: Task) -> bool:
         with self.seats.watching(task.mailbox.seat), task.mailbox.live(self.settings) as live:
@@ -150,11 +155,12 @@ class Mailboxes:
                 if not sources:
                     return whole.Result()
                 if not task.exists or (self.only_look and mailbox.seat_name in self.empty_seats):
-                    return whole.from_backup_alone(sources)
+                    return whole.from_backup_alone(mailbox, sources, self.settings.deleted_folder)
                 restore = whole.Restore(self.copies, mailbox, sources, live)
                 if shown.mailboxes == 1:
                     shown.total = sum(folder.size for folder in restore.then[0])
-                return restore.run(pause, lambda done: shown.update(mailbox.name, done))
+                return restore.run(pause, lambda done: shown.update(mailbox.name, done),
+                                   lambda version: self._replay(mailbox, version))
 
         try:
             return _attempts(self.seats, mailbox, attempt) if task.exists else attempt()
@@ -164,21 +170,21 @@ class Mailboxes:
             elif pause:
                 pause.release([mailbox.name])
 
-    def _replay(self, lost: dict[str, tuple[Mailbox, Snapshot]]) -> list[str]:
-        """What was delivered between the backup and the loss may still be in the queue journal."""
-        problems, began = [], {snapshot: self.copies.began(snapshot) for _mailbox, snapshot in lost.values()}
-        for mailbox, snapshot in lost.values():
-            try:
-                replicator.replay(self.settings, mailbox, began[snapshot])
-            except Problem as problem:
-                problems.append(f"Mail for {mailbox.seat_name} since the backup was not replayed: {problem}")
-        return problems
+    def _replay(self, mailbox: Mailbox, version: Version) -> None:
+        """What was delivered between the backup and the loss may still be in the queue journal.
+
+        One request covers a seat. The deliveries to its accounts that are still paused are deferred.
+        """
+        since = self.copies.complete_until(version)
+        if since < self._replayed.get(mailbox.seat, math.inf):
+            replicator.replay(self.settings, mailbox, since)
+            self._replayed[mailbox.seat] = since
 
     def run(self, tasks: list[Task]) -> dict[str, Any]:
         """The smallest mailboxes first, so that most users soon have theirs."""
         report: dict[str, Any] = {"backup": str(self.snapshot), "mailboxes": 0, "messages": 0, "changed": 0,
-                                  "accounts": {}, "notes": [], "problems": []}
-        lost, absent, clock = dict[str, tuple[Mailbox, Snapshot]](), list[str](), time.monotonic()
+                                  "accounts": {}, "notes": [], "problems": list(self.copies.doubts)}
+        lost, absent, clock = 0, list[str](), time.monotonic()
         with contextlib.nullcontext() if self.only_look else Pause(self.settings) as pause:
             if pause and len(tasks) > 1:
                 # Before the archive is read: a client that sees an empty mailbox discards its cache.
@@ -200,13 +206,10 @@ class Mailboxes:
                     absent.append(mailbox.address)
                 else:
                     self._count(report, mailbox, result)
-                    if result.was_lost and result.snapshot <= lost.get(mailbox.seat, (mailbox, result.snapshot))[1]:
-                        lost[mailbox.seat] = mailbox, result.snapshot
-        if not self.only_look:
-            report["problems"] += self._replay(lost)
-            if lost and len(tasks) > BULK_MAILBOXES and not report["problems"]:
-                # From it show-backups.yml says how long it takes the next time.
-                state.note(self.settings, restore_rate=max(1, round(sum(sizes.values()) / (time.monotonic() - clock))))
+                    lost += result.was_lost
+        if not self.only_look and lost > max(BULK_MAILBOXES, len(tasks) / 2):
+            # From it show-backups.yml says how long it takes the next time.
+            state.note(self.settings, restore_rate=max(1, round(sum(sizes.values()) / (time.monotonic() - clock))))
         return self._finish(report, tasks, absent)
 
     def _count(self, report: dict[str, Any], mailbox: Mailbox, result: whole.Result) -> None:
@@ -279,7 +282,7 @@ def site(settings: Settings, when: datetime.datetime | None, places: dict[str, s
         system = system or copies.systems.current
         snapshots = copies.snapshots
         if not when and system != copies.systems.current:
-            snapshots = [next(one for one in reversed(snapshots) if copies.systems.of(one) == system)]
+            snapshots = list(filter(None, [copies.last_of(system)]))
         tasks = tasks_for(copies, system, places, only_look, everybody)
         if when and snapshots and not everybody:  # an account may be older than the first backup
             when = max(when, snapshots[0].time)

@@ -18,6 +18,8 @@ from ha_mail_backup.settings import Settings
 
 # So many UIDs fit into the 8 kB of a command, with room for the name of a folder.
 UIDS_PER_COMMAND = 300
+# By so much a replay differs from the first delivery, in the headers that the service adds.
+REPLAY_HEADER_BYTES = 1000
 ACTIVE_SCRIPT = ".dovecot.sieve"
 # Postfix writes this at the start of a line. The topmost header is ours.
 QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
@@ -65,6 +67,14 @@ def uid_sets(uids: Iterable[int]) -> Iterator[str]:
         yield ",".join(f"{first}:{last}" for first, last in ranges[start:start + UIDS_PER_COMMAND // 2])
 
 
+def replays(first: dict[Message, str], second: dict[Message, str]) -> Iterator[tuple[Message, Message]]:
+    """Pairs from two results of :meth:`Store.deliveries` that are one delivery. An edited message is another one."""
+    by_delivery = {delivery: message for message, delivery in second.items()}
+    for message, delivery in first.items():
+        if delivery in by_delivery and abs(by_delivery[delivery].size - message.size) <= REPLAY_HEADER_BYTES:
+            yield message, by_delivery[delivery]
+
+
 class Store:
     """What a copy and the live mailbox have in common."""
 
@@ -85,11 +95,19 @@ class Store:
                         flag_sets.setdefault(flags, frozenset(flags.split()) - {"\\Recent"}))
                 for folder, uid, guid, size, received, flags in rows]
 
-    def deliveries(self) -> dict[str, str]:
-        """``{message GUID: queue id and recipient}``. A replay of the queue journal has the same, and another GUID."""
-        rows = self.runner.rows(3, "fetch", "guid hdr.received hdr.delivered-to", "all")
-        return {guid: f"{found[1]} {recipients.splitlines()[0]}" for guid, received, recipients in rows
-                if recipients and (found := QUEUE_ID.search(received))}
+    def deliveries(self, messages: Iterable[Message]) -> dict[Message, str]:
+        """The queue id and recipient of those that were delivered. A replay of the queue journal has the same."""
+        by_folder: dict[str, dict[int, Message]] = {}
+        for message in messages:
+            by_folder.setdefault(message.folder, {})[message.uid] = message
+        found = {}
+        for folder, by_uid in by_folder.items():
+            for uid_set in uid_sets(by_uid):
+                query = ("mailbox-guid", folder, "uid", uid_set)
+                for uid, received, recipients in self.runner.rows(3, "fetch", "uid hdr.received hdr.delivered-to", *query):
+                    if recipients and (queue_id := QUEUE_ID.search(received)):
+                        found[by_uid[int(uid)]] = f"{queue_id[1]} {recipients.splitlines()[0]}"
+        return found
 
     def subscriptions(self) -> set[str]:
         """Names, also of folders that do not exist."""

@@ -34,6 +34,15 @@ def batches(messages: Sequence[Message]) -> Iterator[list[Message]]:
         yield batch
 
 
+def find_replays(wanted: Plan, live: store.Live, source: store.Store, messages: Sequence[Message]) -> None:
+    """Tell a plan which of a source's messages the queue journal has delivered again, under other GUIDs."""
+    guids = {message.guid for message in messages}
+    others = [message for message in wanted.messages if message.guid not in guids and wanted.places.get(message.guid)]
+    absent = source.deliveries(message for message in messages if not wanted.places.get(message.guid)) if others else {}
+    for message, replay in store.replays(absent, live.deliveries(others) if absent else {}):
+        wanted.alias(message.guid, replay.guid)
+
+
 def create_folders(live: store.Live, names: Iterable[str], subscribe: Callable[[str], bool]) -> None:
     """Those that are not there, parents first."""
     for name in sorted(set(names) - {folder.name for folder in live.folders()}):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
+import itertools
 import time
 from collections.abc import Callable, Sequence
 
@@ -16,7 +17,6 @@ from ha_mail_backup.history import Identity
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.pause import Pause
 from ha_mail_backup.plan import Plan
-from ha_mail_backup.store import Folder
 
 # The stages of a replacement, as history.last_restore has them.
 SENDING, SENT = "sending", "sent"
@@ -41,25 +41,43 @@ def versions(copies: Copies, snapshot: Snapshot, identities: Sequence[Identity],
              with_losses: bool = False) -> list[Version]:
     """The copies to restore, the one whose UIDs clients most likely know first.
 
-    :param with_losses: also the last copy from before each time that the mailbox was found lost
+    :param with_losses: also the last copy from before each time that the mailbox or the directory was lost
     """
-    def complete(before: Snapshot | None, number: int) -> Version | None:
-        version = before and copies.get(before, identities, mailbox.user, f"{work}/{number}")
-        if version and version.manifest and (since := version.manifest.incomplete_since):
-            earlier = archive.before(copies.snapshots, since)
-            return (earlier and copies.get(earlier, identities, mailbox.user, f"{work}/{number}-complete")) or version
-        return version or None
+    numbers = itertools.count()
 
-    newest = complete(snapshot, 0)
-    if not newest:
-        return []
-    found = [(newest, newest.copy.folders())]
-    for number, lost in enumerate(reversed(newest.manifest.losses) if newest.manifest and with_losses else (), 1):
-        if older := complete(archive.before(copies.snapshots, lost), number):
-            folders = older.copy.folders()
-            if not any(manifest.are_related(folders, theirs) for _version, theirs in found):
-                found.insert(0, (older, folders))
+    def complete(wanted: Snapshot | None) -> Version | None:
+        version = copies.get(wanted, identities, mailbox.user, f"{work}/{next(numbers)}") if wanted else None
+        since = version.manifest.incomplete_since if version and version.manifest else 0
+        earlier = archive.before(copies.snapshots, since) if since else None
+        return (complete(earlier) if earlier and earlier != wanted else None) or version
+
+    earlier_attempt = history.last_restore(copies.settings, mailbox.name)
+    if with_losses and earlier_attempt.get("stage"):
+        # A later backup has the half-restored mailbox, so it must not come first.
+        snapshots = [archive.before(copies.snapshots, time) for time in earlier_attempt["sources"]]
+        return list(filter(None, map(complete, dict.fromkeys([*snapshots, snapshot]))))
+    newest = complete(snapshot)
+    found, before_losses = [(newest, newest.copy.folders())] if newest else [], []
+    if with_losses:
+        before_losses = [archive.before(copies.snapshots, time)
+                         for time in reversed(newest.manifest.losses if newest and newest.manifest else [])]
+        if earlier_attempt.get("system") != copies.systems.current:
+            systems = dict.fromkeys(system for system, _name in identities if system != copies.systems.current)
+            before_losses += map(copies.last_of, systems)
+    for older in filter(None, (complete(one) for one in before_losses if one != snapshot)):
+        folders = older.copy.folders()
+        if not any(manifest.are_related(folders, theirs) for _version, theirs in found):
+            found.insert(0, (older, folders))
     return [version for version, folders in sorted(found, key=lambda pair: -manifest.count(pair[1]))]
+
+
+def check_quota(mailbox: Mailbox, source: Version, used: int, added: int, had: int | None) -> None:
+    """:param had: the usage in the backup, if it takes the place of a lost mailbox"""
+    # It may come back as full as it was, unless the quota has been lowered since.
+    if had is not None and used + added <= had and source.manifest and 0 < source.manifest.quota <= mailbox.quota:
+        return
+    if refusal := plan.quota_refusal(mailbox.quota, used, added, leave_room=had is None):
+        raise Problem(refusal)
 
 
 class Restore:
@@ -67,7 +85,7 @@ class Restore:
 
     def __init__(self, copies: Copies, mailbox: Mailbox, sources: list[Version], live: store.Live) -> None:
         self.settings, self.mailbox, self.sources, self.live = copies.settings, mailbox, sources, live
-        self.deleted_folder = self.settings.deleted_folder
+        self.deleted_folder, self.system = self.settings.deleted_folder, copies.systems.current
         self.result = Result(sources[0].snapshot)
         self.then = [version.copy.folders() for version in sources]
         self.stage = history.last_restore(self.settings, mailbox.name).get("stage", "")
@@ -89,24 +107,9 @@ class Restore:
                         and not plan.STAGING.fullmatch(folder.name)]
             names = plan.targets(ordinary, self.folders)
             theirs = [message for message in copy.messages() if message.folder in names]
-            guids = {message.guid for message in theirs}
-            if guids - wanted.places.keys() and wanted.places.keys() - guids:
-                # The queue journal may have delivered some of them again.
-                again = {key: guid for guid, key in self.live.deliveries().items() if guid not in guids}
-                for guid, key in copy.deliveries().items():
-                    if key in again and guid not in wanted.places:
-                        wanted.alias(guid, again[key])
+            transfer.find_replays(wanted, self.live, copy, theirs)
             wanted.compare(number, theirs, names, lambda _message: True)
         return wanted
-
-    def _check_quota(self, wanted: Plan) -> None:
-        used, known = plan.usage(self.folders, [self.deleted_folder]), self.sources[0].manifest
-        had = plan.usage(self.then[0], [self.deleted_folder])
-        # It comes back as full as it was, if the quota has not been lowered since.
-        if self.replaces and used + wanted.size() <= had and (not known or 0 < known.quota <= self.mailbox.quota):
-            return
-        if refusal := plan.quota_refusal(self.mailbox.quota, used, wanted.size(), leave_room=not self.replaces):
-            raise Problem(refusal)
 
     def _absent_folders(self) -> set[str]:
         names = {name for folders in self.then for name in plan.targets(folders, self.folders).values()
@@ -125,13 +128,15 @@ class Restore:
         missing = {name: text for name, text in texts.items() if name not in present.texts}
         return subscriptions, store.Scripts(missing, active if active in missing and not present.active else "")
 
-    def run(self, pause: Pause | None, on_progress: Callable[[int], None]) -> Result:
+    def run(self, pause: Pause | None, on_progress: Callable[[int], None], replay: Callable[[Version], None]) -> Result:
         """Without a pause it only finds out what would come back.
 
+        :param replay: asks for the deliveries that a copy lacks
         :raises Problem: it does not fit, or not all of it came back
         """
         wanted = self._plan(0)
-        self._check_quota(wanted)
+        had = plan.usage(self.then[0], [self.deleted_folder]) if self.replaces else None
+        check_quota(self.mailbox, self.sources[0], plan.usage(self.folders, [self.deleted_folder]), wanted.size(), had)
         subscriptions, scripts = self._settings_to_restore()
         self.result.folders = wanted.counts()
         self.result.changes = self.replaces + len(self._absent_folders()) + len(subscriptions) + len(scripts.texts)
@@ -143,11 +148,12 @@ class Restore:
         if self.result.was_lost:
             pause.exclude_users(self.mailbox, self.live)
         if self.replaces:
-            history.note_restore(self.settings, self.mailbox.name, stage=SENDING)
+            times = [version.snapshot.time.timestamp() for version in self.sources]
+            history.note_restore(self.settings, self.mailbox.name, stage=SENDING, sources=times)
             replace.send(self.sources[0].copy, self.live, self.stage == SENDING,
                          time.time() - self.sources[0].snapshot.time.timestamp(), on_progress)
             history.note_restore(self.settings, self.mailbox.name, stage=SENT)
-        replace.return_set_aside(self.live, self.deleted_folder)
+        replace.return_set_aside(self.live)
         self.folders = self.live.folders()
         if self.result.was_lost:
             wanted = self._plan(int(self.replaces)) if len(self.sources) > self.replaces else Plan([], [], "")
@@ -156,9 +162,11 @@ class Restore:
         transfer.create_folders(self.live, self._absent_folders(), lambda _name: False)
         transfer.carry_out(wanted, self.live, lambda number: self.sources[number].copy, False, on_progress)
         self._put_scripts(scripts)
-        replicator.confirm(self.settings, self.mailbox)
         if self.result.was_lost:
-            history.note_restore(self.settings, self.mailbox.name, stage="")
+            replay(min(self.sources, key=lambda version: version.snapshot.time))
+        replicator.confirm(self.settings, self.mailbox)
+        if self.result.was_lost or self.result.folders:
+            history.note_restore(self.settings, self.mailbox.name, stage="", system=self.system)
         return self.result
 
     def _put_scripts(self, scripts: store.Scripts) -> None:
@@ -170,7 +178,9 @@ class Restore:
             raise Problem("its Sieve scripts came back different from the backup's. Run this again.")
 
 
-def from_backup_alone(sources: list[Version]) -> Result:
+def from_backup_alone(mailbox: Mailbox, sources: list[Version], deleted_folder: str) -> Result:
     """For a check, of a mailbox that cannot be asked yet."""
-    folders: list[Folder] = sources[0].copy.folders()
+    folders = sources[0].copy.folders()
+    had = plan.usage(folders, [deleted_folder])
+    check_quota(mailbox, sources[0], 0, had, had)
     return Result(sources[0].snapshot, {folder.name: folder.messages for folder in folders if folder.messages}, 1, True)

@@ -98,10 +98,7 @@ def _site(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
         found = json.load(sys.stdin)
         return restore.site(ours, given.at, found["to_restore"], found["system"], everybody=False, only_look=given.look)
     found = recovery.changes(ours, given.at, [], [], only_look=True)
-    report = restore.site(ours, given.at, found["mailboxes"], found["system"], only_look=given.look, empty_seats=given.empty_seat)
-    if not given.look and not report["problems"]:
-        state.note(ours, site_restored=mailboxes.system())
-    return report
+    return restore.site(ours, given.at, found["mailboxes"], found["system"], only_look=given.look, empty_seats=given.empty_seat)
 
 
 def _mail(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
