@@ -20,7 +20,9 @@ FILL = r"""
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 mkdir -p "$work"/cur "$work"/new "$work"/tmp
 cat >"$work/users"
-for number in $(seq "$0"); do (printf 'Subject: %s\n\n' "$number"; head -c 3000 /dev/urandom | base64) >"$work/cur/$number:2,"; done
+for number in $(seq "$0"); do
+    (printf 'Subject: %s\n\n' "$number"; head -c 3000 /dev/urandom | base64) >"$work/cur/$number:2,"
+done
 chown -R vmail: "$work"
 doveadm -o doveadm_port=0 -o mail_fsync=never import -F "$work/users" "maildir:$work" "" all
 """
@@ -54,7 +56,9 @@ def hourly(mailboxes=1000, messages=10):
 
     def fill(numbers, count):
         for node in {pair[0] for pair in holders.values()}:
-            users = "".join(f"{copies.address(number)}\n" for number in numbers if holders[names[number % len(names)]][0] == node)
+            users = "".join(
+                f"{copies.address(number)}\n" for number in numbers if holders[names[number % len(names)]][0] == node
+            )
             on(node, "sh", "-ec", FILL, str(count), stdin=users)
         wait_until_settled()
 

@@ -20,8 +20,37 @@ from test_second_copies import on, settled, stopped, until
 from test_store_cases import DELETED, DOMAIN, SEAT, fixture_domain, fixture_new_account, sql  # noqa: F401
 
 FORMAT_2 = "9194cbd"
-NAMES = ["-Old", "--", "-S", "*Tax", "Work/Tax", "%", "*", '"', "it's", "a\u2028b", "\u0085", "yarn.lock", "x" * 255, "Case",
-         "case", "\u00e9", "e\u0301", "a\\b", "$HOME", "OR", "all", " edge ", "[a]", "?", "u.1", "inbox/below", "a.b", "&", "_"]
+NAMES = [
+    "-Old",
+    "--",
+    "-S",
+    "*Tax",
+    "Work/Tax",
+    "%",
+    "*",
+    '"',
+    "it's",
+    "a\u2028b",
+    "\u0085",
+    "yarn.lock",
+    "x" * 255,
+    "Case",
+    "case",
+    "\u00e9",
+    "e\u0301",
+    "a\\b",
+    "$HOME",
+    "OR",
+    "all",
+    " edge ",
+    "[a]",
+    "?",
+    "u.1",
+    "inbox/below",
+    "a.b",
+    "&",
+    "_",
+]
 TEXTS = ["Subject: plain\r\n\r\ntext\r\n", "Subject: \xff\t\x01\r\n\r\n.\r\n\x01n\xc3\r\n", "no header and no end"]
 # The installed program, or another release of it, with a folder of its own and only the accounts of one test.
 PRELUDE = """
@@ -56,8 +85,11 @@ def fixture_alone(user):
 
 def encoded(name):
     """Modified UTF-7 (RFC 3501)."""
-    return re.sub(r"[^ -~]+", lambda found: "&" + base64.b64encode(found[0].encode("utf-16-be"), b"+,").decode().rstrip("=") + "-",
-                  name.replace("&", "&-"))
+    return re.sub(
+        r"[^ -~]+",
+        lambda found: "&" + base64.b64encode(found[0].encode("utf-16-be"), b"+,").decode().rstrip("=") + "-",
+        name.replace("&", "&-"),
+    )
 
 
 @pytest.mark.parametrize("seed", os.environ.get("SEEDS", "1").split())
@@ -67,8 +99,14 @@ def test_generated_names_are_data(new_account, seed):
     names = NAMES + [draw.choice(["", "/", " "]).join(draw.sample(NAMES, draw.randint(2, 3))) for _ in range(8)]
     made = []
     for name in dict.fromkeys(names):
-        messages = [[draw.choice(["", "(\\Seen)", "(\\Answered -x $Junk)"]), f"1{draw.randint(0, 9)}-Feb-2001 10:00:00 +0000",
-                     f"X-Id: {secrets.token_hex(4)}\r\n{draw.choice(TEXTS)}"] for _ in range(draw.choice([0, 1, 1, 2]))]
+        messages = [
+            [
+                draw.choice(["", "(\\Seen)", "(\\Answered -x $Junk)"]),
+                f"1{draw.randint(0, 9)}-Feb-2001 10:00:00 +0000",
+                f"X-Id: {secrets.token_hex(4)}\r\n{draw.choice(TEXTS)}",
+            ]
+            for _ in range(draw.choice([0, 1, 1, 2]))
+        ]
         if user.try_to_fill(encoded(name), messages):
             made.append(name)
             if draw.random() < 0.5:
@@ -84,10 +122,17 @@ def test_generated_names_are_data(new_account, seed):
     assert [sorted(lines) for lines in user.sieve("LISTSCRIPTS", 'GETSCRIPT "x.lock"')] == list(map(sorted, scripts))
 
     def contents():
-        return {name: sorted(message[1:] for message in messages) for name, (_validity, messages) in user.everything()["folders"].items()}
+        return {
+            name: sorted(message[1:] for message in messages)
+            for name, (_validity, messages) in user.everything()["folders"].items()
+        }
 
     expected = contents()
-    chosen = [name for name in ("*Tax", "%", "-Old", "e\u0301", "case", "$HOME", *draw.sample(made, 3)) if expected.get(encoded(name))]
+    chosen = [
+        name
+        for name in ("*Tax", "%", "-Old", "e\u0301", "case", "$HOME", *draw.sample(made, 3))
+        if expected.get(encoded(name))
+    ]
     for name in expected:
         if expected[name]:
             user.imap("select", json.dumps(name))
@@ -97,7 +142,9 @@ def test_generated_names_are_data(new_account, seed):
     for number, name in enumerate(chosen, 1):
         mail(user, "--merge", f"--folder={name}")
         wanted = tuple(f"{encoded(one)}/" for one in chosen[:number])
-        assert contents() == {name: messages if f"{name}/".startswith(wanted) else [] for name, messages in expected.items()}
+        assert contents() == {
+            name: messages if f"{name}/".startswith(wanted) else [] for name, messages in expected.items()
+        }
     mail(user, "--merge")
     assert contents() == expected
 
@@ -167,7 +214,8 @@ for name in ("archive", "present"):
 os.unlink(f"{ours.folder}/state.json")
 pull, archive.pull = archive.pull, lambda *_: 1 / 0
 interrupted, archive.pull = run.everything(ours), pull
-print(json.dumps([problems, after_the_lock, len(before), interrupted, run.everything(ours), max(before) in {one.time for one in archive.times(ours)}]))
+print(json.dumps([problems, after_the_lock, len(before), interrupted, run.everything(ours),
+                  max(before) in {one.time for one in archive.times(ours)}]))
 """)
     [problem], *rest = found
     assert "The archive at dead" in problem and rest == [[], 2, ["ZeroDivisionError: division by zero"], [], True]
@@ -217,8 +265,14 @@ def test_a_restore_waits_for_no_backup_and_no_restore_test(user):
 
 def test_an_archive_of_format_2_restores_whole_and_goes_on_growing(user, alone):
     library = f"/var/tmp/release-{FORMAT_2}"
-    source = subprocess.run(["git", "archive", f"{FORMAT_2}:roles/backup/files", "ha_mail_backup"], capture_output=True, check=True).stdout
-    subprocess.run(["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-ec", f"mkdir -p {library}; tar -xC {library}"], input=source, check=True)
+    source = subprocess.run(
+        ["git", "archive", f"{FORMAT_2}:roles/backup/files", "ha_mail_backup"], capture_output=True, check=True
+    ).stdout
+    subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-ec", f"mkdir -p {library}; tar -xC {library}"],
+        input=source,
+        check=True,
+    )
     user.fill("Work", ["one", "two"])
     user.imap("subscribe", "Work")
     scripts = user.sieve('PUTSCRIPT "on" "keep;"', 'SETACTIVE "on"', "LISTSCRIPTS")[-1]

@@ -78,19 +78,29 @@ def test_deleted_messages_return_to_their_folders_from_wherever_they_are(user):
     user.imap("select", "Work")
     user.imap("uid", "move", "2", "Later")
     before = user.everything()
-    said = run("ansible-playbook", "playbooks/restore.yml", "--check", "-e", f"what=mail merge=true address={user.address}").stdout
+    said = run(
+        "ansible-playbook", "playbooks/restore.yml", "--check", "-e", f"what=mail merge=true address={user.address}"
+    ).stdout
     assert "4 messages would come back" in said and user.everything() == before
     assert "4 messages came back" in playbook("restore", what="mail", merge=True, address=user.address)
     expected = {"Work": ["kept", "in the first backup", "in the second backup", "recently deleted"],
                 "Later": ["moved", "in no backup"]}
     assert user.expect(expected) == []
-    assert [flags for _uid, flags, *_rest in user.everything()["folders"]["Work"][1]] == [[], *[["Tax", "\\Flagged"]] * 3]
+    assert [flags for _uid, flags, *_rest in user.everything()["folders"]["Work"][1]] == [
+        [],
+        *[["Tax", "\\Flagged"]] * 3,
+    ]
     assert mail(user, "--merge")["messages"] == 0 and mail(user)["messages"] == 0
     user.expect(expected)
 
 
 def test_a_deleted_folder_returns_with_its_subfolders_and_subscribed(user):
-    for folder, subjects in {"Projects": ["top"], "Projects/One": ["below"], "Projects/Empty": [], "Projects2": ["other"]}.items():
+    for folder, subjects in {
+        "Projects": ["top"],
+        "Projects/One": ["below"],
+        "Projects/Empty": [],
+        "Projects2": ["other"],
+    }.items():
         user.fill(folder, subjects)
     user.imap("select", "Projects")
     user.imap("copy", "1", "INBOX")
@@ -198,10 +208,27 @@ def test_an_interrupted_restore_is_repeated_and_doubles_nothing(user, kind):
         for folder in ("Work", "INBOX"):
             delete(user, folder, for_good=True)
     words = ["site", "--only"] if kind == "mailbox" else ["mail", "--merge", f"--address={user.address}"]
-    watch = f"for _ in $(seq 6000); do [ $(find {user.home}/mail -name 'u.*' 2>/dev/null | wc -l) -lt 10 ] || exit 0; sleep 0.01; done; exit 1"
+    count = f"$(find {user.home}/mail -name 'u.*' 2>/dev/null | wc -l)"
+    watch = f"for _ in $(seq 6000); do [ {count} -lt 10 ] || exit 0; sleep 0.01; done; exit 1"
     unit = f"restore-{secrets.token_hex(4)}"
-    with subprocess.Popen(["podman", "exec", "-i", f"{LAB}-ops1", "systemd-run", "--pipe", "--quiet", "--collect", f"--unit={unit}",
-                           *PROGRAM, *words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as started:
+    with subprocess.Popen(
+        [
+            "podman",
+            "exec",
+            "-i",
+            f"{LAB}-ops1",
+            "systemd-run",
+            "--pipe",
+            "--quiet",
+            "--collect",
+            f"--unit={unit}",
+            *PROGRAM,
+            *words,
+        ],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as started:
         started.stdin.write(whole_request(user))
         started.stdin.close()
         on(user.primary, "sh", "-c", watch)
@@ -232,7 +259,10 @@ def test_an_account_gets_its_own_mailbox_and_never_that_of_another_owner(new_acc
     other = f"old.{first.address}"
     for _twice in range(2):
         playbook("restore", what="account", address=first.address, to=other, at=moment)
-    assert on("mail1", "doveadm", "-f", "flow", "fetch", "-u", other, "hdr.subject", "all") == "hdr.subject=of the first owner\n"
+    assert (
+        on("mail1", "doveadm", "-f", "flow", "fetch", "-u", other, "hdr.subject", "all")
+        == "hdr.subject=of the first owner\n"
+    )
     second.expect({"INBOX": ["of the second owner"]})
 
 

@@ -46,5 +46,9 @@ def changes(before: dict[str, dict[str, Record]], after: dict[str, dict[str, Rec
                 names = ours[part].keys() | theirs.get(part, {}).keys()
                 yield from (f"{owner}: {name!r} is not as it was at the backup" for name in sorted(names)
                             if ours[part].get(name) != theirs.get(part, {}).get(name))
-            elif (sorted(ours[part]) != sorted(theirs.get(part, [])) if part == "subscribed" else ours[part] != theirs.get(part)):
+            elif (
+                sorted(ours[part]) != sorted(theirs.get(part, []))
+                if part == "subscribed"
+                else ours[part] != theirs.get(part)
+            ):
                 yield f"{owner}: {part} is not as it was at the backup"

@@ -22,7 +22,11 @@ class Site:
         patch(replicator, "stamps", self._stamps)
         patch(replicator, "deletions", lambda *_: {})
         patch(doveadm.Remote, "ping", lambda remote: self._ping(remote.seat))
-        patch(store.Live, "folders", lambda live: self._reach(live.runner.seat) or self._folders(self.messages.get(live.runner.user, 20)))
+        patch(
+            store.Live,
+            "folders",
+            lambda live: self._reach(live.runner.seat) or self._folders(self.messages.get(live.runner.user, 20)),
+        )
         patch(store.Live, "messages", lambda live: self._listing(self.messages.get(live.runner.user, 20)))
         patch(store.Live, "scripts", lambda _live: store.Scripts({}, ""))
         patch(store.Copy, "folders", lambda copy: self._folders(self._copied(copy)))
@@ -36,7 +40,9 @@ class Site:
     def _rows(self):
         for number in range(self.accounts):
             seat = f"seat{number % 12:02}"
-            yield f"user{number}@example.org\texample.org/user{number}\t{seat}\t{seat}\t1000000000\tt\tf\tf\tf".split("\t")
+            yield f"user{number}@example.org\texample.org/user{number}\t{seat}\t{seat}\t1000000000\tt\tf\tf\tf".split(
+                "\t"
+            )
 
     def _reach(self, seat):
         if seat in self.down:

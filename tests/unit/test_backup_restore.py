@@ -31,7 +31,9 @@ def steps(*arguments, **options):
 
 
 def test_only_missing_messages_come_back():
-    assert steps({"INBOX": "b", "Archive": "a"}, {"INBOX": "abcc", "Sent": "d"}) == [("INBOX", "c", 0)] * 2 + [("Sent", "d", 0)]
+    assert steps({"INBOX": "b", "Archive": "a"}, {"INBOX": "abcc", "Sent": "d"}) == [("INBOX", "c", 0)] * 2 + [
+        ("Sent", "d", 0)
+    ]
     assert steps({DELETED: "a", STAGED: "b"}, {"INBOX": "ab"}) == [("INBOX", "a", None), ("INBOX", "b", None)]
     assert steps({"INBOX": "a"}, {"INBOX": "a", "Tax": "a"}) == [("Tax", "a", 0)], "a copy was deleted"
     assert steps({}, {"Archive": "a"}, {"INBOX": "ab"}) == [("Archive", "a", 0), ("INBOX", "b", 1)]
@@ -43,7 +45,9 @@ def test_only_missing_messages_come_back():
 def test_an_interrupted_and_repeated_restore_ends_as_a_whole_one_and_doubles_nothing(rename):
     draw = random.Random(38)
     for _round in range(500):
-        live, *backups = ({name: draw.choices("abcdef", k=draw.randint(0, 3)) for name in "XYZ"} for _ in range(draw.randint(2, 4)))
+        live, *backups = (
+            {name: draw.choices("abcdef", k=draw.randint(0, 3)) for name in "XYZ"} for _ in range(draw.randint(2, 4))
+        )
         options = {"folder": draw.choice(["", "X"]), "rename": rename}
         had = [collections.Counter(guid for guids in one.values() for guid in guids) for one in (live, *backups)]
         for share in (draw.random(), 1):
@@ -58,7 +62,10 @@ def test_an_interrupted_and_repeated_restore_ends_as_a_whole_one_and_doubles_not
 
 def test_the_result_is_counted():
     wanted = planned({DELETED: "a"}, {"INBOX": "ab"})
-    assert wanted.lacking(*mailbox({"INBOX": "a", STAGED: "b"})) == 1 and wanted.lacking(*mailbox({"INBOX": "a", "Work": "b"})) == 0
+    assert (
+        wanted.lacking(*mailbox({"INBOX": "a", STAGED: "b"})) == 1
+        and wanted.lacking(*mailbox({"INBOX": "a", "Work": "b"})) == 0
+    )
 
 
 @pytest.mark.parametrize("wanted, names, selected", [
@@ -73,17 +80,31 @@ def test_near_names():
     assert plan.near_names("projcts", ["INBOX", "Projects", "Work/Projects", "Sent"]) == ["Projects", "Work/Projects"]
 
 
-@pytest.mark.parametrize("quota, used, added, leave_room, refusal", [
-    (0, 5000, 5000, True, ""), (1000, 1200, 0, True, ""), (1000, 600, 300, True, ""), (1000, 600, 301, True, "too little room"),
-    (1000, 950, 25, True, ""), (1000, 950, 26, True, "too little room"), (1000, 600, 400, False, ""), (1000, 600, 401, False, "exceed")])
+@pytest.mark.parametrize(
+    "quota, used, added, leave_room, refusal",
+    [
+        (0, 5000, 5000, True, ""),
+        (1000, 1200, 0, True, ""),
+        (1000, 600, 300, True, ""),
+        (1000, 600, 301, True, "too little room"),
+        (1000, 950, 25, True, ""),
+        (1000, 950, 26, True, "too little room"),
+        (1000, 600, 400, False, ""),
+        (1000, 600, 401, False, "exceed"),
+    ],
+)
 def test_the_quota(quota, used, added, leave_room, refusal):
     found = plan.quota_refusal(quota, used, added, leave_room)
     assert refusal in found and bool(found) == bool(refusal)
 
 
 def lists(mailboxes, aliases=None):
-    return {"mail_accounts": [{"address": address, "enabled": True} for address in mailboxes], "mailboxes": mailboxes,
-            "mail_domains": [], "mail_aliases": [{"address": key, "destinations": value} for key, value in (aliases or {}).items()]}
+    return {
+        "mail_accounts": [{"address": address, "enabled": True} for address in mailboxes],
+        "mailboxes": mailboxes,
+        "mail_domains": [],
+        "mail_aliases": [{"address": key, "destinations": value} for key, value in (aliases or {}).items()],
+    }
 
 
 def wanted(then, now, as_it_was, kept=(), is_new_directory=False):
@@ -99,15 +120,24 @@ def test_a_removed_account_gets_its_own_kept_mailbox(as_it_was):
     assert "mailbox" not in wanted({"anna": "a+2"}, {}, as_it_was, kept=["a"])[0]["anna"]
 
 
-@pytest.mark.parametrize("as_it_was, kept, now", [
-    (False, ["a"], {"anna": "a+2"}), (False, [], {"anna": "a+2"}), (True, [], {"anna": "a+2"}), (True, [], {"anna": "a+2", "berta": "a"})])
+@pytest.mark.parametrize(
+    "as_it_was, kept, now",
+    [
+        (False, ["a"], {"anna": "a+2"}),
+        (False, [], {"anna": "a+2"}),
+        (True, [], {"anna": "a+2"}),
+        (True, [], {"anna": "a+2", "berta": "a"}),
+    ],
+)
 def test_no_account_gets_the_mailbox_of_a_later_owner(as_it_was, kept, now):
     with pytest.raises(Problem, match="anna: the address has another owner now"):
         wanted({"anna": "a"}, now, as_it_was, kept)
 
 
 def test_the_directory_as_it_was():
-    entries, found = wanted({"anna": "a", "ben": "b", "cora": "c"}, {"berta": "a", "ben": "b+2", "cora": "c", "new": "n"}, True, ["b"])
+    entries, found = wanted(
+        {"anna": "a", "ben": "b", "cora": "c"}, {"berta": "a", "ben": "b+2", "cora": "c", "new": "n"}, True, ["b"]
+    )
     assert entries == {"anna": {"enabled": True, "renamed_from": "berta", "keep_old_address": False},
                        "ben": {"enabled": True, "mailbox": "b"}, "cora": {"enabled": True}, "new": {"state": "absent"}}
     assert found["changes"] == 3 and wanted({"anna": "a"}, {"anna": "a"}, True)[1]["changes"] == 0
@@ -120,9 +150,16 @@ def test_a_renamed_account_keeps_its_address():
 
 
 def test_an_account_is_in_its_aliases_again():
-    then, now = lists({"anna": "a"}, {"info": ["anna", "left"], "sales": ["anna"]}), lists({"ben": "b"}, {"info": ["ben"], "new": ["ben"]})
+    then, now = (
+        lists({"anna": "a"}, {"info": ["anna", "left"], "sales": ["anna"]}),
+        lists({"ben": "b"}, {"info": ["ben"], "new": ["ben"]}),
+    )
     found = accounts.wanted(then, now, accounts.Ownership(lambda _address, name: [name]), as_it_was=False)
-    assert {alias["address"]: alias["destinations"] for alias in found["mail_aliases"]} == {"info": ["ben", "anna"], "sales": ["anna"], "new": ["ben"]}
+    assert {alias["address"]: alias["destinations"] for alias in found["mail_aliases"]} == {
+        "info": ["ben", "anna"],
+        "sales": ["anna"],
+        "new": ["ben"],
+    }
 
 
 def test_a_mailbox_is_followed_through_restores_and_not_by_its_name():

@@ -89,7 +89,10 @@ def test_a_new_directory_holds_the_last_snapshot_of_the_old_one(site):
 
 
 def test_retention_removes_no_held_snapshot():
-    snapshots = [archive.Snapshot(datetime.datetime.fromtimestamp(time, datetime.UTC), str(time), "", "") for time in (10, 20, 30, 40)]
+    snapshots = [
+        archive.Snapshot(datetime.datetime.fromtimestamp(time, datetime.UTC), str(time), "", "")
+        for time in (10, 20, 30, 40)
+    ]
     assert [one.id for one in remotes.removable(snapshots[:3], snapshots, [5, 29.5])] == ["10", "30"]
 
 
@@ -112,16 +115,22 @@ def test_what_counts_as_damage(before, now, reason):
 
 def test_a_copy_is_compared_with_the_mailbox():
     assert fetch.differences([inbox()], [inbox()], [inbox()]) == []
-    assert fetch.differences([inbox()], [inbox()], [inbox(0)]) == ["INBOX"] == fetch.differences([inbox()], [inbox()], [])
+    assert (
+        fetch.differences([inbox()], [inbox()], [inbox(0)]) == ["INBOX"] == fetch.differences([inbox()], [inbox()], [])
+    )
     assert fetch.differences([inbox()], [inbox()], [inbox(), inbox(guid="b", name="Gone")]) == ["Gone"]
-    assert fetch.differences([inbox()], [inbox(2, 3), inbox(guid="b", name="New")], [inbox()]) == [], "it changed meanwhile"
+    assert fetch.differences([inbox()], [inbox(2, 3), inbox(guid="b", name="New")], [inbox()]) == [], (
+        "it changed meanwhile"
+    )
     assert fetch.differences([inbox()], [inbox(2, 3)], [inbox(0, 1)]) == ["INBOX"]
 
 
 def test_the_restore_test_compares_what_can_be_compared():
     def contents(folder, checksums, flags=frozenset()):
         messages = [Message("a", uid, str(uid), 1, 0, flags) for uid in checksums]
-        return prove.Contents([folder], messages, {("a", uid): text for uid, text in checksums.items()}, store.Scripts({}, ""))
+        return prove.Contents(
+            [folder], messages, {("a", uid): text for uid, text in checksums.items()}, store.Scripts({}, "")
+        )
 
     restored = contents(inbox(), {1: "x"})
     assert prove.differences(restored, restored, [inbox()]) == []
@@ -138,7 +147,9 @@ def test_any_value_survives_the_protocol_in_any_packets(site):
         output, packets = b"".join(doveadm.escape(value) + b"\t" for value in values) + b"\n" + code + b"\n", b""
         while output:
             size = draw.randint(1, 12)
-            packets += doveadm.PACKET.pack(1, 5) + b"\4why\n" + doveadm.PACKET.pack(0, len(output[:size])) + output[:size]
+            packets += (
+                doveadm.PACKET.pack(1, 5) + b"\4why\n" + doveadm.PACKET.pack(0, len(output[:size])) + output[:size]
+            )
             output = output[size:]
         remote, found = doveadm.Remote(site.settings, "seat", "anna"), []
         remote._socket, remote._input = mock.Mock(), io.BytesIO(packets)
@@ -158,12 +169,26 @@ def test_uid_sets_have_exactly_the_uids():
         uids = draw.sample(range(2**31, 2**31 + 3000), draw.randint(0, 2000))
         sets = list(store.uid_sets(uids))
         ranges = [list(map(int, part.split(":"))) for one in sets for part in one.split(",")]
-        assert [uid for first, last in ranges for uid in range(first, last + 1)] == sorted(uids) and all(len(one) < 3500 for one in sets)
+        assert [uid for first, last in ranges for uid in range(first, last + 1)] == sorted(uids) and all(
+            len(one) < 3500 for one in sets
+        )
 
 
 def test_names_are_no_options_and_no_patterns():
-    assert calls.command("mailbox create", "-S", user="-a@b.test") == ["doveadm", "mailbox", "create", "-u", "-a@b.test", "--", "-S"]
-    for refused in (lambda: calls.command("fetch", user="*"), lambda: calls.command("fetch", user=""), lambda: calls.folder_mask("%")):
+    assert calls.command("mailbox create", "-S", user="-a@b.test") == [
+        "doveadm",
+        "mailbox",
+        "create",
+        "-u",
+        "-a@b.test",
+        "--",
+        "-S",
+    ]
+    for refused in (
+        lambda: calls.command("fetch", user="*"),
+        lambda: calls.command("fetch", user=""),
+        lambda: calls.folder_mask("%"),
+    ):
         with pytest.raises(Problem, match="expected"):
             refused()
     assert archive.literal("a/[b]*") == "/a/\\[b]\\*"

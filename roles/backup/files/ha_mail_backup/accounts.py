@@ -45,16 +45,26 @@ def under_other_address(then: Lists, address: str) -> Lists:
     """The one account of these lists with another address, and without its aliases."""
     [(old, name)] = then["mailboxes"].items()
     [account] = then["mail_accounts"]
-    return {"mail_domains": [], "mail_aliases": [], "mailboxes": {address: name},
-            "mail_accounts": [{**account, "address": address, "send_as": [one for one in account["send_as"] if one != old]}]}
+    return {
+        "mail_domains": [],
+        "mail_aliases": [],
+        "mailboxes": {address: name},
+        "mail_accounts": [
+            {**account, "address": address, "send_as": [one for one in account["send_as"] if one != old]}
+        ],
+    }
 
 
-def _only_what_is_gone(then: Lists, now: Lists, addresses: dict[str, str], kept: dict[str, str]) -> tuple[Lists, list[str]]:
+def _only_what_is_gone(
+    then: Lists, now: Lists, addresses: dict[str, str], kept: dict[str, str]
+) -> tuple[Lists, list[str]]:
     back = [address for address in then["mailboxes"] if address not in addresses]
     aliases = {alias["address"]: alias for alias in now["mail_aliases"]}
     if taken := [address for address in back if address in now["mailboxes"] or address in aliases]:
-        raise Problem(f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox stays as it is. Nothing "
-                      "was changed. Restore the earlier owner under another address, with -e address=OLD -e to=NEW.")
+        raise Problem(
+            f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox stays as it is. Nothing "
+            "was changed. Restore the earlier owner under another address, with -e address=OLD -e to=NEW."
+        )
     accounts = [{**account, **({"mailbox": kept[account["address"]]} if account["address"] in kept else {})}
                 for account in then["mail_accounts"] if account["address"] in back]
     changed_aliases = []
@@ -76,8 +86,10 @@ def _as_it_was(then: Lists, now: Lists, addresses: dict[str, str], kept: dict[st
     staying = now["mailboxes"].keys() - renamed.keys()
     if taken := [address for address in then["mailboxes"]
                  if address in staying and addresses.get(address) != address and address not in kept]:
-        raise Problem(f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox the earlier owner must "
-                      "not get. Nothing was changed. Rename or remove today's account with accounts.yml first.")
+        raise Problem(
+            f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox the earlier owner must "
+            "not get. Nothing was changed. Rename or remove today's account with accounts.yml first."
+        )
     lists: Lists = {}
     for kind, key in KINDS.items():
         before, after = ({entry[key]: entry for entry in side[kind]} for side in (then, now))
@@ -106,7 +118,9 @@ def wanted(then: Lists, now: Lists, ownership: Ownership, as_it_was: bool) -> Li
     changes, notes = sum(map(len, lists.values())), []
     today = {} if as_it_was else addresses
     disabled = {account["address"] for account in now["mail_accounts"] if not account["enabled"]}
-    notes += [f"{address} is called {new} now, and keeps that address." for address, new in today.items() if new != address]
+    notes += [
+        f"{address} is called {new} now, and keeps that address." for address, new in today.items() if new != address
+    ]
     notes += [f"{new} is disabled, and stays so." for new in today.values() if new in disabled]
     # accounts.yml checks that each alias leads to an account of its lists.
     for kind, key in KINDS.items():

@@ -24,7 +24,9 @@ from ha_mail_backup.settings import CONFIGURATION, Place, Settings
 
 KEY = f"{CONFIGURATION}/archive.key"
 # Nobody is there to answer a question.
-SSH = "--option=sftp.args=-oBatchMode=yes -oStrictHostKeyChecking=accept-new -oConnectTimeout=20 -oServerAliveInterval=20"
+SSH = (
+    "--option=sftp.args=-oBatchMode=yes -oStrictHostKeyChecking=accept-new -oConnectTimeout=20 -oServerAliveInterval=20"
+)
 # restic's exit codes: some files could not be read; no such repository.
 INCOMPLETE, MISSING = 3, 10
 # restic retries a failing request for a quarter of an hour.
@@ -71,8 +73,15 @@ def restic(settings: Settings, name: str, *values: str, options: Sequence[str] =
                    "RESTIC_REPOSITORY": place.repository if place else local(settings)}
     output, timed_out = list[str](), threading.Event()
     with tempfile.TemporaryFile("w+", errors="replace") as errors:
-        with subprocess.Popen(["restic", SSH, name, *options, "--", *values], env=environment, text=True,
-                              errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors) as process:
+        with subprocess.Popen(
+            ["restic", SSH, name, *options, "--", *values],
+            env=environment,
+            text=True,
+            errors="replace",
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=errors,
+        ) as process:
             assert process.stdout
 
             def stop() -> None:

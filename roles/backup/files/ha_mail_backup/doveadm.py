@@ -208,7 +208,9 @@ class Remote:
         with self._connected():
             self.close()
 
-    def values(self, name: str, *values: str, options: Sequence[str] = (), text: bytes | None = None) -> Iterator[bytes]:
+    def values(
+        self, name: str, *values: str, options: Sequence[str] = (), text: bytes | None = None
+    ) -> Iterator[bytes]:
         """The values that a command prints, one by one. The caller has to read them all.
 
         :param text: its standard input

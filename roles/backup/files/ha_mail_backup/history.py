@@ -49,7 +49,9 @@ def hold(settings: Settings, before: float, reason: str = "") -> None:
 
 def holds(settings: Settings) -> dict[float, list[str]]:
     """``{time: reasons}`` of the holds that have not expired."""
-    return {float(key): entry["reasons"] for key, entry in read(settings, HOLDS).items() if entry["until"] > time.time()}
+    return {
+        float(key): entry["reasons"] for key, entry in read(settings, HOLDS).items() if entry["until"] > time.time()
+    }
 
 
 class Lineage:

@@ -74,8 +74,11 @@ def ask(query: str, connections: Iterable[str] = READERS) -> Iterator[list[str]]
 
 def all_of_them() -> list[Mailbox]:
     """Every stored mailbox."""
-    return [Mailbox(address, name, sys.intern(seat), sys.intern(seat_name), int(quota), *(flag == "t" for flag in flags))
-            for address, name, seat, seat_name, quota, *flags in ask(LIST) if NAME.fullmatch(name)]
+    return [
+        Mailbox(address, name, sys.intern(seat), sys.intern(seat_name), int(quota), *(flag == "t" for flag in flags))
+        for address, name, seat, seat_name, quota, *flags in ask(LIST)
+        if NAME.fullmatch(name)
+    ]
 
 
 def expired() -> list[str]:

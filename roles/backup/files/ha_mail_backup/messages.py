@@ -136,9 +136,13 @@ class Search:
         """
         if self.wish.query:  # a mistake in it would end the connection without a word
             os.makedirs(f"{self.copies.work}/empty", exist_ok=True)
-            done = store.Copy(self.wish.mailbox.user, f"{self.copies.work}/empty").runner.attempt("search", *self.wish.query)
+            done = store.Copy(self.wish.mailbox.user, f"{self.copies.work}/empty").runner.attempt(
+                "search", *self.wish.query
+            )
             if done.returncode:
-                raise Problem(f"the choice of messages is not valid: {done.stderr.strip()} Dates are written 2026-02-01.")
+                raise Problem(
+                    f"the choice of messages is not valid: {done.stderr.strip()} Dates are written 2026-02-01."
+                )
         origins: dict[str, list[str]] = {}
         with contextlib.suppress(Problem):  # the backups know most of them too
             origins = {} if self.wish.when else replicator.deletions(self.settings, self.wish.mailbox)
@@ -177,7 +181,9 @@ class Search:
             self.notes.append("No backup has this mailbox yet.")
         elif not self.wish.when and self.copies.snapshots[0].time.timestamp() < self.since:
             since = datetime.datetime.fromtimestamp(self.since, datetime.UTC)
-            self.notes.append(f"This covers what was deleted since {since:%Y-%m-%d}; deleted_since=DATE goes further back.")
+            self.notes.append(
+                f"This covers what was deleted since {since:%Y-%m-%d}; deleted_since=DATE goes further back."
+            )
 
     def remember(self) -> None:
         """Before any change: a repeated request must not go on to still older deletions."""

@@ -122,7 +122,9 @@ class Plan:
             missing += filter(is_wanted, displaced[len(elsewhere):])
             if guid not in self._counted:
                 self._counted.add(guid)
-                self.moved.update(name for message, name in zip(displaced, elsewhere, strict=False) if is_wanted(message))
+                self.moved.update(
+                    name for message, name in zip(displaced, elsewhere, strict=False) if is_wanted(message)
+                )
         for message in sorted(missing):
             self.add(source, message, rename(names[message.folder]))
 
@@ -138,7 +140,9 @@ class Plan:
     def size(self) -> int:
         """By how many bytes the usage grows."""
         staged = {folder.guid for folder in self.folders if STAGING.fullmatch(folder.name)}
-        return sum(step.message.size for step in self.steps if step.source is not None or step.message.folder not in staged)
+        return sum(
+            step.message.size for step in self.steps if step.source is not None or step.message.folder not in staged
+        )
 
     def lacking(self, folders: Sequence[Folder], messages: Iterable[Message]) -> int:
         """How many of its messages a live mailbox does not have. The user may have moved some already."""

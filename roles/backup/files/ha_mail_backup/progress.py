@@ -59,7 +59,13 @@ def follow(settings: Settings, name: str, seconds: float) -> dict[str, Any]:
 
 def duration(seconds: float) -> str:
     """``40 s``, ``12 min`` or ``3.5 h``."""
-    return f"{seconds:.0f} s" if seconds < 100 else f"{seconds / 60:.0f} min" if seconds < 6000 else f"{seconds / 3600:.1f} h"
+    return (
+        f"{seconds:.0f} s"
+        if seconds < 100
+        else f"{seconds / 60:.0f} min"
+        if seconds < 6000
+        else f"{seconds / 3600:.1f} h"
+    )
 
 
 class Progress:

@@ -87,13 +87,21 @@ def _prove_mailbox(settings: Settings, seats: fetch.Seats, mailbox: Mailbox, hom
         live.allow_for(len(restored.messages))
         theirs = Contents.of(live)
     wrong = list(map(repr, differences(restored, theirs, known.folders)[:5]))
-    if restored.scripts != theirs.scripts and known.stamp and replicator.stamps(settings, [mailbox])[1][0][1:] == known.stamp[1:]:
+    if (
+        restored.scripts != theirs.scripts
+        and known.stamp
+        and replicator.stamps(settings, [mailbox])[1][0][1:] == known.stamp[1:]
+    ):
         wrong.append("its Sieve scripts")
     if wrong:
-        raise fetch.CopyDamaged(f"{', '.join(wrong)} came back from the archive with other contents than the service has.")
+        raise fetch.CopyDamaged(
+            f"{', '.join(wrong)} came back from the archive with other contents than the service has."
+        )
 
 
-def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: list[Mailbox], problems: list[str]) -> list[Mailbox]:
+def _prove_mailboxes(
+    settings: Settings, snapshot: Snapshot, chosen: list[Mailbox], problems: list[str]
+) -> list[Mailbox]:
     """Return those that passed."""
     seats, passed, waiting = fetch.Seats(settings), [], iter(chosen)
     shown = progress.Progress("Comparing", len(chosen), len(chosen))
@@ -101,7 +109,10 @@ def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: list[Mailbo
         with state.scratch(settings) as work:
             archive.bring(settings, snapshot, "mail", work, only=[mailbox.name for mailbox in batch])
             for mailbox, error in mailboxes.in_parallel(
-                    lambda mailbox: _prove_mailbox(settings, seats, mailbox, f"{work}/{mailbox.name}"), batch, settings.workers):
+                lambda mailbox: _prove_mailbox(settings, seats, mailbox, f"{work}/{mailbox.name}"),
+                batch,
+                settings.workers,
+            ):
                 shown.finish(mailbox.name, 1)
                 if not error:
                     passed.append(mailbox)
@@ -178,9 +189,13 @@ def everything(settings: Settings) -> dict[str, Any]:
                 existing &= _prove_directory(settings, snapshot, rows)
             absent = _absent(settings, snapshot, existing | on_disks - set(mailboxes.expired()))
             if missing := [name for name in absent if name in existing]:
-                problems.append(f"The archive has no mailbox {state.named(missing)}, expected each one of the directory.")
+                problems.append(
+                    f"The archive has no mailbox {state.named(missing)}, expected each one of the directory."
+                )
             if unknown := [name for name in absent if name not in existing]:
-                warnings.append(f"No backup has {state.named(unknown)}, which a mail disk has and the directory does not.")
+                warnings.append(
+                    f"No backup has {state.named(unknown)}, which a mail disk has and the directory does not."
+                )
             archive.check(settings, f"{datetime.date.today().toordinal() % NIGHTS + 1}/{NIGHTS}")
     report = {"began": began, "seconds": round(time.monotonic() - clock), "problems": problems[:state.MAX_NAMED * 2],
               "warnings": warnings, "mailboxes": [mailbox.address for mailbox in chosen]}

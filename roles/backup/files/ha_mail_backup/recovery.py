@@ -96,7 +96,9 @@ def changes(settings: Settings, when: datetime.datetime | None, addresses: list[
             raise Problem(f"{', '.join(addresses + domains)} was not there then, expected a time at which it was.")
         if new_address:
             if len(then["mailboxes"]) != 1:
-                raise Problem(f"to: found {len(then['mailboxes'])} accounts for it, expected one; name it with address.")
+                raise Problem(
+                    f"to: found {len(then['mailboxes'])} accounts for it, expected one; name it with address."
+                )
             then |= accounts.under_other_address(then, new_address)
         as_it_was = not addresses and not domains
         found = accounts.wanted(then, now, _ownership(copies, then, now, as_it_was), as_it_was)
@@ -107,6 +109,12 @@ def changes(settings: Settings, when: datetime.datetime | None, addresses: list[
     found["to_restore"] = {address: name for address, name in found["mailboxes"].items() if addresses or address in back
                            or earlier.get(address, {}).get("for") == [then["system"], name]}
     if not only_look:
-        state.note(settings, creating=earlier | {
-            address: {"for": [then["system"], found["mailboxes"][address]], "at": time.time()} for address in found["back"]})
+        state.note(
+            settings,
+            creating=earlier
+            | {
+                address: {"for": [then["system"], found["mailboxes"][address]], "at": time.time()}
+                for address in found["back"]
+            },
+        )
     return {**found, "system": then["system"]}

@@ -85,7 +85,9 @@ def is_due(pruned: float) -> bool:
 def prune_archive(settings: Settings) -> None:
     """Once a day, and not while a restore reads the archive or the holds of an earlier host are unknown."""
     known = state.read(settings)
-    if is_due(known.get("thinned", 0)) and not {place.name for place in settings.places} & set(known.get("to_pull", [])):
+    if is_due(known.get("thinned", 0)) and not {place.name for place in settings.places} & set(
+        known.get("to_pull", [])
+    ):
         with contextlib.suppress(state.Busy), state.lock(settings, "archive", busy="a restore is running"):
             state.note(settings, thinned=time.time())  # one that fails is not repeated every hour either
             prune(settings, None)

@@ -62,8 +62,10 @@ def reading(settings: Settings) -> Iterator[Copies]:
 
 
 def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result]) -> Result:
-    with state.lock(seats.settings, mailbox.name, busy="another restore of this mailbox is running; wait for its end."), \
-            seats.watching(mailbox.seat):
+    with (
+        state.lock(seats.settings, mailbox.name, busy="another restore of this mailbox is running; wait for its end."),
+        seats.watching(mailbox.seat),
+    ):
         for attempt in range(1, ATTEMPTS):
             try:
                 return work()
@@ -91,10 +93,15 @@ def _messages(copies: Copies, wish: Wish, only_look: bool) -> dict[str, Any]:
             transfer.carry_out(wanted, live, search.open_copy, True, lambda done: shown.update("", done))
             replicator.confirm(settings, mailbox)
     used_sources = sorted({search.sources[step.source] for step in wanted.steps if step.source is not None})
-    return {"backup": " and ".join(map(str, (used_sources or search.sources[:1])[::-1][:3])), "messages": len(wanted.steps),
-            "undeleted": sum(step.source is None for step in wanted.steps), "folders": wanted.counts(),
-            "changed": int(bool(wanted.steps or search.new_folders - {folder.name for folder in search.folders})),
-            "created": sorted(search.new_folders - {folder.name for folder in search.folders}), "notes": search.notes + copies.doubts}
+    return {
+        "backup": " and ".join(map(str, (used_sources or search.sources[:1])[::-1][:3])),
+        "messages": len(wanted.steps),
+        "undeleted": sum(step.source is None for step in wanted.steps),
+        "folders": wanted.counts(),
+        "changed": int(bool(wanted.steps or search.new_folders - {folder.name for folder in search.folders})),
+        "created": sorted(search.new_folders - {folder.name for folder in search.folders}),
+        "notes": search.notes + copies.doubts,
+    }
 
 
 def mail(settings: Settings, wish: Wish, only_look: bool = False) -> dict[str, Any]:
@@ -189,14 +196,19 @@ class Mailboxes:
             if pause and len(tasks) > 1:
                 # Before the archive is read: a client that sees an empty mailbox discards its cache.
                 pause.take_over()
-                pause.add(task.mailbox for task, is_new in mailboxes.in_parallel(self._is_new, tasks, self.settings.workers)
-                          if is_new is True)
+                pause.add(
+                    task.mailbox
+                    for task, is_new in mailboxes.in_parallel(self._is_new, tasks, self.settings.workers)
+                    if is_new is True
+                )
             if len(tasks) > BULK_MAILBOXES:
                 self.copies.bring_all(self.snapshot)
             sizes = {task.mailbox.name: self._size(task) or 1 for task in tasks}
             tasks.sort(key=lambda task: sizes[task.mailbox.name])
             shown = progress.Progress("Checking" if self.only_look else "Restoring", sum(sizes.values()), len(tasks))
-            for task, result in mailboxes.in_parallel(lambda task: self._one(task, pause, shown), tasks, self.settings.workers):
+            for task, result in mailboxes.in_parallel(
+                lambda task: self._one(task, pause, shown), tasks, self.settings.workers
+            ):
                 mailbox = task.mailbox
                 shown.finish(mailbox.name, sizes[mailbox.name])
                 if isinstance(result, Exception):

@@ -94,9 +94,17 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
     earlier = known.get("mailboxes", {})
     fetched = {mailbox.address: earlier.get(mailbox.address) if mailbox.name in failed or not size else began
                for mailbox in wanted} if is_listed else earlier
-    report = {"began": began, "seconds": round(time.monotonic() - clock), "mailboxes": len(wanted) - len(failed),
-              "changed": changed, "complete": not problems, "problems": problems, "warnings": warnings[:state.MAX_NAMED],
-              "warning_count": len(warnings), **size}
+    report = {
+        "began": began,
+        "seconds": round(time.monotonic() - clock),
+        "mailboxes": len(wanted) - len(failed),
+        "changed": changed,
+        "complete": not problems,
+        "problems": problems,
+        "warnings": warnings[: state.MAX_NAMED],
+        "warning_count": len(warnings),
+        **size,
+    }
     for warning in warnings:
         progress.say(f"<4>{warning}")
     state.note(settings, run=report, mailboxes={address: when for address, when in fetched.items() if when},

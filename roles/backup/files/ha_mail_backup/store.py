@@ -104,7 +104,9 @@ class Store:
         for folder, by_uid in by_folder.items():
             for uid_set in uid_sets(by_uid):
                 query = ("mailbox-guid", folder, "uid", uid_set)
-                for uid, received, recipients in self.runner.rows(3, "fetch", "uid hdr.received hdr.delivered-to", *query):
+                for uid, received, recipients in self.runner.rows(
+                    3, "fetch", "uid hdr.received hdr.delivered-to", *query
+                ):
                     if recipients and (queue_id := QUEUE_ID.search(received)):
                         found[by_uid[int(uid)]] = f"{queue_id[1]} {recipients.splitlines()[0]}"
         return found
@@ -150,7 +152,10 @@ class Copy(Store):
         """Run "backup" or "sync" with the primary."""
         remote = live.runner
         return doveadm.Local(remote.user, self.home).attempt(
-            name, f"tcps:{remote.seat}:{remote.settings.port}", options=[*options, "-T", f"{remote.silence_seconds:.0f}"])
+            name,
+            f"tcps:{remote.seat}:{remote.settings.port}",
+            options=[*options, "-T", f"{remote.silence_seconds:.0f}"],
+        )
 
     def scripts(self) -> Scripts:
         """From the files."""

@@ -94,8 +94,10 @@ class Restore:
         self.replaces = self.stage == SENDING or not manifest.are_related(self.then[0], self.folders)
         for version in sources:
             if version.manifest and version.manifest.shrank > time.time() - history.HOLD_DAYS * 86400:
-                self.result.notes.append(f"{mailbox.address} had more mail before {_clock(version.manifest.shrank)} UTC; "
-                                         "give that time as at= to get it.")
+                self.result.notes.append(
+                    f"{mailbox.address} had more mail before {_clock(version.manifest.shrank)} UTC; "
+                    "give that time as at= to get it."
+                )
 
     def _plan(self, first: int) -> Plan:
         """For the copies from this one on."""
@@ -174,7 +176,10 @@ class Restore:
         for name in sorted(scripts.texts, key=lambda name: name == scripts.active):
             self.live.put_script(name, scripts.texts[name], activate=name == scripts.active)
         now = self.live.scripts() if scripts.texts else scripts
-        if any(now.texts.get(name) != text for name, text in scripts.texts.items()) or scripts.active not in ("", now.active):
+        if any(now.texts.get(name) != text for name, text in scripts.texts.items()) or scripts.active not in (
+            "",
+            now.active,
+        ):
             raise Problem("its Sieve scripts came back different from the backup's. Run this again.")
 
 

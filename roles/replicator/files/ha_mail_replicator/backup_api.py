@@ -53,8 +53,12 @@ def stamps(service: Service, seat: str, mailboxes: list[str]) -> dict[str, Any]:
 def stored(service: Service, _seat: str) -> list[str]:
     """The mailboxes on this disk, whatever the directory says."""
     root = service.settings.root
-    names = (f"{domain}/{name}" for domain in disk.names(root) if os.path.isdir(f"{root}/{domain}") and "." in domain[1:]
-             for name in disk.names(f"{root}/{domain}"))
+    names = (
+        f"{domain}/{name}"
+        for domain in disk.names(root)
+        if os.path.isdir(f"{root}/{domain}") and "." in domain[1:]
+        for name in disk.names(f"{root}/{domain}")
+    )
     return [name for name in names if NAME.fullmatch(name)]
 
 

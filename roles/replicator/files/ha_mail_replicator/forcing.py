@@ -82,7 +82,9 @@ def serve_empty(service: Service, force: bool) -> list[str]:
     for seat, holders in settings.seats.items():
         states = {name: heard[name].states.get(seat) if name in heard else None for name in settings.keepers(seat)}
         states[settings.node] = seats.states[seat]
-        if holders[0] != settings.node or any(state and state.filled for name, state in states.items() if name in holders):
+        if holders[0] != settings.node or any(
+            state and state.filled for name, state in states.items() if name in holders
+        ):
             continue
         if silent := [name for name, state in states.items() if not state]:
             raise Problem(f"{seat} has no copy here, and {' and '.join(silent)} does not answer. Start it, or use "
