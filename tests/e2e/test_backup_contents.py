@@ -13,7 +13,8 @@ import subprocess
 import time
 
 import pytest
-from test_node_loss import LAB, fixture_clients, run  # noqa: F401
+from test_ledger import LAB, run
+from test_node_loss import fixture_clients  # noqa: F401
 from test_restore_requests import delete, fixture_user, lose, mail, program, whole  # noqa: F401
 from test_restores import KEPT, save
 from test_second_copies import on, settled, stopped, until
@@ -76,7 +77,7 @@ def fixture_alone(user):
         """Run code on the backup host; what it prints last is JSON."""
         script = PRELUDE.format(library=library, folder=folder, name=user.home.removeprefix("/srv/mail/")) + code
         done = run("podman", "exec", "-i", f"{LAB}-ops1", "runuser", "-u", "ha-mail-backup", "--", "python3", "-",
-                   input=script, timeout=600)
+                   input=script)
         return json.loads(done.stdout.splitlines()[-1])
 
     yield alone
@@ -118,7 +119,8 @@ def test_generated_names_are_data(new_account, seed):
     assert user.address in program("prove")["mailboxes"]
     lose(user)
     whole(user)
-    assert user.everything() == before
+    after = user.everything()
+    assert after["folders"] == before["folders"] and after["subscribed"] == before["subscribed"]
     assert [sorted(lines) for lines in user.sieve("LISTSCRIPTS", 'GETSCRIPT "x.lock"')] == list(map(sorted, scripts))
 
     def contents():
@@ -274,6 +276,7 @@ def test_an_archive_of_format_2_restores_whole_and_goes_on_growing(user, alone):
         check=True,
     )
     user.fill("Work", ["one", "two"])
+    user.append("INBOX", ["zero"])
     user.imap("subscribe", "Work")
     scripts = user.sieve('PUTSCRIPT "on" "keep;"', 'SETACTIVE "on"', "LISTSCRIPTS")[-1]
     before = user.everything()

@@ -9,7 +9,8 @@ import subprocess
 import time
 
 import pytest
-from test_node_loss import LAB, fixture_clients, run  # noqa: F401
+from test_ledger import LAB, run
+from test_node_loss import fixture_clients  # noqa: F401
 from test_restores import PROGRAM, save
 from test_second_copies import TUNNEL, on, settled, stopped, until
 from test_store_cases import DELETED, DOMAIN, SEAT, fixture_domain, fixture_new_account, playbook, sql  # noqa: F401
@@ -22,7 +23,7 @@ def fixture_user(new_account):
 
 def program(*words, code=0, stdin=""):
     """The result of the backup program, or its errors."""
-    done = run("podman", "exec", "-i", f"{LAB}-ops1", *PROGRAM, *words, input=stdin, timeout=600, check=False)
+    done = run("podman", "exec", "-i", f"{LAB}-ops1", *PROGRAM, *words, input=stdin, check=False)
     assert done.returncode == code, done.stdout + done.stderr
     return json.loads(done.stdout) if done.stdout else done.stderr
 
@@ -209,7 +210,7 @@ def test_an_interrupted_restore_is_repeated_and_doubles_nothing(user, kind):
             delete(user, folder, for_good=True)
     words = ["site", "--only"] if kind == "mailbox" else ["mail", "--merge", f"--address={user.address}"]
     count = f"$(find {user.home}/mail -name 'u.*' 2>/dev/null | wc -l)"
-    watch = f"for _ in $(seq 6000); do [ {count} -lt 10 ] || exit 0; sleep 0.01; done; exit 1"
+    watch = f"for _ in $(seq 1500); do [ {count} -lt 10 ] || exit 0; sleep 0.01; done; exit 1"
     unit = f"restore-{secrets.token_hex(4)}"
     with subprocess.Popen(
         [

@@ -3,8 +3,10 @@
 Runs on the control host of a lab (LAB) that is up. Each test has an account of its own, used through a service VIP.
 """
 
+import base64
 import contextlib
 import functools
+import hashlib
 import json
 import secrets
 import subprocess
@@ -67,8 +69,9 @@ class Account:
     def __init__(self, seat, address=""):
         self.address, self.password = address or f"u{secrets.token_hex(4)}@{DOMAIN}", secrets.token_hex(12)
         self.primary, self.replica = seats()[seat]
+        hashed = base64.b64encode(hashlib.sha512(f"{self.password}salt".encode()).digest() + b"salt").decode()
         self.insert = ("INSERT INTO mail.accounts (address, password, seat) "
-                       f"VALUES ('{self.address}', '{{PLAIN}}{self.password}', '{seat}')")
+                       f"VALUES ('{self.address}', '{{SSHA512}}{hashed}', '{seat}')")
         sql(self.insert)
         until(lambda: all(map(self.home_on, MAILSERVERS)), 30, "all mailservers know the account")
         self.home = self.home_on(self.primary)

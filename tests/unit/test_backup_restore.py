@@ -139,7 +139,7 @@ def test_the_directory_as_it_was():
         {"anna": "a", "ben": "b", "cora": "c"}, {"berta": "a", "ben": "b+2", "cora": "c", "new": "n"}, True, ["b"]
     )
     assert entries == {"anna": {"enabled": True, "renamed_from": "berta", "keep_old_address": False},
-                       "ben": {"enabled": True, "mailbox": "b"}, "cora": {"enabled": True}, "new": {"state": "absent"}}
+                       "ben": {"enabled": True, "mailbox": "b"}, "new": {"state": "absent"}}
     assert found["changes"] == 3 and wanted({"anna": "a"}, {"anna": "a"}, True)[1]["changes"] == 0
     assert wanted({"anna": "a+2"}, {"anna": "a"}, True, is_new_directory=True)[1]["mailboxes"] == {"anna": "a+2"}
 
@@ -158,8 +158,15 @@ def test_an_account_is_in_its_aliases_again():
     assert {alias["address"]: alias["destinations"] for alias in found["mail_aliases"]} == {
         "info": ["ben", "anna"],
         "sales": ["anna"],
-        "new": ["ben"],
     }
+
+
+def test_the_lists_have_the_entries_that_changed_ones_refer_to():
+    then = lists({"anna@a": "a"}, {"info@a": ["anna@a", "team@a"]})
+    now = lists({"ben@b": "b", "cora@a": "c"}, {"team@a": ["ben+x@b"]}) | {"mail_domains": [{"name": name} for name in "abc"]}
+    found = accounts.wanted(then, now, accounts.Ownership(lambda _address, name: [name]), as_it_was=False)
+    assert [one["address"] for one in found["mail_accounts"] + found["mail_aliases"]] == ["anna@a", "ben@b", "info@a", "team@a"]
+    assert found["mail_domains"] == [{"name": "a"}, {"name": "b"}] and found["changes"] == 2
 
 
 def test_a_mailbox_is_followed_through_restores_and_not_by_its_name():

@@ -97,7 +97,8 @@ def test_retention_removes_no_held_snapshot():
 
 
 def inbox(messages=1, next_uid=2, uidvalidity=100, guid="a", name="INBOX"):
-    return Folder(name, messages, next_uid, uidvalidity, 1, 0, guid)
+    created = (1_800_000_000 + uidvalidity).to_bytes(4, "little").hex()
+    return Folder(name, messages, next_uid, uidvalidity, 1, 0, f"{guid * 8}{created}{'0' * 16}")
 
 
 @pytest.mark.parametrize("before, now, reason", [
@@ -127,9 +128,9 @@ def test_a_copy_is_compared_with_the_mailbox():
 
 def test_the_restore_test_compares_what_can_be_compared():
     def contents(folder, checksums, flags=frozenset()):
-        messages = [Message("a", uid, str(uid), 1, 0, flags) for uid in checksums]
+        messages = [Message(folder.guid, uid, str(uid), 1, 0, flags) for uid in checksums]
         return prove.Contents(
-            [folder], messages, {("a", uid): text for uid, text in checksums.items()}, store.Scripts({}, "")
+            [folder], messages, {(folder.guid, uid): text for uid, text in checksums.items()}, store.Scripts({}, "")
         )
 
     restored = contents(inbox(), {1: "x"})

@@ -104,6 +104,22 @@ def _as_it_was(then: Lists, now: Lists, addresses: dict[str, str], kept: dict[st
     return lists, [address for address in then["mailboxes"] if address not in addresses]
 
 
+def _add_referenced(lists: Lists, now: Lists) -> None:
+    """accounts.yml checks its lists by themselves, so they need the unchanged entries that the others refer to."""
+    waiting = [entry for kind in KINDS for entry in lists[kind] if entry.get("state") != "absent"]
+    named = {entry.get(field) for kind, key in KINDS.items() for entry in lists[kind] for field in (key, "renamed_from")}
+    others = {entry[key]: (kind, entry) for kind, key in KINDS.items() for entry in now[kind] if entry[key] not in named}
+    for entry in waiting:
+        for address in (entry.get("address", ""), entry.get("catch_all", ""), *entry.get("destinations", ()),
+                        *entry.get("forward", ()), *entry.get("send_as", ())):
+            local, _, domain = address.partition("@")
+            for name in (address, f"{local.partition('+')[0]}@{domain}", domain):
+                if name in others:
+                    kind, referenced = others.pop(name)
+                    lists[kind].append(referenced)
+                    waiting.append(referenced)
+
+
 def wanted(then: Lists, now: Lists, ownership: Ownership, as_it_was: bool) -> Lists:
     """What accounts.yml has to write.
 
@@ -122,9 +138,6 @@ def wanted(then: Lists, now: Lists, ownership: Ownership, as_it_was: bool) -> Li
         f"{address} is called {new} now, and keeps that address." for address, new in today.items() if new != address
     ]
     notes += [f"{new} is disabled, and stays so." for new in today.values() if new in disabled]
-    # accounts.yml checks that each alias leads to an account of its lists.
-    for kind, key in KINDS.items():
-        named = {entry.get(field) for entry in lists[kind] for field in (key, "renamed_from")}
-        lists[kind] += [entry for entry in now[kind] if entry[key] not in named] if changes else []
+    _add_referenced(lists, now)
     return {**lists, "back": back, "changes": changes, "notes": notes,
             "mailboxes": {today.get(address, address): name for address, name in then["mailboxes"].items()}}

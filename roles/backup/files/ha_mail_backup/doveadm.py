@@ -29,6 +29,8 @@ LOCAL_TIMEOUT_SECONDS = 6 * 3600
 # dsync's exit code if a folder changed while it ran.
 CHANGED = 2
 ESCAPES = {b"\1": b"\0011", b"\0": b"\0010", b"\t": b"\1t", b"\r": b"\1r", b"\n": b"\1n"}
+# The only formatter that prints a message as it is.
+PAGE = re.compile(rb"(?:\f\n)?mailbox-guid: ([0-9a-f]{32})\nuid: ([0-9]+)\nsize.physical: ([0-9]+)\ntext:\n")
 PACKET = struct.Struct(">BI")
 
 
@@ -102,26 +104,21 @@ class Local:
 
     def checksums(self) -> dict[tuple[str, int], str]:
         """``{(folder GUID, UID): SHA-256 of the text}``."""
-        found, command = {}, self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "tab")
+        found, command = {}, self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "pager")
         # Not a second pipe: doveadm writes a line for each damaged message, and would block.
         with tempfile.TemporaryFile() as errors:
             with subprocess.Popen(command, env=self._environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                   stderr=errors) as reader:
                 assert reader.stdout
-                reader.stdout.readline()
-                head = b""
-                while byte := reader.stdout.read(1):
-                    head += byte
-                    if head.count(b"\t") < 3:
-                        continue
-                    if not (fields := re.fullmatch(rb"\n?([0-9a-f]{32})\t([0-9]+)\t([0-9]+)\t", head)):
+                while head := b"".join(reader.stdout.readline() for _line in range(5 if found else 4)):
+                    if not (fields := PAGE.fullmatch(head)):
                         reader.kill()
                         break
                     text = reader.stdout.read(int(fields[3]))
-                    found[fields[1].decode(), int(fields[2])], head = hashlib.sha256(text).hexdigest(), b""
+                    found[fields[1].decode(), int(fields[2])] = hashlib.sha256(text).hexdigest()
             errors.seek(0)
             said = errors.read().decode(errors="replace")
-        if reader.returncode:
+        if reader.returncode or head:
             raise Problem(f"the copy in the backup cannot be read: {one_line(said)}")
         return found
 
@@ -234,13 +231,23 @@ class Remote:
                 ending = line_end + rest
             while ending.count(b"\n") < 2:
                 ending += self._output()
-        if (code := ending.strip().decode(errors="replace")) != "+":
+        if (code := ending.split(b"\n")[1].decode(errors="replace")) != "+":
             raise Refused(f"doveadm {name} failed on {self.seat}: {self._said() or code}", code.lstrip("-"))
 
     def rows(self, columns: int, name: str, *values: str, options: Sequence[str] = ()) -> list[list[str]]:
         """What a command prints, as rows of so many values."""
         found = [value.decode(errors="replace") for value in self.values(name, *values, options=options)]
         return [found[start:start + columns] for start in range(0, len(found), columns or 1)]
+
+    def order(self, name: str, *values: str) -> None:
+        """Run a command that is not about a mailbox. It prints after its result, so the connection is closed."""
+        try:
+            list(self.values(name, *values))
+        except Refused as refusal:
+            if refusal.code != "NOTFOUND":
+                raise
+        finally:
+            self.close()
 
     def checksums(self) -> dict[tuple[str, int], str]:
         """As :meth:`Local.checksums`."""

@@ -14,6 +14,8 @@ FILE = "ha-mail-backup.json"
 # A mailbox shrank sharply if less than half is left and it lost at least so many messages: in all, or outside of the
 # folder for deleted mail. The second number is higher because POP3 users empty their INBOX all day.
 FEWEST_LOST, FEWEST_DELETED = 2, 10
+# Before the first release. The GUID of a folder that the replicator has rebuilt is random.
+EARLIEST_SECONDS = 1_700_000_000
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,8 +69,9 @@ def count(folders: Sequence[Folder], without: str = "") -> int:
 
 
 def created(folders: Sequence[Folder]) -> int:
-    """About when a mailbox was created: Dovecot takes a UIDVALIDITY from the clock."""
-    return min((folder.uidvalidity for folder in folders), default=0)
+    """When a mailbox was created: bytes 4 to 7 of a GUID that Dovecot has generated are the time."""
+    times = (int.from_bytes(bytes.fromhex(folder.guid)[4:8], "little") for folder in folders)
+    return min((seconds for seconds in times if seconds > EARLIEST_SECONDS), default=0)
 
 
 def are_related(first: Sequence[Folder], second: Sequence[Folder]) -> bool:

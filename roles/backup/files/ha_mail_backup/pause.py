@@ -14,16 +14,15 @@ from collections.abc import Iterable
 
 from ha_mail import Problem, doveadm
 
-from ha_mail_backup import mailboxes, store
+from ha_mail_backup import mailboxes, replicator, store
 from ha_mail_backup.directory import quoted
-from ha_mail_backup.doveadm import Refused
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings
 
 WRITER = ("service=writer",)
 LEASE_SECONDS, RENEW_SECONDS = 120, 30
 LEASE = f"paused_until = now() + make_interval(secs => {LEASE_SECONDS})"
-REPLICA_SECONDS, SESSIONS_SECONDS = 10, 30
+REPLICA_SECONDS = 10
 # For Dovecot's cache of the directory, and for a login that has just been let in.
 SETTLE_SECONDS = 1.0
 # The name of a pause that the next restore takes over.
@@ -96,15 +95,14 @@ class Pause:
         self.add([mailbox])
         if mailbox.name not in self._since:
             raise Problem("the account is being changed by accounts.yml; run this again when that has ended.")
-        live.runner.rows(0, "auth cache flush")
+        user = doveadm.user_name(mailbox.address)
+        live.runner.order("auth cache flush", user)
         time.sleep(max(0, self._since[mailbox.name] + SETTLE_SECONDS - time.monotonic()))
-        deadline, user = time.monotonic() + SESSIONS_SECONDS, doveadm.user_name(mailbox.address)
-        while any(row[0] == user for row in live.runner.rows(5, "who", user)):
-            if time.monotonic() > deadline:
-                raise Problem(f"its sessions did not end within {SESSIONS_SECONDS} s; see \"doveadm who\".")
-            with contextlib.suppress(Refused):  # they have just ended
-                live.runner.rows(1, "kick", user)
-            time.sleep(0.2)
+        if self.settings.replicator_port:
+            replicator.end_sessions(self.settings, mailbox)
+        else:
+            live.runner.order("kick", user)
+            time.sleep(SETTLE_SECONDS)
 
     def abandon(self, mailbox: Mailbox) -> None:
         """Leave a half-restored mailbox closed for as long as the pause lasts, which a repeated restore takes over."""

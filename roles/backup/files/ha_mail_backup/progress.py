@@ -95,7 +95,7 @@ class Progress:
         now = time.monotonic()
         if now - self._said < INTERVAL_SECONDS:
             return
-        if share := min(1, (self._done + sum(self._running.values())) / max(1, self.total)):
+        if (share := min(1, (self._done + sum(self._running.values())) / max(1, self.total))) >= 0.001:
             self._said = now
             counted = f"{self._finished} of {self.mailboxes} mailboxes, " if self.mailboxes > 1 else ""
             say(f"{self.label}: {counted}{share:.0%}, about {duration((now - self._began) * (1 / share - 1))} left")

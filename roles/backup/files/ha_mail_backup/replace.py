@@ -50,7 +50,7 @@ def _drop_earlier_attempt(copy: store.Copy, live: store.Live, folders: list[Fold
                                        if (key, message.uid, message.guid) in sent])
     # dsync would take the folders that are set aside for the same ones.
     for folder in folders:
-        copy.update(folder.name, "-g", os.urandom(16).hex())
+        copy.update(folder.name, "-g", folder.guid[:16] + os.urandom(8).hex())
 
 
 @contextlib.contextmanager
@@ -88,6 +88,10 @@ def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: flo
         live.rename(name, f"{aside}/{name}")
     with _watching(live, on_progress):
         transfer.send(copy, live)
+    # dsync makes a folder of each parent that was only a name.
+    parents = {folder.name[:index] for folder in folders for index, letter in enumerate(folder.name) if letter == "/"}
+    for name in (parents - {folder.name for folder in folders}) & {folder.name for folder in live.folders()}:
+        live.delete_empty(name)
     gap = min(UID_GAP + int(UIDS_PER_SECOND * age_seconds), MAX_UID_GAP)
     for folder in folders:
         live.update(folder.name, "-N", str(max(folder.next_uid, min(folder.next_uid + gap, HIGHEST_UID))),

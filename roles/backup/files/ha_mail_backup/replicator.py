@@ -55,6 +55,11 @@ def deletions(settings: Settings, mailbox: Mailbox) -> dict[str, list[str]]:
     return dict(_call(settings, mailbox, "deletions", mailbox=mailbox.name)) if settings.replicator_port else {}
 
 
+def end_sessions(settings: Settings, mailbox: Mailbox) -> None:
+    """Return when no session and no delivery has the mailbox open."""
+    _call(settings, mailbox, "end_sessions", mailbox=mailbox.name)
+
+
 def confirm(settings: Settings, mailbox: Mailbox) -> None:
     """Return when the replica has all that the primary has.
 

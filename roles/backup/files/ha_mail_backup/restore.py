@@ -141,7 +141,7 @@ class Mailboxes:
     def _is_new(self, task: Task) -> bool:
         with self.seats.watching(task.mailbox.seat), task.mailbox.live(self.settings) as live:
             return bool(history.last_restore(self.settings, task.mailbox.name).get("stage")) or (
-                manifest.created(live.folders()) > self.snapshot.time.timestamp())
+                manifest.created(live.folders()) >= int(self.snapshot.time.timestamp()))
 
     def _size(self, task: Task) -> int:
         for _system, name in task.identities:

@@ -73,6 +73,11 @@ def deletions(service: Service, _seat: str, mailbox: str) -> dict[str, list[str]
     return found
 
 
+def end_sessions(service: Service, _seat: str, mailbox: str) -> None:
+    """Before a restore replaces the folders of a mailbox."""
+    service.sessions.end_mailbox(_checked(mailbox))
+
+
 def confirm(service: Service, seat: str, mailbox: str) -> dict[str, Any]:
     """Sync a mailbox to the other holder. ``{confirmed, reason}``; without a reason it is worth asking again."""
     for link in service.targets(seat):
@@ -92,7 +97,7 @@ def replay(service: Service, seat: str, since: float) -> None:
 
 
 OPERATIONS: dict[str, Callable[..., Any]] = {
-    function.__name__: function for function in (stamps, stored, deletions, confirm, replay)}
+    function.__name__: function for function in (stamps, stored, deletions, end_sessions, confirm, replay)}
 
 
 def answer(service: Service, operation: str, seat: str, arguments: dict[str, Any]) -> Any:
