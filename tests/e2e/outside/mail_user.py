@@ -86,7 +86,7 @@ class User:
         uidvalidity = int(self.session.response("UIDVALIDITY")[1][-1])
         parts = self.imap("fetch", "1:*", "(UID BODY.PEEK[HEADER.FIELDS (SUBJECT)])") if count else []
         self.imap("close")
-        return [uidvalidity, [[int(re.search(rb"UID (\d+)", part[0])[1]), part[1].decode().partition(":")[2].strip()]
+        return [uidvalidity, [[int(re.search(rb"UID (\d+)", part[0])[1]), part[1].decode("latin-1").partition(":")[2].strip()]
                               for part in parts if isinstance(part, tuple)]]
 
     def view(self):
