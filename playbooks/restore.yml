@@ -48,6 +48,20 @@
         fail_msg: "address: found '{{ address | default('') }}', expected the address of an account; name it with -e address=anna@example.org."
         quiet: true
 
+    - name: Check that nothing is given that would not narrow this restore
+      ansible.builtin.assert:
+        that: __restore_unused | length == 0
+        fail_msg: "{{ __restore_unused | join(', ') }}: found with what={{ what }}, which restores more than that. Leave it out, or choose another what."
+        quiet: true
+      vars:
+        __restore_not_for:
+          mail: [domain, to]
+          account: [deleted_since]
+          directory: [address, domain, to, deleted_since]
+          all: [address, domain, to, deleted_since, folder]
+        __restore_unused: >-
+          {{ __restore_not_for[what] | zip(query('ansible.builtin.vars', *__restore_not_for[what], default='')) | selectattr(1) | map('first') }}
+
     - name: Check that a moment is given where it is needed
       ansible.builtin.assert:
         that: what not in ['account', 'directory'] and at is not defined or ':' in at | default('') | string
@@ -226,6 +240,9 @@
           {% endif %}
           {% if what != 'mail' %}
           {{ __restore_lists.changes }} entries of the directory {{ 'would be' if ansible_check_mode else 'are' }} as they were
+          {% endif %}
+          {% if what != 'mail' and (folder | default('') or __restore_mail[-1] != '--') %}
+          Whole mailboxes were restored; a choice of messages applies to what=mail only.
           {% endif %}
           {% for note in __restore_lists.notes | default([]) + __restore_result.notes | default([]) %}
           {{ note }}

@@ -17,6 +17,21 @@
       failed_when: __verify_reached.rc == 0
       delegate_to: "{{ groups['mailservers'] | first }}"
 
+- name: The replicator answers only backup hosts at their port
+  hosts: mailservers[0]
+  gather_facts: false
+  tasks:
+    - name: Ask with the certificate of a mailserver
+      ansible.builtin.shell:
+        cmd: >-
+          set -o pipefail; (echo '{}'; sleep 1)
+          | timeout 5 openssl s_client -quiet -cert /etc/ha-mail/tls/node.crt -key /etc/ha-mail/tls/node.key
+          -connect 127.0.0.1:{{ mail_ports.replicator_backups }} 2>&1
+        executable: /bin/bash
+      register: __verify_answer
+      changed_when: false
+      failed_when: __verify_answer.stdout is not search('alert') or __verify_answer.stdout is search('TypeError')
+
 - name: The log of the directory goes on when another database leads
   hosts: backups
   gather_facts: false

@@ -183,6 +183,7 @@ def test_a_good_backup_is_one():
     ({"what": "mail", "address": ANNA, "at": "2001-01-01T10:00"}, "Found no backup of 2001-01-01 10:00 UTC or before. The first is of"),
     ({"what": "mail", "address": ANNA, "at": "2001-01-01"}, "at: found '2001-01-01', expected a time before the loss"),
     ({"what": "account", "address": BEN}, "at: found '', expected a time before the loss"),
+    ({"what": "directory", "domain": "alpha.test", "at": "2001-01-01T10:00"}, "domain: found with what=directory, which restores more"),
     ({"what": "mail", "address": ANNA, "since": "last week"}, "the choice of messages is not valid"),
     ({"what": "mail", "address": ANNA, "folder": "Inbx"}, "found no folder 'Inbx' in the mailbox or its backups. Near names: 'INBOX'"),
 ])

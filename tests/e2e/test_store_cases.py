@@ -124,6 +124,8 @@ def fixture_domain():
         f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'")
     for node in MAILSERVERS:
         on(node, "sh", "-c", f"rm -rf /srv/mail/{DOMAIN} /srv/mail/.replication/retired/*.{DOMAIN}:*")
+        # A replay would wait for the mailboxes of these copies.
+        on(node, "sh", "-c", f"grep -rlsZF @{DOMAIN} /var/lib/ha-mail-queue-journal/*/ | xargs -0r rm -f")
 
 
 @pytest.fixture(name="new_account")

@@ -2,11 +2,12 @@
 
 import collections
 import random
+from unittest import mock
 
 import pytest
 from ha_mail import Problem
 
-from ha_mail_backup import accounts, history, plan
+from ha_mail_backup import accounts, history, plan, transfer
 from ha_mail_backup.store import Folder, Message
 
 DELETED, STAGED = "Deleted", f"{plan.STAGING_PREFIX}{'0' * 12}"
@@ -58,6 +59,16 @@ def test_an_interrupted_and_repeated_restore_ends_as_a_whole_one_and_doubles_not
         assert not planned(live, *backups, **options).steps
         assert all(count <= max(one[guid] for one in had) for guid, count in has.items())
         assert options["folder"] or all(has[guid] >= count for one in had for guid, count in one.items())
+
+
+def test_a_replay_of_the_queue_journal_stands_for_its_original():
+    reader = mock.Mock(deliveries=lambda messages: dict.fromkeys(messages, "queue id"))
+    backup = {"INBOX": "a", "Work": "a"}
+    for live, expected in (({"INBOX": "r"}, {"Work": 1}), ({"INBOX": "r", "Work": "a"}, {})):
+        wanted = plan.Plan(*mailbox(live), DELETED)
+        transfer.find_replays(wanted, reader, reader, mailbox(backup)[1])
+        wanted.compare(0, mailbox(backup)[1], {name: name for name in backup}, bool)
+        assert wanted.counts() == expected and not wanted.lacking(*mailbox({"INBOX": "r", "Work": "a"}))
 
 
 def test_the_result_is_counted():
@@ -163,9 +174,16 @@ def test_an_account_is_in_its_aliases_again():
 
 def test_the_lists_have_the_entries_that_changed_ones_refer_to():
     then = lists({"anna@a": "a"}, {"info@a": ["anna@a", "team@a"]})
-    now = lists({"ben@b": "b", "cora@a": "c"}, {"team@a": ["ben+x@b"]}) | {"mail_domains": [{"name": name} for name in "abc"]}
+    now = lists({"ben@b": "b", "cora@a": "c"}, {"team@a": ["ben+x@b"]}) | {
+        "mail_domains": [{"name": name} for name in "abc"]
+    }
     found = accounts.wanted(then, now, accounts.Ownership(lambda _address, name: [name]), as_it_was=False)
-    assert [one["address"] for one in found["mail_accounts"] + found["mail_aliases"]] == ["anna@a", "ben@b", "info@a", "team@a"]
+    assert [one["address"] for one in found["mail_accounts"] + found["mail_aliases"]] == [
+        "anna@a",
+        "ben@b",
+        "info@a",
+        "team@a",
+    ]
     assert found["mail_domains"] == [{"name": "a"}, {"name": "b"}] and found["changes"] == 2
 
 

@@ -135,6 +135,8 @@ def test_the_restore_test_compares_what_can_be_compared():
 
     restored = contents(inbox(), {1: "x"})
     assert prove.differences(restored, restored, [inbox()]) == []
+    newer = contents(inbox(2, 3), {1: "x", 2: "older than the backup"})
+    assert prove.differences(restored, newer, newer.folders) == ["INBOX"]
     assert prove.differences(restored, contents(inbox(), {1: "x"}, frozenset("F")), [inbox()]) == ["INBOX"]
     assert prove.differences(restored, contents(inbox(2, 3), {1: "x", 2: "new"}, frozenset("F")), [inbox()]) == []
     assert prove.differences(restored, contents(inbox(2, 3), {1: "y", 2: "new"}), [inbox()]) == ["INBOX"]

@@ -107,8 +107,12 @@ def _as_it_was(then: Lists, now: Lists, addresses: dict[str, str], kept: dict[st
 def _add_referenced(lists: Lists, now: Lists) -> None:
     """accounts.yml checks its lists by themselves, so they need the unchanged entries that the others refer to."""
     waiting = [entry for kind in KINDS for entry in lists[kind] if entry.get("state") != "absent"]
-    named = {entry.get(field) for kind, key in KINDS.items() for entry in lists[kind] for field in (key, "renamed_from")}
-    others = {entry[key]: (kind, entry) for kind, key in KINDS.items() for entry in now[kind] if entry[key] not in named}
+    named = {
+        entry.get(field) for kind, key in KINDS.items() for entry in lists[kind] for field in (key, "renamed_from")
+    }
+    others = {
+        entry[key]: (kind, entry) for kind, key in KINDS.items() for entry in now[kind] if entry[key] not in named
+    }
     for entry in waiting:
         for address in (entry.get("address", ""), entry.get("catch_all", ""), *entry.get("destinations", ()),
                         *entry.get("forward", ()), *entry.get("send_as", ())):

@@ -6,6 +6,7 @@ import collections
 import dataclasses
 import functools
 import json
+import math
 import os
 import shutil
 import threading
@@ -93,15 +94,22 @@ class Copies:
                     return Version(snapshot, name, store.Copy(user, home), known)
         return None
 
-    def going_back(self, identities: Sequence[Identity], user: str, home: str) -> Iterator[Version]:
-        """Each state of a mailbox in the archive, the newest first, all in the same directory."""
-        unchanged_since, was_there = float("inf"), False
+    def going_back(self, identities: Sequence[Identity], user: str, home: str, since: float) -> Iterator[Version]:
+        """The states of a mailbox in the archive, the newest first, all in the same directory.
+
+        :param since: of the older snapshots only one a day is read, and the last before the mailbox shrank
+        """
+        skip_from, was_there = math.inf, False
         for snapshot in reversed(self.snapshots):
-            if snapshot.time.timestamp() >= unchanged_since:
+            time = snapshot.time.timestamp()
+            if time >= skip_from:
                 continue
+            skip_from = time - 20 * 3600 if time < since else time
             if version := self.get(snapshot, identities, user, home):
-                known, was_there = version.manifest, True
-                unchanged_since = known.fetched if known and known.fetched else unchanged_since
+                was_there = True
+                if known := version.manifest:
+                    incidents = [when for when in (known.shrank, *known.losses) if when < time]
+                    skip_from = min(max(skip_from, *incidents, 0), known.fetched or math.inf)
                 yield version
             elif was_there and len(identities) == 1:
                 return

@@ -104,7 +104,8 @@ class Local:
 
     def checksums(self) -> dict[tuple[str, int], str]:
         """``{(folder GUID, UID): SHA-256 of the text}``."""
-        found, command = {}, self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "pager")
+        found: dict[tuple[str, int], str] = {}
+        command = self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "pager")
         # Not a second pipe: doveadm writes a line for each damaged message, and would block.
         with tempfile.TemporaryFile() as errors:
             with subprocess.Popen(command, env=self._environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,

@@ -17,6 +17,8 @@ SUMMARY = "backup.json"
 HOLDS = "holds.json"
 # {"SYSTEM ID": ["SYSTEM ID", ...]}: the mailboxes that a restore has put into another one.
 LINEAGE = "lineage.json"
+# {SYSTEM: SYSTEM}: the directories that a restore of the whole site has filled from an earlier one.
+SUCCESSORS = "successors.json"
 MAX_REASONS = 20
 
 # A mailbox: the system identifier of its directory, and its id there.
@@ -63,10 +65,6 @@ class Lineage:
         for later, identities in self._earlier.items():
             for identity in identities:
                 self._later.setdefault(identity, []).append(later)
-
-    def crosses_into(self, system: str) -> bool:
-        """Whether a restore has brought mailboxes of another directory into this one."""
-        return any(later[0] == system != earlier[0] for later, all_of in self._earlier.items() for earlier in all_of)
 
     def earlier(self, identity: Identity) -> list[Identity]:
         """The mailbox and its predecessors, the nearest first."""

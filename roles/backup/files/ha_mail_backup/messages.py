@@ -21,6 +21,8 @@ from ha_mail_backup.store import Folder, Message
 
 # Without a time, what was deleted within so many days comes back.
 SEARCH_DAYS = 14
+# Many clients delete by moving to this folder. A message returns to where it was before that, if that is known.
+TRASH = "Trash"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,6 +61,7 @@ class Search:
         self.new_folders: set[str] = set()
         self.notes: list[str] = []
         self._loaded: Version | None = None
+        self._selects: tuple[int, Callable[[str], bool]] = (-1, bool)
         newest = archive.at(copies.snapshots, wish.when) if wish.when else next(reversed(copies.snapshots), None)
         stamp = newest.time if newest else datetime.datetime.now(datetime.UTC)
         self.parent = "" if wish.merge else f"Restored {stamp:%Y-%m-%d %H.%M}"
@@ -78,6 +81,8 @@ class Search:
         snapshot = self.sources[number]
         if not self._loaded or self._loaded.snapshot != snapshot:
             self._loaded = self.copies.get(snapshot, self._identities(snapshot), self.wish.mailbox.user, self.home)
+            if self._loaded:
+                self._loaded.copy.folders()
         if not self._loaded:
             raise Problem(f"the backup of {snapshot} has no mailbox of this account, expected one; name another time.")
         return self._loaded.copy
@@ -88,7 +93,7 @@ class Search:
             yield 0
             return
         identities = self._identities(self.copies.snapshots[-1]) if self.copies.snapshots else ()
-        for version in self.copies.going_back(identities, self.wish.mailbox.user, self.home):
+        for version in self.copies.going_back(identities, self.wish.mailbox.user, self.home, self.since):
             self._loaded = version
             self.sources.append(version.snapshot)
             if len(self.sources) > 1:
@@ -98,11 +103,13 @@ class Search:
 
     def _deleted(self, source: store.Store, folders: Sequence[Folder]) -> list[Message]:
         guid = next((folder.guid for folder in folders if folder.name == self.deleted_folder), "")
-        query = ["mailbox-guid", guid, "savedsince", str(int(self.since)), *self.wish.query]
+        query = [*source.within(guid), "savedsince", str(int(self.since)), *self.wish.query]
         return source.messages(query) if guid and not self.wish.when else []
 
     def _selector(self) -> Callable[[str], bool]:
-        return plan.selector(self.wish.folder, self.seen)
+        if self._selects[0] != len(self.seen):
+            self._selects = len(self.seen), plan.selector(self.wish.folder, self.seen)
+        return self._selects[1]
 
     def _compare(self, number: int, copy: store.Copy, folders: list[Folder]) -> None:
         ordinary = [folder for folder in folders if folder.name != self.deleted_folder
@@ -123,11 +130,11 @@ class Search:
             absent = {names[guid] for guid in chosen} - {folder.name for folder in self.folders}
             self.new_folders |= set(map(self._target, absent))
 
-    def _origin(self, message: Message, origins: dict[str, list[str]]) -> str:
-        names = (self.names.get(guid, "") for guid in origins.get(message.guid, ()))
-        selects = self._selector()
-        return next((name for name in names if name and name != self.deleted_folder and selects(name)
-                     and not plan.STAGING.fullmatch(name) and not plan.ASIDE.fullmatch(name)), "")
+    def _origins(self, message: Message, origins: dict[str, list[str]]) -> list[str]:
+        """The wanted folders that a message has left, the latest first."""
+        names, selects = (self.names.get(guid, "") for guid in origins.get(message.guid, ())), self._selector()
+        return [name for name in names if name and name != self.deleted_folder and selects(name)
+                and not plan.STAGING.fullmatch(name) and not plan.ASIDE.fullmatch(name)]
 
     def run(self) -> None:
         """Afterwards ``plan`` and ``new_folders`` say what comes back.
@@ -148,8 +155,8 @@ class Search:
             origins = {} if self.wish.when else replicator.deletions(self.settings, self.wish.mailbox)
         deleted: list[tuple[int | None, Message]] = [(None, one) for one in self._deleted(self.live, self.folders)]
         for _source, message in deleted:
-            if origin := self._origin(message, origins):
-                self.plan.add_if_absent(None, message, self._target(origin))
+            if (names := self._origins(message, origins)) and names[0] != TRASH:
+                self.plan.add_if_absent(None, message, self._target(names[0]))
         may_go_on = not self.wish.deleted_since and not self._is_repeated
         for number in self._versions():
             copy = self.open_copy(number)
@@ -163,8 +170,9 @@ class Search:
                 self.since = fetched + 1 if self.sources[number].time.timestamp() < self.since else self.since
                 break
         for source, message in deleted:
-            if origin := self._origin(message, origins) or ("" if self.wish.folder else "INBOX"):
-                self.plan.add_if_absent(source, message, self._target(origin))
+            names = sorted(self._origins(message, origins), key=lambda name: name == TRASH)
+            if names or not self.wish.folder:
+                self.plan.add_if_absent(source, message, self._target(names[0] if names else "INBOX"))
         self._explain()
 
     def _explain(self) -> None:
@@ -190,6 +198,6 @@ class Search:
         name = self.wish.mailbox.name
         searches = {key: search for key, search in history.last_restore(self.settings, name).get("searches", {}).items()
                     if time.time() - search["at"] < SEARCH_DAYS * 86400}
-        if not self.wish.when:
+        if not self.wish.when and not self.wish.deleted_since:
             searches[self.wish.key] = {"at": time.time(), "since": self.since}
             history.note_restore(self.settings, name, searches=searches)

@@ -77,6 +77,9 @@ class Plan:
         self.waiting = collections.defaultdict[str, list[Message]](list)
         # How many of the wanted messages are in which other folder now.
         self.moved = collections.Counter[str]()
+        self.aliases: dict[str, str] = {}
+        # What Store.deliveries has found of the live messages so far; empty for those that were not delivered.
+        self.deliveries: dict[Message, str] = {}
         self._counted: set[str] = set()
         self.messages = list(messages)
         names = {folder.guid: folder.name for folder in folders}
@@ -130,8 +133,8 @@ class Plan:
 
     def alias(self, guid: str, replay: str) -> None:
         """The live message with one GUID stands for the backup's with another."""
-        if not self.places.get(guid):
-            self.places[guid] = list(self.places.get(replay, ()))
+        self.aliases[replay] = guid
+        self.places[guid] += self.places.pop(replay, [])
 
     def counts(self) -> dict[str, int]:
         """Messages by folder."""
@@ -147,6 +150,8 @@ class Plan:
     def lacking(self, folders: Sequence[Folder], messages: Iterable[Message]) -> int:
         """How many of its messages a live mailbox does not have. The user may have moved some already."""
         now = Plan(folders, messages, self.deleted_folder)
+        for replay, guid in self.aliases.items():
+            now.alias(guid, replay)
         return sum(max(0, len(self.places[guid]) - len(now.places.get(guid, ())))
                    for guid in {step.message.guid for step in self.steps})
 

@@ -28,6 +28,9 @@ MAILBOXES_PER_RESTORE = 100
 VIEWS = ("active_domains", "active_accounts", "logins", "routes", "sender_logins")
 STORED = "SELECT name FROM mail.mailboxes WHERE kept_until IS NULL OR kept_until > now()"
 
+# A live mailbox before the backup began.
+Earlier = tuple[list[Folder], store.Scripts]
+
 
 @dataclasses.dataclass(frozen=True)
 class Contents:
@@ -57,17 +60,18 @@ def choose(wanted: list[Mailbox], proved: dict[str, str], sizes: dict[str, int])
     return list(dict.fromkeys([*chosen, *([largest] if largest else [])]))
 
 
-def differences(restored: Contents, live: Contents, as_fetched: Collection[Folder]) -> list[str]:
+def differences(restored: Contents, live: Contents, earlier: Collection[Folder]) -> list[str]:
     """The names of folders that came back wrong.
 
-    :param as_fetched: the live folders at the time of the backup. In one that has changed since, only the messages
-        that are older than the backup and still there can be compared
+    :param earlier: the live folders before the backup began. In one that has changed since, only the messages that
+        are older than the backup and still there can be compared
     """
     theirs, ours = ({message[:2]: message for message in side.messages} for side in (live, restored))
-    copies, unchanged = {folder.guid: folder for folder in restored.folders}, set(as_fetched) & set(live.folders)
-    exact = {folder.guid for folder in unchanged}
-    wrong = {folder.guid for folder in unchanged if not (copy := copies.get(folder.guid))
-             or (copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages)}
+    copies = {folder.guid: folder for folder in restored.folders}
+    exact = {folder.guid for folder in set(earlier) & set(live.folders)}
+    wrong = {folder.guid for folder in earlier
+             if not (copy := copies.get(folder.guid)) or copy.next_uid < folder.next_uid or (folder.guid in exact and (
+                 copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages))}
     for key, checksum in live.checksums.items():
         if key[0] in copies and key[1] < copies[key[0]].next_uid and (restored.checksums.get(key) != checksum or (
                 key[0] in exact and ours.get(key) != theirs.get(key))):
@@ -75,7 +79,14 @@ def differences(restored: Contents, live: Contents, as_fetched: Collection[Folde
     return sorted(folder.name for folder in live.folders if folder.guid in wrong)
 
 
-def _prove_mailbox(settings: Settings, seats: fetch.Seats, mailbox: Mailbox, home: str) -> None:
+def _look(seats: fetch.Seats, mailbox: Mailbox) -> Earlier:
+    with seats.watching(mailbox.seat), mailbox.live(seats.settings) as live:
+        return live.folders(), live.scripts()
+
+
+def _prove_mailbox(seats: fetch.Seats, mailbox: Mailbox, home: str, earlier: Earlier | Exception) -> None:
+    if isinstance(earlier, Exception):
+        raise earlier
     known = manifest.read(home)
     if not known or known.incomplete_since:
         raise Problem("the archive has no complete copy of it, expected one.")
@@ -83,36 +94,29 @@ def _prove_mailbox(settings: Settings, seats: fetch.Seats, mailbox: Mailbox, hom
         restored = Contents.of(store.Copy(mailbox.user, home))
     except Problem as problem:
         raise fetch.CopyDamaged(str(problem)) from None
-    with seats.watching(mailbox.seat), mailbox.live(settings) as live:
+    with seats.watching(mailbox.seat), mailbox.live(seats.settings) as live:
         live.allow_for(len(restored.messages))
         theirs = Contents.of(live)
-    wrong = list(map(repr, differences(restored, theirs, known.folders)[:5]))
-    if (
-        restored.scripts != theirs.scripts
-        and known.stamp
-        and replicator.stamps(settings, [mailbox])[1][0][1:] == known.stamp[1:]
-    ):
+    wrong = list(map(repr, differences(restored, theirs, earlier[0])[:5]))
+    if restored.scripts != theirs.scripts == earlier[1]:
         wrong.append("its Sieve scripts")
     if wrong:
-        raise fetch.CopyDamaged(
-            f"{', '.join(wrong)} came back from the archive with other contents than the service has."
-        )
+        raise fetch.CopyDamaged(f"{', '.join(wrong)} came back from the archive different from what the service has.")
 
 
-def _prove_mailboxes(
-    settings: Settings, snapshot: Snapshot, chosen: list[Mailbox], problems: list[str]
-) -> list[Mailbox]:
+def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: dict[Mailbox, Earlier | Exception],
+                     problems: list[str]) -> list[Mailbox]:
     """Return those that passed."""
     seats, passed, waiting = fetch.Seats(settings), [], iter(chosen)
     shown = progress.Progress("Comparing", len(chosen), len(chosen))
+
+    def prove(mailbox: Mailbox) -> None:
+        _prove_mailbox(seats, mailbox, f"{work}/{mailbox.name}", chosen[mailbox])
+
     while batch := list(itertools.islice(waiting, MAILBOXES_PER_RESTORE)):
         with state.scratch(settings) as work:
             archive.bring(settings, snapshot, "mail", work, only=[mailbox.name for mailbox in batch])
-            for mailbox, error in mailboxes.in_parallel(
-                lambda mailbox: _prove_mailbox(settings, seats, mailbox, f"{work}/{mailbox.name}"),
-                batch,
-                settings.workers,
-            ):
+            for mailbox, error in mailboxes.in_parallel(prove, batch, settings.workers):
                 shown.finish(mailbox.name, 1)
                 if not error:
                     passed.append(mailbox)
@@ -164,12 +168,28 @@ def _on_disks(settings: Settings, listed: Sequence[Mailbox], problems: list[str]
     return names
 
 
+def _tonight(
+    settings: Settings, listed: list[Mailbox], tested: dict[str, str], proved: dict[str, str]
+) -> list[Mailbox]:
+    """Those that failed last time come on top, so that they cannot keep the others from their turn."""
+    manifests = ((mailbox, manifest.read(settings.mailbox(mailbox.name))) for mailbox in listed)
+    sizes = {mailbox.address: sum(folder.size for folder in known.folders) for mailbox, known in manifests if known}
+    failed = [mailbox for mailbox in listed if tested.get(mailbox.address) != proved.get(mailbox.address)]
+    return list(dict.fromkeys(choose(listed, tested, sizes) + failed[:MAILBOXES_PER_RESTORE]))
+
+
 def everything(settings: Settings) -> dict[str, Any]:
     """Back up, restore and compare; ``{began, seconds, mailboxes, problems, warnings}``."""
     began, clock, problems, warnings = state.now(), time.monotonic(), list[str](), list[str]()
-    proved, chosen = dict(state.read(settings).get("proved", {})), list[Mailbox]()
+    known, chosen = state.read(settings), list[Mailbox]()
+    proved = known.get("proved", {})
+    tested = proved | known.get("tested", {})
     with run.collecting(problems):
-        listed = mailboxes.all_of_them()
+        listed, seats = mailboxes.all_of_them(), fetch.Seats(settings)
+        proved, tested = ({one.address: times[one.address] for one in listed if one.address in times}
+                          for times in (proved, tested))
+        chosen = _tonight(settings, listed, tested, proved)
+        earlier = dict(mailboxes.in_parallel(lambda mailbox: _look(seats, mailbox), chosen, settings.workers))
         on_disks, rows = _on_disks(settings, listed, problems), _rows("service=directory")
         existing = {name for (name,) in mailboxes.ask(STORED, ["service=writer"])}
         with state.lock(settings, "backup"):
@@ -179,25 +199,18 @@ def everything(settings: Settings) -> dict[str, Any]:
             raise Problem("Nothing was restored, because no backup could be made.")
         with state.lock(settings, "archive", shared=True):
             snapshot = archive.times(settings)[-1]
-            proved = {mailbox.address: proved[mailbox.address] for mailbox in listed if mailbox.address in proved}
-            manifests = ((mailbox, manifest.read(settings.mailbox(mailbox.name))) for mailbox in listed)
-            chosen = choose(listed, proved, {mailbox.address: sum(folder.size for folder in known.folders)
-                                             for mailbox, known in manifests if known})
+            tested |= {mailbox.address: began for mailbox in chosen}
             with run.collecting(problems):
-                proved |= {mailbox.address: began for mailbox in _prove_mailboxes(settings, snapshot, chosen, problems)}
+                proved |= {one.address: began for one in _prove_mailboxes(settings, snapshot, earlier, problems)}
             with run.collecting(problems, "Directory: "):
                 existing &= _prove_directory(settings, snapshot, rows)
             absent = _absent(settings, snapshot, existing | on_disks - set(mailboxes.expired()))
             if missing := [name for name in absent if name in existing]:
-                problems.append(
-                    f"The archive has no mailbox {state.named(missing)}, expected each one of the directory."
-                )
+                problems.append(f"The archive has no mailbox {state.named(missing)}, which the directory has.")
             if unknown := [name for name in absent if name not in existing]:
-                warnings.append(
-                    f"No backup has {state.named(unknown)}, which a mail disk has and the directory does not."
-                )
+                warnings.append(f"No backup has {state.named(unknown)}, which only a mail disk has.")
             archive.check(settings, f"{datetime.date.today().toordinal() % NIGHTS + 1}/{NIGHTS}")
     report = {"began": began, "seconds": round(time.monotonic() - clock), "problems": problems[:state.MAX_NAMED * 2],
               "warnings": warnings, "mailboxes": [mailbox.address for mailbox in chosen]}
-    state.note(settings, proof=report, proved=proved, **({} if problems else {"well_proved": began}))
+    state.note(settings, proof=report, proved=proved, tested=tested, **({} if problems else {"well_proved": began}))
     return report

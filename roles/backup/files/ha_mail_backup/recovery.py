@@ -11,7 +11,7 @@ from typing import Any
 
 from ha_mail import Problem
 
-from ha_mail_backup import accounts, archive, directory, mailboxes, restore, state
+from ha_mail_backup import accounts, archive, directory, history, mailboxes, restore, state
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies
 from ha_mail_backup.settings import Settings
@@ -29,7 +29,8 @@ def of_lost_directory(copies: Copies) -> Snapshot | None:
     current = copies.systems.current
     # PostgreSQL puts the time of initdb into the upper half of the identifier.
     founded = int(current) >> 32
-    if copies.lineage.crosses_into(current) or time.time() - founded > NEW_DIRECTORY_DAYS * 86400:
+    is_restored = current in history.read(copies.settings, history.SUCCESSORS)
+    if is_restored or time.time() - founded > NEW_DIRECTORY_DAYS * 86400:
         return None
     return next((snapshot for snapshot in reversed(copies.snapshots) if copies.systems.of(snapshot) != current), None)
 

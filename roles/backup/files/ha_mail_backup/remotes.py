@@ -42,7 +42,7 @@ def create_archive(settings: Settings) -> None:
 
 
 def _adopt_history(settings: Settings, snapshot: Snapshot) -> None:
-    for name in (history.HOLDS, history.LINEAGE):
+    for name in (history.HOLDS, history.LINEAGE, history.SUCCESSORS):
         earlier = json.loads(archive.read(settings, snapshot, name) or "{}")
         with history.editing(settings, name) as content:
             content.update(earlier | content)

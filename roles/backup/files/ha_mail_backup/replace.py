@@ -46,7 +46,7 @@ def _drop_earlier_attempt(copy: store.Copy, live: store.Live, folders: list[Fold
     sent = {(names[message.folder], message.uid, message.guid) for message in messages}
     for folder in live.folders():
         if (key := (folder.name, folder.uidvalidity)) in names.values():
-            live.expunge(folder.guid, [message.uid for message in live.messages(["mailbox-guid", folder.guid])
+            live.expunge(folder.guid, [message.uid for message in live.messages(live.within(folder.guid))
                                        if (key, message.uid, message.guid) in sent])
     # dsync would take the folders that are set aside for the same ones.
     for folder in folders:
@@ -117,9 +117,9 @@ def return_set_aside(live: store.Live) -> None:
     new = live.deliveries(message for message in messages if message.folder in aside and message.guid not in guids)
     restored = live.deliveries(message for message in messages if message.folder not in aside) if new else {}
     replayed = {message for message, _first in store.replays(new, restored)}
+    transfer.create_folders(live, (target for _name, target in aside.values()), lambda _name: False)
     for guid, (_name, target) in aside.items():
         twins = {message.uid for message in waiting[guid] if message in replayed or (message.guid, target) in present}
-        transfer.create_folders(live, [target], lambda _name: False)
         live.expunge(guid, twins)
         live.move(guid, {message.uid for message in waiting[guid]} - twins, target)
     for name, _target in sorted(aside.values(), reverse=True):

@@ -299,4 +299,7 @@ def site(settings: Settings, when: datetime.datetime | None, places: dict[str, s
         if when and snapshots and not everybody:  # an account may be older than the first backup
             when = max(when, snapshots[0].time)
         snapshot = archive.at(snapshots, when or datetime.datetime.now(datetime.UTC))
+        if everybody and not only_look and system != copies.systems.current:
+            with history.editing(settings, history.SUCCESSORS) as successors:
+                successors[copies.systems.current] = system
         return Mailboxes(copies, snapshot, not when, only_look, empty_seats).run(tasks)

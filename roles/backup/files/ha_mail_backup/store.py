@@ -1,6 +1,6 @@
 """The folders, messages, subscriptions and Sieve scripts of one mailbox: of a copy here, or on the primary.
 
-Messages are selected by the GUID of their folder. A folder's name is given only where doveadm takes it literally.
+Messages are selected by the GUID of their folder. A folder's name is given only where doveadm takes it as it is.
 """
 
 from __future__ import annotations
@@ -12,6 +12,8 @@ import shutil
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
+
+from ha_mail.doveadm import has_wildcard
 
 from ha_mail_backup import doveadm
 from ha_mail_backup.settings import Settings
@@ -79,12 +81,19 @@ class Store:
     """What a copy and the live mailbox have in common."""
 
     runner: doveadm.Local | doveadm.Remote
+    names: dict[str, str]  # of folders by GUID, as they were listed last
 
     def folders(self) -> list[Folder]:
         """By name."""
         rows = self.runner.rows(7, "mailbox status", "messages uidnext uidvalidity highestmodseq vsize guid", "*")
+        self.names.update((row[6], row[0]) for row in rows)
         return sorted(Folder(name, int(messages), int(next_uid), int(uidvalidity), int(modseq), int(size), guid)
                       for name, messages, next_uid, uidvalidity, modseq, size, guid in rows)
+
+    def within(self, folder: str) -> list[str]:
+        """A search for the folder with a GUID. Without its name too, doveadm would open every folder."""
+        name = self.names.get(folder, "")
+        return [*(["mailbox", name] if name and not has_wildcard(name) else []), "mailbox-guid", folder]
 
     def messages(self, query: Sequence[str] = ()) -> list[Message]:
         """All, or those that a doveadm search query finds."""
@@ -103,7 +112,7 @@ class Store:
         found = {}
         for folder, by_uid in by_folder.items():
             for uid_set in uid_sets(by_uid):
-                query = ("mailbox-guid", folder, "uid", uid_set)
+                query = (*self.within(folder), "uid", uid_set)
                 for uid, received, recipients in self.runner.rows(
                     3, "fetch", "uid hdr.received hdr.delivered-to", *query
                 ):
@@ -117,7 +126,7 @@ class Store:
 
     def _for_uids(self, name: str, values: Sequence[str], folder: str, uids: Iterable[int]) -> None:
         for uid_set in uid_sets(uids):
-            self.runner.rows(0, name, *values, "mailbox-guid", folder, "uid", uid_set)
+            self.runner.rows(0, name, *values, *self.within(folder), "uid", uid_set)
 
     def move(self, folder: str, uids: Iterable[int], target: str) -> None:
         """From the folder with a GUID to the one with a name."""
@@ -146,7 +155,7 @@ class Copy(Store):
     runner: doveadm.Local
 
     def __init__(self, user: str, home: str) -> None:
-        self.home, self.runner = home, doveadm.Local(user, home)
+        self.home, self.runner, self.names = home, doveadm.Local(user, home), {}
 
     def dsync(self, live: Live, name: str, *options: str) -> subprocess.CompletedProcess[str]:
         """Run "backup" or "sync" with the primary."""
@@ -198,7 +207,7 @@ class Live(Store):
     runner: doveadm.Remote
 
     def __init__(self, settings: Settings, seat: str, user: str) -> None:
-        self.runner = doveadm.Remote(settings, seat, user)
+        self.runner, self.names = doveadm.Remote(settings, seat, user), {}
 
     def __enter__(self) -> Live:
         return self

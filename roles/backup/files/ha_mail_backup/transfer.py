@@ -36,10 +36,14 @@ def batches(messages: Sequence[Message]) -> Iterator[list[Message]]:
 
 def find_replays(wanted: Plan, live: store.Live, source: store.Store, messages: Sequence[Message]) -> None:
     """Tell a plan which of a source's messages the queue journal has delivered again, under other GUIDs."""
-    guids = {message.guid for message in messages}
-    others = [message for message in wanted.messages if message.guid not in guids and wanted.places.get(message.guid)]
-    absent = source.deliveries(message for message in messages if not wanted.places.get(message.guid)) if others else {}
-    for message, replay in store.replays(absent, live.deliveries(others) if absent else {}):
+    counts = collections.Counter(message.guid for message in messages)
+    others = [message for message in wanted.messages if message.guid not in counts and wanted.places.get(message.guid)]
+    short = [message for message in messages if len(wanted.places.get(message.guid, ())) < counts[message.guid]]
+    if not others or not (absent := source.deliveries(short)):
+        return
+    unknown = [message for message in others if message not in wanted.deliveries]
+    wanted.deliveries |= dict.fromkeys(unknown, "") | live.deliveries(unknown)
+    for replay, message in store.replays({message: wanted.deliveries[message] for message in others}, absent):
         wanted.alias(message.guid, replay.guid)
 
 
@@ -75,6 +79,7 @@ def _bring(copy: store.Copy, live: store.Live, batch: list[Message], target: str
         copy.runner.rows(0, "flags remove", DELETED_FLAG, "mailbox-guid", guid)
     live.allow_for(len(batch) * 10)
     send(copy, live, "-m", name)
+    live.names[guid] = name
     live.move(guid, range(1, len(batch) + 1), target)
     live.delete_empty(name)
 
@@ -84,7 +89,7 @@ def _tidy(live: store.Live, places: Plan, leftover_folder: str) -> None:
     for folder in live.folders():
         if not plan.STAGING.fullmatch(folder.name):
             continue
-        staged = live.messages(["mailbox-guid", folder.guid])
+        staged = live.messages(live.within(folder.guid))
         live.expunge(folder.guid, [message.uid for message in staged if places.places.get(message.guid)])
         if rest := [message.uid for message in staged if not places.places.get(message.guid)]:
             create_folders(live, [leftover_folder], lambda _name: True)
