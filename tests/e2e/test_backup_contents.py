@@ -34,6 +34,8 @@ NAMES = [
     "a\u2028b",
     "\u0085",
     "yarn.lock",
+    "100%28",
+    "a%2fb",
     "x" * 255,
     "Case",
     "case",

@@ -149,12 +149,12 @@ def damaged(command, again):
     ("cp -a /etc/ha-mail/backup/archive.key /var/tmp/key && echo wrong >/etc/ha-mail/backup/archive.key",
      "cp -a /var/tmp/key /etc/ha-mail/backup/archive.key", "wrong password or no key found"),
     # The largest one is proved every night. The next backup has to fetch it anew: test_a_good_backup_is_one.
-    (f"cd {KEPT}/present/mail && cd $(du -s */* | sort -n | tail -1 | cut -f2) && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm", "true",
+    (f"cd {KEPT}/present/mail/alpha.test/anna && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm", "true",
      "cannot be read"),
 ], ids=["flipped bytes", "a missing piece of the log", "a wrong key", "half a mailbox"])
 def test_a_damaged_backup_is_no_proof(command, again, sentence):
-    # In a new lab the largest mailbox may be one with nothing but folders.
-    put(ANNA, "Test/Large", "one", "two", lines=100_000)
+    # This makes her mailbox the largest.
+    put(ANNA, "Test/Large", "one", "two", lines=1_000_000 if "anna" in command else 1)
     on("ops1", *PROGRAM, "run")
     # An idle directory needs days to fill a piece of its log.
     for _piece in range(3):
