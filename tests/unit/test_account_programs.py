@@ -54,7 +54,7 @@ def fixture_program(load, monkeypatch):
 def test_everybody_is_asked_to_leave_and_nobody_may_come_back(program):
     dovecot = Dovecot([("anna@a.test", "imap-login"), ("ben@a.test", "imap")], [], [("smith@a.test", "imap")], [])
     program(dovecot).main("before", ABOUT)
-    assert [words for words in dovecot.asked if words.startswith("kick")] == ["kick anna@a.test", "kick smith@a.test"]
+    assert [words for words in dovecot.asked if words.startswith("kick")] == ["kick -- anna@a.test", "kick -- smith@a.test"]
     assert dovecot.asked[0] == "auth cache flush" and not any(words.startswith("auth lookup") for words in dovecot.asked)
     assert dovecot.clock >= 1.5, "a second without anybody after the last one"
 
@@ -78,7 +78,7 @@ def test_the_node_has_to_know_where_they_are_served_now(program):
     late = KNOWN.replace("2001:db8:0::2", "192.0.2.1")
     dovecot = Dovecot([], lookups=[late, "", KNOWN])
     program(dovecot).main("after", ABOUT)
-    assert dovecot.asked.count("auth lookup -x protocol=imap smith@a.test gone@a.test") >= 4
+    assert dovecot.asked.count("auth lookup -x protocol=imap -- smith@a.test gone@a.test") >= 4
     with pytest.raises(program(Dovecot([])).Problem, match=r"has smith@a\.test at 192\.0\.2\.1, expected 2001:db8::2"):
         program(Dovecot([], lookups=[late])).main("after", ABOUT)
     still = KNOWN.replace("passdb lookup: user gone@a.test doesn't exist", "passdb: gone@a.test\n  user      : gone@a.test\n  host      : 192.0.2.1")

@@ -47,7 +47,7 @@ class Node:
         if "savedbefore" in command:
             self.sweeps.append(command[-1])
             return ""
-        assert command[5:-1] == ("expunge", "-u", ANNA, "mailbox-guid", "g", "uid")
+        assert command[5:-1] == ("expunge", "-u", ANNA, "--", "mailbox-guid", "g", "uid")
         last = int(command[-1].removeprefix("1:"))
         self.entries = {uid: entry for uid, entry in self.entries.items() if uid > last}
         return ""

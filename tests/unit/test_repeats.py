@@ -221,9 +221,9 @@ def test_no_more_searches_than_there_is_room_for(already, mailbox, monkeypatch, 
 ])
 def test_dovecot_is_asked_for_that_very_message(already, header):
     command = already.question("a@b.test", *already.parsed(header))
-    assert command[:8] == ["doveadm", "-o", "doveadm_port=0", "-f", "json", "fetch", "-u", "a@b.test"]
-    assert command[9:] == ["savedsince", str(ARRIVED - 60),
-                           "header", "received", "by mail1.nodes.test (Postfix", "header", "received", "id 4jZabc"]
+    assert command[:9] == ["doveadm", "-o", "doveadm_port=0", "-f", "json", "fetch", "-u", "a@b.test", "--"]
+    assert command[10:] == ["savedsince", str(ARRIVED - 60),
+                            "header", "received", "by mail1.nodes.test (Postfix", "header", "received", "id 4jZabc"]
 
 
 def test_what_a_client_says_of_itself_is_not_believed(already):

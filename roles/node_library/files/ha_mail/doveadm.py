@@ -49,6 +49,6 @@ def command(name: str, *values: str, user: str | None = None, options: Sequence[
     :param output: a formatter, such as json
     :param settings: each as ``name=value``
     """
-    return ["doveadm", *(["-c", configuration] if configuration else []), *(["-f", output] if output else []),
-            *(word for setting in settings for word in ("-o", setting)), *name.split(),
-            *arguments(values, [*([] if user is None else ["-u", user_name(user)]), *options])]
+    return ["doveadm", *(["-c", configuration] if configuration else []),
+            *(word for setting in settings for word in ("-o", setting)), *(["-f", output] if output else []),
+            *name.split(), *arguments(values, [*([] if user is None else ["-u", user_name(user)]), *options])]
