@@ -129,6 +129,12 @@ def id_of_unlisted(mailbox: Mailbox, row: Row, delivery: str) -> str:
     return row.key if catalog.database.execute(query, (f"%.{row.guid}",)).fetchone() else delivery
 
 
+def _with_own_id(mailbox: Mailbox, row: Row) -> Row:
+    """Sieve may have stored the delivery in another folder too, and that file has its plain id."""
+    is_taken = mailbox.catalog.rows("id = ? AND +folder <> ?", row.id, row.folder)
+    return row._replace(id=f"{row.id} {row.folder}") if is_taken else row
+
+
 def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], verify: bool = False) -> None:
     """Link files of a folder into the quarantine, durably. The caller may remove the originals afterwards.
 
@@ -170,9 +176,7 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
             row = row._replace(id=arriving.get("ids", {}).get(row.key) or id_of_unlisted(mailbox, row, delivery))
             deliveries.add(found.delivery)
         if verify and not _is_readable(path):
-            if mailbox.catalog.rows("id = ? AND +folder <> ?", row.id, folder):  # Sieve stored it in two folders
-                row = row._replace(id=f"{row.id} {folder}")
-            _set_aside(mailbox, folder, name, path, details_of(row), guid=row.guid)
+            _set_aside(mailbox, folder, name, path, details_of(_with_own_id(mailbox, row)), guid=row.guid)
         elif row.key not in already:
             details[uid] = details_of(row)
     if not details:
