@@ -7,6 +7,8 @@ import contextlib
 import dataclasses
 import os
 import re
+import shutil
+import tempfile
 import threading
 import time
 from collections.abc import Iterator, Sequence
@@ -240,15 +242,23 @@ class Fetcher:
                     self._hold(since)
                     if not isinstance(error, CopyDamaged):
                         raise
-            # The old copy stays until the new one is complete.
-            with state.scratch(self.settings) as work:
-                os.mkdir(f"{work}/new")
-                self._update(job, known, store.Copy(mailbox.user, f"{work}/new"), live, live.folders())
-                os.makedirs(os.path.dirname(copy.home), exist_ok=True)
-                with contextlib.suppress(FileNotFoundError):
-                    os.rename(copy.home, f"{work}/old")
-                os.rename(f"{work}/new", copy.home)
-        return None
+            return self._fetch_anew(job, known, copy.home, live)
+
+    def _fetch_anew(self, job: Job, known: Manifest, home: str, live: store.Live) -> None:
+        """The old copy stays until the new one is complete."""
+        new = tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=self.settings.work)
+        try:
+            self._update(job, known, store.Copy(job.mailbox.user, new), live, live.folders())
+        except BaseException:
+            shutil.rmtree(new, ignore_errors=True)
+            raise
+        if not os.path.lexists(home):
+            os.makedirs(os.path.dirname(home), exist_ok=True)
+            os.rename(new, home)
+            return
+        with state.scratch(self.settings) as work:
+            os.rename(home, f"{work}/old")
+            os.rename(new, home)
 
     def _update(self, job: Job, known: Manifest, copy: store.Copy, live: store.Live, before: list[Folder]) -> None:
         """Run dsync until the copy is verified, and write its manifest."""
