@@ -47,6 +47,13 @@ def test_an_unserved_seat_is_tried_once_and_named(site):
     assert len(history.read(site.settings, history.SUMMARY)["lacks"]) == 10
 
 
+def test_a_command_that_fails_once_is_repeated(site, monkeypatch):
+    site.messages[user(1)] = 21
+    scripts = mock.Mock(side_effect=[doveadm.Refused("User lookup failed", "TEMPFAIL"), store.Scripts({}, "")])
+    monkeypatch.setattr(store.Live, "scripts", scripts)
+    assert site.back_up() == [] and manifest.count(copy_of(site, 1).folders) == 21
+
+
 def test_a_mailbox_that_the_server_cannot_read_is_not_fetched_anew(site):
     site.messages[user(1)], site.dsync_errors[user(1)] = 21, ["dsync-server(u): Error: read failed"] * 9
     assert "user1@example.org: dsync failed" in site.back_up()[1] and site.dsyncs == fetch.DSYNC_ATTEMPTS

@@ -25,6 +25,8 @@ from ha_mail_backup.store import Folder
 STAMPS_PER_REQUEST = 200
 # Longer than a failover.
 SEAT_SECONDS = 6
+# Dovecot fails for a moment while another database takes the lead, or its node is promoted.
+RETRY_SECONDS = 2
 # After so many mailboxes in a row without an answer, the rest of the seat is left out.
 MAX_SILENT = 4
 # A folder may change meanwhile; and over TLS Dovecot 2.4.1 now and then misses an answer that arrives while it writes.
@@ -182,9 +184,11 @@ class Fetcher:
             except doveadm.Silent:
                 self.seats.wait_for(mailbox.seat)
                 raise
-            except doveadm.Unreachable:
+            except (doveadm.Unreachable, doveadm.Refused) as error:
                 if not self.seats.wait_for(mailbox.seat):
                     raise
+                if isinstance(error, doveadm.Refused):
+                    time.sleep(RETRY_SECONDS)
                 promotion, [stamp] = self._stamps([mailbox])
                 self._fetch(Job(mailbox, promotion, stamp))
 
