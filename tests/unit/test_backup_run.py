@@ -54,7 +54,7 @@ def test_a_command_that_fails_once_is_repeated(site, monkeypatch):
     assert site.back_up() == [] and manifest.count(copy_of(site, 1).folders) == 21
 
 
-def test_a_mailbox_that_the_server_cannot_read_is_not_fetched_anew(site):
+def test_a_mailbox_that_the_server_cannot_read_is_not_fetched_in_full(site):
     site.messages[user(1)], site.dsync_errors[user(1)] = 21, ["dsync-server(u): Error: read failed"] * 9
     assert "user1@example.org: dsync failed" in site.back_up()[1] and site.dsyncs == fetch.DSYNC_ATTEMPTS
     since = copy_of(site, 1).incomplete_since
@@ -71,7 +71,7 @@ def test_a_damaged_copy_stays_until_there_is_a_new_one(site):
     assert site.back_up() == [] and manifest.count(copy_of(site, 1).folders) == 21
 
 
-def test_copies_that_a_power_cut_may_have_torn_are_fetched_anew(site, monkeypatch):
+def test_copies_that_a_power_cut_may_have_torn_are_fetched_in_full(site, monkeypatch):
     site.messages[user(1)] = 21
     with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
         patch.setattr(fetch.mailboxes, "expired", mock.Mock(side_effect=KeyboardInterrupt))

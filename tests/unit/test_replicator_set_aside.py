@@ -97,10 +97,12 @@ def test_the_last_copy_on_the_primary_does_not_expire(pair, monkeypatch, damage)
         assert primary.guids() == replica.guids() == [M1, M2]
 
 
-@pytest.mark.parametrize("inbox_deleted", [False, True])
-def test_the_second_sieve_file_of_a_delivery_returns(pair, monkeypatch, inbox_deleted):
+@pytest.mark.parametrize("deleted_from", [(), ("INBOX",), ("INBOX", "Archive")])
+def test_the_second_sieve_file_of_a_delivery_returns(pair, monkeypatch, deleted_from):
     former, successor = pair
     former.create("Archive")
+    if "Archive" in deleted_from:
+        former.append("Archive", "4" * 32)  # an unrelated message
     former.sync(successor)
     former.append("INBOX", M2, queue_id="4Q")
     path = former.home.message("Archive", former.append("Archive", M3, queue_id="4Q"))
@@ -109,8 +111,8 @@ def test_the_second_sieve_file_of_a_delivery_returns(pair, monkeypatch, inbox_de
         give_bad_sector(patch, path, 0)
         successor.sync(former)
         assert full_scrub(successor, former) and set_aside(former)
-    if inbox_deleted:
-        successor.expunge("INBOX", max(successor.contents()["INBOX"]))
+    for folder in deleted_from:
+        successor.expunge(folder, max(successor.contents()[folder]))
     assert full_scrub(successor, former) == []
     assert successor.guids("Archive") == [M3]
 
@@ -226,23 +228,6 @@ def test_an_unreadable_stray_of_a_replicated_message_is_not_reported(pair, monke
     assert primary.guids() == replica.guids() == [M1, M2]
     full_scrub(primary, replica, expire=True)
     assert full_scrub(primary, replica, expire=True) == []
-
-
-def test_an_unrelated_deletion_does_not_delete_the_second_sieve_file(pair, monkeypatch):
-    former, successor = pair
-    unrelated = former.append("Archive", "4" * 32)
-    former.sync(successor)
-    former.append("INBOX", M2, queue_id="4Q")
-    path = former.home.message("Archive", former.append("Archive", M3, queue_id="4Q"))
-    successor.open("second")
-    with monkeypatch.context() as patch:
-        give_bad_sector(patch, path, 0)
-        successor.sync(former)
-        assert full_scrub(successor, former)
-    successor.expunge("INBOX", max(successor.contents()["INBOX"]))
-    successor.expunge("Archive", unrelated)
-    full_scrub(successor, former)
-    assert successor.guids("Archive") == [M3]
 
 
 def test_a_move_just_before_a_read_error_is_no_deletion(pair, monkeypatch):

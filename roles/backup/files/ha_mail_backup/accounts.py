@@ -20,7 +20,7 @@ class Ownership:
     # The ids that the mailbox of an account of then has today, if any; called with its address and its id then.
     ids_today: Callable[[str, str], list[str]]
     kept: Collection[str] = ()  # today's ids of mailboxes that have no account
-    # The directory was founded anew and never restored, so only the address can tell whose a mailbox is.
+    # The directory was recreated and never restored, so only the address can tell whose a mailbox is.
     by_address: bool = False
 
 

@@ -24,7 +24,7 @@ from ha_mail_backup.settings import Settings
 TOOLS = "/usr/lib/postgresql/17/bin"
 STAMP = "%Y%m%dT%H%M%SZ"
 DAY = datetime.timedelta(days=1)
-PATIENCE = 3600
+TIMEOUT_SECONDS = 3600
 # What a server that replays has to have as large as the one that wrote the log.
 AS_LARGE = {"max_connections": "max_connections", "max_worker_processes": "max_worker_processes", "max_wal_senders": "max_wal_senders",
             "max_prepared_xacts": "max_prepared_transactions", "max_locks_per_xact": "max_locks_per_transaction"}
@@ -60,8 +60,8 @@ def refresh(settings: Settings) -> None:
         half.parent.mkdir(parents=True, exist_ok=True)
         # From a replica, if one answers.
         commands.output("pg_basebackup", "--dbname=service=copy", f"--pgdata={half}", "--checkpoint=fast", "--wal-method=stream", "--no-sync",
-                        seconds=PATIENCE)
-        commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=PATIENCE)
+                        seconds=TIMEOUT_SECONDS)
+        commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=TIMEOUT_SECONDS)
         half.rename(half.parent / datetime.datetime.now(datetime.UTC).strftime(STAMP))
         if torn(settings):
             # What was before can only come back from the archive.
@@ -198,9 +198,9 @@ def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: dat
     _configure(data, kept, when)
     log = data.parent / "log"
     log.write_text("", encoding="utf-8")
-    started = commands.run(f"{TOOLS}/pg_ctl", "--silent", "--wait", f"--timeout={PATIENCE}", f"--pgdata={data}", f"--log={log}", "start",
-                           seconds=PATIENCE + 60)
-    deadline = time.monotonic() + PATIENCE
+    started = commands.run(f"{TOOLS}/pg_ctl", "--silent", "--wait", f"--timeout={TIMEOUT_SECONDS}", f"--pgdata={data}", f"--log={log}", "start",
+                           seconds=TIMEOUT_SECONDS + 60)
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while not started.returncode and time.monotonic() < deadline:
         answer = commands.run("psql", "-XAtd", f"host={data.parent} user=postgres dbname=mail", "-c", "SELECT pg_is_in_recovery()")
         if answer.stdout.strip() == "f":
@@ -249,7 +249,7 @@ def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, An
     every = "true" if not addresses and not domains else "false"
     values = {"EVERY": every, "ADDRESSES": among(addresses), "DOMAINS": among(domains)}
     text = re.sub("|".join(values), lambda word: values[word[0]], LISTS)
-    found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text, seconds=PATIENCE))
+    found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text, seconds=TIMEOUT_SECONDS))
     found["mailboxes"] = {account["address"]: account.pop("mailbox") for account in found["mail_accounts"]}
     return found
 

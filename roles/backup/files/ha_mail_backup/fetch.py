@@ -246,9 +246,9 @@ class Fetcher:
                     self._hold(since)
                     if not isinstance(error, CopyDamaged):
                         raise
-            return self._fetch_anew(job, known, copy.home, live)
+            return self._replace_copy(job, known, copy.home, live)
 
-    def _fetch_anew(self, job: Job, known: Manifest, home: str, live: store.Live) -> None:
+    def _replace_copy(self, job: Job, known: Manifest, home: str, live: store.Live) -> None:
         """The old copy stays until the new one is complete."""
         new = tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=self.settings.work)
         try:

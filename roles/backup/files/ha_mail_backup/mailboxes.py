@@ -93,7 +93,7 @@ def deleted_at() -> dict[str, float]:
 
 
 def system() -> str:
-    """PostgreSQL's identifier of the directory. A directory that is founded anew gives out the same ids again."""
+    """PostgreSQL's identifier of the directory. A recreated directory gives out the same ids again."""
     return next(ask("SELECT system_identifier FROM pg_control_system()"))[0]
 
 

@@ -75,7 +75,7 @@ def created(folders: Sequence[Folder]) -> int:
 
 
 def are_related(first: Sequence[Folder], second: Sequence[Folder]) -> bool:
-    """Whether these are two states of one mailbox. If not, it was lost and created anew in between."""
+    """Whether these are two states of one mailbox. If not, it was lost and recreated in between."""
     guids, names = {folder.guid for folder in first}, {(folder.name, folder.uidvalidity) for folder in first}
     return any(folder.guid in guids or (folder.name, folder.uidvalidity) in names for folder in second)
 

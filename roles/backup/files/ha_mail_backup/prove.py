@@ -123,11 +123,11 @@ def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: dict[Mailbo
                     continue
                 problems.append(f"{mailbox.address}: {mailboxes.describe(error)}")
                 if isinstance(error, fetch.CopyDamaged):
-                    _fetch_anew(settings, mailbox)
+                    _mark_damaged(settings, mailbox)
     return passed
 
 
-def _fetch_anew(settings: Settings, mailbox: Mailbox) -> None:
+def _mark_damaged(settings: Settings, mailbox: Mailbox) -> None:
     with state.lock(settings, "backup"):
         if known := manifest.read(settings.mailbox(mailbox.name)):
             manifest.write(settings, settings.mailbox(mailbox.name), dataclasses.replace(known, damaged=True), True)
