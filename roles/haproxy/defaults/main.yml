@@ -1,6 +1,13 @@
 haproxy_packages:
   - haproxy
   - socat
+haproxy_services:
+  - {name: smtp, protocol: smtp, check: postfix}
+  - {name: submissions, protocol: submission, check: submission}
+  - {name: submission, protocol: submission, check: submission}
+  - {name: imaps, protocol: imap, check: dovecot}
+  - {name: pop3s, protocol: pop3, check: dovecot}
+  - {name: sieve, protocol: sieve, check: dovecot}
 haproxy_check_rise: 2
 haproxy_retries: 3
 haproxy_smtp_timeout: 11m

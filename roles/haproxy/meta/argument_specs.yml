@@ -56,7 +56,13 @@ argument_specs:
       haproxy_services:
         type: list
         elements: dict
-        required: true
+        default:
+          - {name: smtp, protocol: smtp, check: postfix}
+          - {name: submissions, protocol: submission, check: submission}
+          - {name: submission, protocol: submission, check: submission}
+          - {name: imaps, protocol: imap, check: dovecot}
+          - {name: pop3s, protocol: pop3, check: dovecot}
+          - {name: sieve, protocol: sieve, check: dovecot}
         description: What is offered to clients.
         options:
           name:
