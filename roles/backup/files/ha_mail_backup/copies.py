@@ -111,7 +111,7 @@ class Copies:
                     incidents = [when for when in (known.shrank, *known.losses) if when < time]
                     skip_from = min(max(skip_from, *incidents, 0), known.fetched or math.inf)
                 yield version
-            elif was_there and len(identities) == 1:
+            elif was_there and len(identities) == 1 and identities[0][1] not in self.summary(snapshot).get("lacks", ()):
                 return
 
     def last_of(self, system: str) -> Snapshot | None:

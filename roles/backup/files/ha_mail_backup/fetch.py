@@ -106,10 +106,13 @@ class Job:
 class Fetcher:
     """For one run."""
 
-    def __init__(self, settings: Settings, system: str, began: float, flushed: float, is_new_host: bool) -> None:
-        """:param flushed: when the copies were last written to the disk"""
+    def __init__(self, settings: Settings, system: str, began: float, flushed: float, host_began: float) -> None:
+        """
+        :param flushed: when the copies were last written to the disk
+        :param host_began: the time of this host's first run, until one has fetched every mailbox; then 0
+        """
         self.settings, self.system, self.began, self.flushed = settings, system, began, flushed
-        self.is_new_host, self.seats = is_new_host, Seats(settings)
+        self.host_began, self.seats = host_began, Seats(settings)
         self.warnings: list[str] = []
         self.changed = 0
         self._held: set[float] = set()
@@ -214,8 +217,8 @@ class Fetcher:
                folders: list[Folder]) -> Manifest:
         """Hold the last snapshot if this fetch may replace a better copy; return the manifest to go on from."""
         if not known:
-            is_young = self.is_new_host and manifest.created(folders) > self.began - YOUNG_SECONDS
-            return Manifest(damaged=True, losses=[self.began] if is_young else [])
+            is_young = self.host_began and manifest.created(folders) > self.host_began - YOUNG_SECONDS
+            return Manifest(damaged=True, losses=[self.host_began] if is_young else [])
         if known.system != self.system:
             self._hold(self.began)
             return Manifest(damaged=True)
@@ -229,6 +232,20 @@ class Fetcher:
         if manifest.was_lost(known.folders, folders):
             return dataclasses.replace(known, losses=[*losses, since], damaged=True)
         return dataclasses.replace(known, losses=losses, shrank=since if reason else known.shrank)
+
+    def _judge_again(self, job: Job, known: Manifest, folders: list[Folder], promotion: str) -> Manifest:
+        """The same for what happened during the fetch, which the next run could not tell any more."""
+        since = known.incomplete_since or self.began
+        if not known.folders or since in (known.shrank, *known.losses):
+            return known
+        if reason := manifest.damage(known.folders, folders, self.settings.deleted_folder):
+            self._hold(since, f"{job.mailbox.address} {reason}.")
+            if manifest.was_lost(known.folders, folders):
+                return dataclasses.replace(known, losses=[*known.losses, since])
+            return dataclasses.replace(known, shrank=since)
+        if promotion not in ("", job.promotion):
+            self._hold(since, f"{job.mailbox.address} was fetched during a failover; its copy may have been behind.")
+        return known
 
     def _fetch(self, job: Job) -> None:
         mailbox = job.mailbox
@@ -271,7 +288,8 @@ class Fetcher:
             # A full sync, because the fast one takes equal counters for equal flags.
             done = copy.dsync(live, "backup", "-R", "-f")
             # dsync writes to the index, so only a later stamp can stay. It counts if nothing else has changed.
-            stamp = self._stamps([job.mailbox])[1][0] if job.stamp else []
+            promotion, stamps = self._stamps([job.mailbox]) if job.stamp else ("", [job.stamp])
+            stamp = stamps[0]
             after = live.folders()
             if done.returncode in (0, doveadm.CHANGED):
                 wrong = differences(before, after, copy.folders())
@@ -285,6 +303,7 @@ class Fetcher:
                 raise error
             before = after
         copy.set_scripts(live.scripts())
+        known = self._judge_again(job, known, after, promotion)
         is_exact = not done.returncode and before == after and stamp[1:] == job.stamp[1:]
         manifest.write(self.settings, copy.home, Manifest(
             self.system, job.mailbox.address, job.mailbox.quota, fetched, manifest.boot(), after,

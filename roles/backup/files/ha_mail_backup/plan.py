@@ -63,7 +63,9 @@ def near_names(wanted: str, names: Iterable[str], most: int = 5) -> list[str]:
 def targets(then: Sequence[Folder], live: Sequence[Folder]) -> dict[str, str]:
     """``{GUID: name}`` of a copy's folders in the live mailbox, where they may have been renamed."""
     names = {folder.guid: folder.name for folder in live}
-    return {folder.guid: names.get(folder.guid, folder.name) for folder in then}
+    # A backup may have come between the steps of an interrupted restore.
+    return {folder.guid: names.get(folder.guid, aside[1] if (aside := ASIDE.fullmatch(folder.name)) else folder.name)
+            for folder in then}
 
 
 class Plan:

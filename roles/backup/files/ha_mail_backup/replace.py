@@ -6,6 +6,7 @@ their messages are then moved behind the restored ones. Every step can be repeat
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import os
 import threading
@@ -38,6 +39,22 @@ def differences(folders: Sequence[Folder], messages: Sequence[Message], live_fol
 
     live = contents(live_folders, live_messages)
     return [name for name, content in contents(folders, messages).items() if live.get(name) != content]
+
+
+def _moved_since(live: store.Live, folders: list[Folder], messages: list[Message]) -> list[Message]:
+    """The messages of a copy that an interrupted attempt has sent, and the user has since moved to another folder."""
+    def by_place(of_folders: list[Folder], of_messages: list[Message]) -> dict[tuple[str, int, int, str], Message]:
+        known = {folder.guid: folder for folder in of_folders if folder.name != live.runner.settings.deleted_folder}
+        return {(folder.name, folder.uidvalidity, message.uid, message.guid): message
+                for message in of_messages if (folder := known.get(message.folder))}
+
+    then, now = by_place(folders, messages), by_place(live.folders(), live.messages())
+    elsewhere, moved = collections.Counter(now[place].guid for place in now.keys() - then.keys()), []
+    for place, message in then.items():
+        if place not in now and elsewhere[message.guid]:
+            elsewhere[message.guid] -= 1
+            moved.append(message)
+    return moved
 
 
 def _drop_earlier_attempt(copy: store.Copy, live: store.Live, folders: list[Folder], messages: list[Message]) -> None:
@@ -78,6 +95,7 @@ def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: flo
     """
     folders, messages = copy.folders(), copy.messages()
     live.allow_for(len(messages) * 10)
+    moved = _moved_since(live, folders, messages) if is_repeated else []
     if is_repeated:
         _drop_earlier_attempt(copy, live, folders, messages)
     copy.set_scripts(store.Scripts({}, ""))  # dsync could replace a newer script
@@ -99,6 +117,10 @@ def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: flo
     if wrong := differences(folders, messages, live.folders(), live.messages()):
         raise Problem(f"{', '.join(map(repr, wrong[:5]))} came back with other UIDs, flags or messages than the backup "
                       "has. Run this again.")
+    if moved:
+        guids = {folder.name: folder.guid for folder in live.folders()}
+        for folder in folders:
+            live.expunge(guids[folder.name], [message.uid for message in moved if message.folder == folder.guid])
 
 
 def return_set_aside(live: store.Live) -> None:

@@ -64,13 +64,14 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
     known, summary = state.read(settings), history.read(settings, history.SUMMARY)
     system, wanted, failed, size = summary.get("system", ""), list[Mailbox](), dict[str, str](), dict[str, int]()
     warnings, changed, is_listed = list[str](), 0, False
+    host_began = summary.get("host_began", 0) if summary else began_seconds
     with collecting(problems):
         state.remove_abandoned(settings)
         if not summary:
             # Nothing here says what the last snapshot of an earlier host or release has.
             history.hold(settings, began_seconds)
         system, wanted, is_listed = mailboxes.system(), mailboxes.all_of_them(), True
-        fetcher = fetch.Fetcher(settings, system, began_seconds, known.get("flushed", 0), is_new_host=not summary)
+        fetcher = fetch.Fetcher(settings, system, began_seconds, known.get("flushed", 0), host_began)
         failed = _fetch_all(fetcher, wanted)
         warnings, changed = fetcher.warnings, fetcher.changed
         _remove_expired(settings, system)
@@ -83,7 +84,8 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
         commands.output("sync", "--file-system", "--", settings.present, seconds=3600)
         if is_listed:
             state.write_json(settings, f"{settings.present}/{history.SUMMARY}",
-                             {"began": began_seconds, "system": system, "lacks": failed})
+                             {"began": began_seconds, "system": system, "lacks": failed,
+                              "host_began": host_began if failed else 0})
             # A copy that could not be fetched again may still be torn.
             state.note(settings, flushed=flushed if not failed or known.get("boot") == manifest.boot() else
                        known.get("flushed", 0), boot=known.get("boot") if failed else manifest.boot())

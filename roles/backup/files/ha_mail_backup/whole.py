@@ -52,15 +52,17 @@ def versions(copies: Copies, snapshot: Snapshot, identities: Sequence[Identity],
         return (complete(earlier) if earlier and earlier != wanted else None) or version
 
     earlier_attempt = history.last_restore(copies.settings, mailbox.name)
-    if with_losses and earlier_attempt.get("stage"):
-        # A later backup has the half-restored mailbox, so it must not come first.
-        snapshots = [archive.before(copies.snapshots, time) for time in earlier_attempt["sources"]]
-        return list(filter(None, map(complete, dict.fromkeys([*snapshots, snapshot]))))
     newest = complete(snapshot)
+    losses = newest.manifest.losses if newest and newest.manifest else []
+    if with_losses and earlier_attempt.get("stage"):
+        # A later backup has the half-restored mailbox, so it must not come first. It may have been lost again since.
+        sources = earlier_attempt["sources"]
+        times = [*sources, *(time for time in losses if time > min(sources))]
+        snapshots = dict.fromkeys([*(archive.before(copies.snapshots, time) for time in times), snapshot])
+        return list(filter(None, (newest if one == snapshot else complete(one) for one in snapshots)))
     found, before_losses = [(newest, newest.copy.folders())] if newest else [], []
     if with_losses:
-        before_losses = [archive.before(copies.snapshots, time)
-                         for time in reversed(newest.manifest.losses if newest and newest.manifest else [])]
+        before_losses = [archive.before(copies.snapshots, time) for time in reversed(losses)]
         if earlier_attempt.get("system") != copies.systems.current:
             systems = dict.fromkeys(system for system, _name in identities if system != copies.systems.current)
             before_losses += map(copies.last_of, systems)
@@ -166,9 +168,9 @@ class Restore:
         self._put_scripts(scripts)
         if self.result.was_lost:
             replay(min(self.sources, key=lambda version: version.snapshot.time))
-        replicator.confirm(self.settings, self.mailbox)
         if self.result.was_lost or self.result.folders:
             history.note_restore(self.settings, self.mailbox.name, stage="", system=self.system)
+        replicator.confirm(self.settings, self.mailbox)
         return self.result
 
     def _put_scripts(self, scripts: store.Scripts) -> None:
