@@ -1,52 +1,91 @@
-# What can be tested, in the order in which it runs: `make test`, `make test PART="gate role-drill"`, `make test LIST=1`, `make test-all`.
+# The parts of the test suite. CONTRIBUTING.md says how `make test` chooses among them; `make test-all` runs them in this
+# order. A part must pass without the parts above it, and restore its lab, unless `together` or `alters` says otherwise.
 #
-# A part is one verdict of its own:
-#   run      the command, for bash, from the root of the checkout
-#   covers   what it tests: roles and areas by name, files by pattern. What no part covers counts for all of them.
-#   reads    patterns of files that matter to it as well, although they are not its subject
-#   lab      the lab that it needs, one of those below; one that is up is taken
-#   core     runs whatever has changed
-#   instead  unless one of these has to run anyway, which then takes its place in the core
-#   makes    makes its lab, from nothing; bare: makes or removes nodes itself, and wants none that are ready
-#   idle     is judged by no clock, so it runs beside the others, with what they leave of the processors
+#   run       the command, for bash, from the root of the checkout
+#   covers    what it tests: roles and areas by name, files by pattern. Documentation is never covered.
+#   reads     patterns of other files that it depends on, documentation included
+#   lab       the lab that it needs, one of those below; one that is up is reused
+#   core      `make test` always runs it
+#   instead   unless one of these is due, which then takes its place in the core
+#   together  parts that it depends on, or that clean up after it: they always run with it, in this file's order
+#   alters    leaves its lab changed; the lab is rebuilt before this part, or one above it, uses it again
+#   makes     builds its lab, from nothing or from what a bare part just left
+#   bare      creates nodes itself, so labs are removed first
+#   removes   removes its lab
+#   idle      has no timing assertions, so it runs beside the others at idle priority
 
 labs:
   # The one of `make lab`, and the biggest.
   cluster: {environment: {LAB: test}, make: lab/make-lab}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab}
-  # Nodes as they were installed: those of the biggest one are half done once a run was killed.
-  untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml}
+  # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
+  untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
   pair: {environment: {LAB: pair-test, LAYOUT: pair}, make: lab/enter molecule converge -s firewall_pair}
 
-# No test reads these but the linters and the unit tests.
-without_tests: ['*.md', LICENSE, '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
+# Every tracked file is in one of these three lists or is covered by a part; tests/unit/test_suite.py checks that.
+# Only parts that name these under `reads` depend on them.
+documentation: ['*.md', '*/plugins/filter/*.yml', '*/plugins/test/*.yml']
+# Only the linters and the unit tests read these.
+without_tests: [LICENSE, .config/ansible-lint.yml, .config/requirements.in, docs/generate.py,
+                '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
                 tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', '*/tests/unit/*']
+# Every part depends on these.
+common: [ansible.cfg, requirements.txt, collections/requirements.yml, '*/ha/galaxy.yml', '*/ha/meta/*', tools/run,
+         tools/environment, .config/molecule/config.yml, playbooks/group_vars/all/localhost.yml,
+         playbooks/group_vars/all/services.yml, playbooks/group_vars/all/settable.yml, 'playbooks/host_vars/*',
+         playbooks/group_vars/all/wiring/cluster.yml, '*/plugins/doc_fragments/*', '*/plugins/*/topology.py',
+         '*/plugins/*/objectives*', '*/plugins/*/client_services.py', '*/plugins/*/small_site.py',
+         '*/plugins/*/sizing.py', '*/plugins/*/addresses.py', '*/plugins/*/asking.py', '*/plugins/*/connection.py',
+         '*/plugins/*/origin.py', '*/plugins/*/overrides.py', '*/plugins/*/plain.py', '*/plugins/*/wiring.py']
+
+# What ends up on the nodes. A lab that is older than one of these is converged before a part that depends on the file.
+deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*']
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
   # What check mode can get wrong. Templates and programs are tried by the core, which runs the same tasks without it.
   tasks: ['roles/*/tasks/*', 'roles/*/handlers/*', 'roles/*/vars/*', 'roles/*/defaults/*', 'roles/*/meta/*']
   firewall_pair: ['*/plugins/*/firewall*', '*/plugins/*/netmiko.py', 'playbooks/*firewall*', 'tests/layouts/pair/*', 'tests/firewall/*',
-                  'tests/e2e/*firewall*']
+                  'tests/e2e/*firewall*', '*/plugins/*/smtp_session_info.py']
   directory: ['*/plugins/*/mail_account.py', '*/plugins/*/mail_alias.py', '*/plugins/*/mail_domain.py', '*/plugins/*/mail_directory*',
               '*/plugins/*/directory*', '*/plugins/*/schema.py', '*/plugins/*/passwords.py', '*/plugins/*/dovecot_password*', playbooks/accounts.yml]
-  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.*', 'tests/e2e/test_*_copies.py', '*/plugins/*/*placement*',
-               '*/plugins/*/seat_changes.py', '*/plugins/*/unsynced_copies.yml', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*']
+  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', '*/plugins/*/*placement*',
+               '*/plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
+               tests/e2e/test_copies_under_load.py]
   mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills]
   cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
-                 playbooks/check-health.yml]
+                 playbooks/check-health.yml, '*/plugins/*/commands_info.py', '*/plugins/*/*_checks.py',
+                 '*/plugins/module_utils/neighbours.py',
+                 '*/plugins/module_utils/dovecot.py', '*/plugins/module_utils/etcd.py',
+                 '*/plugins/module_utils/haproxy.py', '*/plugins/module_utils/patroni.py',
+                 '*/plugins/module_utils/postfix_queue.py', '*/plugins/module_utils/vrrp.py',
+                 '*/plugins/module_utils/maintenance.py', '*/plugins/module_utils/served_certificate.py']
+  haproxy: ['*/plugins/*/haproxy.py', '*/plugins/*/haproxy_limits.py', '*/plugins/*/haproxy_info.py',
+            '*/plugins/*/haproxy_server.py']
+  keepalived: ['*/plugins/*/vrrp*']
+  etcd: ['*/plugins/*/etcd*']
+  postgresql: ['*/plugins/*/patroni*']
+  dovecot: ['*/plugins/*/dovecot.py', '*/plugins/*/dovecot_info.py']
+  certificates: ['*/plugins/*/certificate*', '*/plugins/*/served_certificate.py']
+  maintenance_enter: &maintenance ['*/plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
+  maintenance_exit: *maintenance
+  upgrade: &child_playbooks ['playbooks/tasks/run-*', '*/plugins/*/*_playbook.py', '*/plugins/*/password_pipe.py']
+  new_machine: *child_playbooks
+  # Decides for every role whether its daemon needs a restart.
+  restarts: ['*/plugins/*/unit.py', '*/plugins/*/unit_outdated_info.py']
   drift: ['*/plugins/*/drift*', '*/plugins/*/twin_state*', playbooks/check-drift.yml]
-  ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml]
+  ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, '*/plugins/*/ledger*']
   validate_inventory: ['*/plugins/*/inventory_*', 'playbooks/*_plugins/*', tools/new-site, '*/plugins/*/check_inventory.py', playbooks/check-inventory.yml]
-  reports: ['playbooks/show-*', playbooks/check-redundancy.yml, '*/plugins/*/redundancy*', '*/plugins/*/spof_report.yml', '*/plugins/*/show.py',
-            '*/plugins/callback/*']
+  reports: ['playbooks/show-*', playbooks/check-redundancy.yml, '*/plugins/*/redundancy*', '*/plugins/*/show.py',
+            '*/plugins/callback/*', '*/plugins/*/backup_promises.py']
   awx: ['awx/*', playbooks/awx.yml, 'playbooks/meta/*', '*/plugins/*/awx_jobs.*']
-  lab: ['lab/*', 'playbooks/lab-*', tests/interrupted]
+  lab: ['lab/*', 'playbooks/lab-*', tests/interrupted, 'molecule/default/*']
   service: [playbooks/check-service.yml, playbooks/check-certificates.yml, playbooks/test-service.yml, playbooks/test-cluster.yml, 'tests/e2e/outside/*',
-            'molecule/cluster/*', '*/plugins/*/mail_clients.py', '*/plugins/*/mail_round_trip.py']
+            'molecule/cluster/*', '*/plugins/*/mail_clients.py', '*/plugins/*/mail_round_trip.py',
+            '*/plugins/*/probe.py', 'playbooks/tasks/show-*', 'playbooks/templates/*']
 
 parts:
   # ---- beside everything else ----
@@ -56,7 +95,11 @@ parts:
     run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_cluster_gate.py --ignore=tests/playbooks/test_drill_refusals.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*']
     idle: true
-  firewalls-simulated: {run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall, covers: [firewall_pair], idle: true}
+  firewalls-simulated:
+    run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall
+    covers: [firewall_pair]
+    reads: [roles/firewall_pair/README.md]
+    idle: true
 
   # ---- from bare nodes to a mail carried ----
   unit:
@@ -68,8 +111,6 @@ parts:
   playbooks-in-time:
     run: lab/enter tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
     covers: [cluster_gate, drill, tests/playbooks/test_cluster_gate.py, tests/playbooks/test_drill_refusals.py]
-  # Killed at moments that spread over its stages. Whoever runs it next must find nothing that stops him.
-  interrupted: {run: tests/interrupted make-lab 2 5 9 14 40 75, covers: [lab], lab: cluster, bare: true}
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
   # all at once and beside all else, hence the patience.
   check-mode:
@@ -81,6 +122,13 @@ parts:
     reads: ['playbooks/group_vars/all/wiring/*']
     lab: untouched
     bare: true
+  # `make lab` is killed in each of its stages; the part `lab` then has to finish the build.
+  interrupted:
+    run: tests/interrupted make-lab 2 5 9 14 40 75
+    covers: [lab]
+    together: [lab]
+    lab: cluster
+    bare: true
   lab:
     run: lab/make-lab
     covers: [roles, lab, directory, service, playbooks/site.yml, 'inventories/lab/*']
@@ -89,7 +137,7 @@ parts:
     makes: true
   again:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
-    covers: [roles, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*']
+    covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*']
     core: true
     lab: cluster
   again-check-mode:
@@ -174,9 +222,14 @@ parts:
   role-maintenance_enter:
     run: lab/enter molecule test --destroy=never -s maintenance_enter
     covers: [maintenance_enter, playbooks/maintenance.yml, '*/plugins/*/haproxy_sessions.py']
+    together: [role-maintenance_exit]
     lab: cluster
   # The node that the scenario before took out.
-  role-maintenance_exit: {run: lab/enter molecule test --destroy=never -s maintenance_exit, covers: [maintenance_exit, playbooks/maintenance.yml], lab: cluster}
+  role-maintenance_exit:
+    run: lab/enter molecule test --destroy=never -s maintenance_exit
+    covers: [maintenance_exit, playbooks/maintenance.yml]
+    together: [role-maintenance_enter]
+    lab: cluster
   # Before the upgrades, which leave newer packages on some nodes.
   drift: {run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_drift.py, covers: [drift, tests/e2e/test_drift.py], lab: cluster}
   role-backup: {run: lab/enter molecule verify -s backup, covers: [backup], lab: cluster}
@@ -200,34 +253,42 @@ parts:
   restore-site:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restore_site.py
     covers: [backup, playbooks/restore.yml, tests/e2e/test_restore_site.py]
+    alters: true
     lab: cluster
   role-upgrade:
     run: lab/enter molecule test --destroy=never -s upgrade
-    covers: [upgrade, maintenance_enter, maintenance_exit, '*/plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
+    covers: [upgrade, restarts, maintenance_enter, maintenance_exit, '*/plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
+    alters: true
     lab: cluster
   upgrade-goes-wrong:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_upgrade_goes_wrong.py
     covers: [upgrade, playbooks/upgrade.yml, playbooks/upgrade-node.yml, tests/e2e/test_upgrade_goes_wrong.py]
+    reads: [roles/upgrade/README.md]
+    alters: true
     lab: cluster
   # A loadbalancer burns; mailservers follow.
   role-new_machine:
     run: lab/enter molecule test --destroy=never -s new_machine
     covers: [new_machine, playbooks/rebuild-node.yml]
+    alters: true
     lab: cluster
   rebuild-mailserver:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k burnt
     covers: [new_machine, etcd, mail_store, postgresql, playbooks/rebuild-node.yml, tests/e2e/test_nodes_come_and_go.py]
+    alters: true
     lab: cluster
   fourth-mailserver:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', tests/e2e/test_nodes_come_and_go.py,
              inventories/lab/files/*]
+    alters: true
     lab: cluster
   # A loadbalancer, and two databases; leaving is interrupted once.
   others-come-and-go:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k others
     covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', tests/e2e/test_nodes_come_and_go.py,
              inventories/lab/files/*]
+    alters: true
     lab: cluster
   operations-manual:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_operations_manual.py
@@ -243,7 +304,8 @@ parts:
   trace:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_trace_message.py
     covers: [tests/e2e/test_trace_message.py, playbooks/trace-message.yml, playbooks/show-queues.yml, '*/plugins/*/mail_log*', '*/plugins/*/mail_search.py',
-             '*/plugins/*/mail_journal.py', '*/plugins/*/mail_story*', '*/plugins/*/mail_trace*']
+             '*/plugins/*/mail_journal.py', '*/plugins/*/mail_story*', '*/plugins/*/mail_trace*',
+             '*/plugins/*/given_text.py', '*/plugins/*/postfix_queue*', '*/plugins/*/queues_text.py']
     lab: cluster
   encrypted-secrets:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_encrypted_secrets.py
@@ -262,8 +324,13 @@ parts:
   copies-under-load:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_copies_under_load.py
     covers: [replicator, queue_journal]
+    alters: true
     lab: cluster
-  second-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py, covers: [replicator], lab: cluster}
+  second-copies:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py
+    covers: [replicator]
+    alters: true
+    lab: cluster
   # Users and about a minute of faults, judged by a model (tests/torture/README.md).
   torture:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
@@ -273,8 +340,9 @@ parts:
   torture-restore:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore
     covers: [backup, playbooks/restore.yml, tests/torture/site_restore.py]
+    alters: true
     lab: cluster
-  lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, bare: true}
+  lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, removes: true}
 
   # ---- mailservers that share a store ----
   role-mail_store: {run: lab/enter molecule verify -s mail_store, covers: [mail_store], lab: shared}
@@ -284,16 +352,19 @@ parts:
   shared-rebuild:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k burnt
     covers: [mail_store, playbooks/rebuild-node.yml]
+    alters: true
     lab: shared
   shared-fourth:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [mail_store, playbooks/add-node.yml, playbooks/remove-node.yml]
+    alters: true
     lab: shared
   # Leaves the nodes with another strategy than the inventory has.
   migrate-store:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_migrate_store.py
     covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/replicator/files/*', 'roles/mail_store/tasks/*',
-             tests/e2e/test_migrate_store.py]
+             tests/e2e/test_migrate_store.py, '*/plugins/*/mail_mailbox_place.py']
+    alters: true
     lab: shared
 
   # ---- a firewall pair ----
@@ -305,7 +376,11 @@ parts:
   firewall-pair: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_pair.py, covers: [firewall_pair], lab: pair}
   firewall-uplinks: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_uplinks.py, covers: [firewall_pair], lab: pair}
   firewall-roll: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_roll.py, covers: [firewall_pair], lab: pair}
-  firewall-upgrade: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_upgrade.py, covers: [firewall_pair], lab: pair}
+  firewall-upgrade:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_upgrade.py
+    covers: [firewall_pair]
+    alters: true
+    lab: pair
   firewall-hostile:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_hostile.py
     covers: [firewall_pair]
@@ -315,6 +390,7 @@ parts:
   layout-split:
     run: tests/run-layout split
     covers: [etcd, postgresql, directory, mail_store, 'tests/layouts/split/*', tests/run-layout]
+    bare: true
 
 # What all commands find in their environment.
 environment:

@@ -1,177 +1,139 @@
 """Test this checkout.
 
-    make test                          the core, and the parts that something has changed for since they were green
-    make test PART="gate role-drill"   these parts, on the lab that is up
-    make test LIST=1                   which parts there are, and what `make test` would do
-    make test-all                      everything that is not green yet, in any number of calls; then the record, for others to start from
+    make test                          the core, what the change touched, then what has gone longest without a run
+    make test PART="gate role-drill"   these parts, on the lab that `make lab` left up
+    make test LIST=1                   when each part last passed, and what `make test` would do
+    make test-all                      every part that is not up to date, in any number of calls
+
+Each result goes into tests/record.json at once. LIMIT=seconds sets the time budget of `make test`, and BASE=commit
+says where the change under test begins.
 """
 
 from __future__ import annotations
 
 import argparse
 import dataclasses
+import math
 import os
-import subprocess
+import signal
 import sys
 
-from . import changes, machine, parts, record, running
-from .parts import ROOT, Part, Suite
-from .record import Green
-from .running import FAILED, LOGS, PASSED, Run
+from . import changes, parts, record, report
+from .choice import Choice
+from .parts import ROOT, BadParts, Part, Suite
+from .running import ALL_TESTS_SKIPPED, FAILED, NO_TIME, SKIPPED, Plan, Result, Run, say
 
-RECORD = ROOT / changes.RECORD
-FOUND = LOGS / "green.json"
-# `make test` has to be through well within the hour, also on slow processors: what is not in the core begins only if it ends within so many seconds.
-LIMIT = 2400
-
-
-def git(*arguments: str) -> str:
-    """What git says."""
-    return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True, text=True).stdout.strip()
+MAIN_LAB = "cluster"
+# With running.DEADLINE_FACTOR the last part ends after 52 minutes, which keeps CI under an hour.
+LIMIT_SECONDS = 2400
 
 
-class Choice:
-    """What is known of each part: whether it is green as the tree is now, and why it has to run."""
-
-    def __init__(self, suite: Suite) -> None:
-        self.suite = suite
-        now = changes.files(ROOT)
-        self.checksums = {part.name: changes.fingerprint(suite, part, now) for part in suite.parts}
-        self.recorded = record.read(RECORD)
-        self.found = record.read(FOUND)
-        self.last = {**self.recorded, **self.found}
-
-    def green(self, part: Part) -> Green | None:
-        """When it passed with all that matters to it as it is now, or None."""
-        for known in (self.found, self.recorded):
-            if part.name in known and known[part.name].checksum == self.checksums[part.name]:
-                return known[part.name]
-        return None
-
-    def core_and_changed(self) -> list[Part]:
-        """What `make test` runs: parts that are not green, and the core, of which a green part may be replaced by one that has to run anyway."""
-        green = {part.name for part in self.suite.parts if self.green(part)}
-        chosen = {part.name: part for part in self.suite.parts if part.core or part.name not in green}
-        for part in [part for part in chosen.values() if part.name in green]:
-            others = [name for name in part.instead if name in chosen]
-            if others:
-                del chosen[part.name]
-                chosen[others[0]] = dataclasses.replace(chosen[others[0]], core=True)
-        return list(chosen.values())
-
-    def why(self, part: Part) -> str:
-        """What has changed for a part that is not green."""
-        if part.name not in self.last:
-            return "never passed"
-        differs = changes.since(ROOT, self.last[part.name].commit)
-        mine = changes.relevant(self.suite, part, differs) if differs else []
-        return f"{mine[0]}{f' and {len(mine) - 1} more' if mine[1:] else ''} changed since {self.last[part.name].commit}" if mine else "it is another one now"
+def time_limit() -> int:
+    """The time budget of `make test`, in seconds."""
+    text = os.environ.get("LIMIT") or str(LIMIT_SECONDS)
+    if not text.isdecimal():
+        raise BadParts(f"LIMIT is {text!r}, expected whole seconds, such as LIMIT={LIMIT_SECONDS}.")
+    return int(text)
 
 
-def listing(choice: Choice) -> None:
-    """One line for each part."""
-    print(f"{'part':26} {'usual':>7}  `make test`")
-    runs = {part.name for part in choice.core_and_changed()}
-    for part in choice.suite.parts:
-        green, last = choice.green(part), choice.last.get(part.name)
-        does = ("runs: core" if part.name in runs else "") if green else f"runs: {choice.why(part)}"
-        print(f"{part.name:26} {f'{last.seconds} s' if last else '?':>7}  {does or f'left out: green since {green.commit}' if green else does}")
+def change_under_test() -> list[str]:
+    """The files that differ from BASE, or else those of the current change."""
+    base = os.environ.get("BASE")
+    names = changes.since(ROOT, base) if base else changes.current_change(ROOT)
+    if names is None:
+        raise BadParts(f"BASE is {base!r}, expected a commit of this repository; fetch it, or name another one.")
+    return names
 
 
-def verdict(run: Run, left_out: dict[str, Green]) -> int:
-    """The table, and what failed with its cause: of a long run the last lines may be all that is kept."""
-    print()
-    for result in run.results:
-        print(f"{result.part.name:26} {result.verdict:8} {result.seconds:5d} s")
-    for name, green in left_out.items():
-        print(f"{name:26} left out, green since {green.commit}")
-    count = {word: sum(result.verdict == word for result in run.results) for word in (PASSED, FAILED, running.LEFT)}
-    for result in run.results:
-        if result.verdict == FAILED:
-            log = LOGS / f"{result.part.name}.log"
-            print(f"\nFAILED: {result.part.name} ({log.relative_to(ROOT)})", *running.causes(log), sep="\n")
-    if count[running.LEFT]:
-        print(f"\nThere was no time for {count[running.LEFT]} parts; `make test-all` runs them.")
-    print(f"\nAfter {run.spent() / 60:.0f} minutes:\n{count[PASSED]} passed, {count[FAILED]} failed, {count[running.LEFT] + len(left_out)} skipped", flush=True)
-    return int(count[FAILED] > 0 or not count[PASSED])
+def for_run(suite: Suite, asked: list[Part]) -> Suite:
+    """The suite with the environment of a run. Named parts borrow the user's lab, unless one would destroy it."""
+    environment = {**suite.environment, "ANSIBLE_FORCE_COLOR": "0", "NO_COLOR": "1", "PY_COLORS": "0", "LAYOUT": "",
+                   "FAST": os.environ.get("FAST", "1")}
+    labs = dict(suite.labs)
+    destroyed = {part.lab for part in asked if part.bare or part.makes or part.removes}
+    layout = os.environ.get("LAYOUT", "")
+    users = {"LAB": os.environ.get("LAB") or layout or "lab", "LAYOUT": layout}
+    for name, lab in suite.labs.items():
+        if asked and name not in destroyed and (name == MAIN_LAB or lab.environment.get("LAYOUT") == layout):
+            labs[name] = dataclasses.replace(lab, environment={**lab.environment, **users}, borrowed=True)
+    return dataclasses.replace(suite, labs=labs, environment=environment)
+
+
+def save(choice: Choice, used: Suite, commit: str, result: Result) -> None:
+    """Record a result, unless it says nothing about the part as tests/parts.yml and the tree define it."""
+    part, suite = result.part, choice.suite
+    if result.reason:
+        return
+    layout = used.labs[part.lab].environment.get("LAYOUT", "") if part.lab else ""
+    if part.lab and layout != suite.labs[part.lab].environment.get("LAYOUT", ""):
+        say(f"{part.name}: not recorded, because it ran on the layout {layout} and not on its own")
+    elif result.verdict == FAILED:
+        record.update(part.name, failed=record.now())
+    else:
+        # The checksum is that of the start of the run, so a file that changed meanwhile leaves the part outdated.
+        checksum = choice.checksums[part.name]
+        if changes.fingerprint(suite, part, changes.files(ROOT)) != checksum:
+            say(f"{part.name}: its files changed during the run, so this pass is already outdated")
+        uncommitted = bool(changes.relevant(suite, part, changes.since(ROOT, commit) or []))
+        record.update(part.name, commit=commit, seconds=result.seconds, checksum=checksum, passed=record.now(),
+                      uncommitted=uncommitted, failed="")
+
+
+def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
+    """Run a plan and print the summary; returns the exit code."""
+    used = for_run(choice.suite, asked)
+    commit = changes.git(ROOT, "rev-parse", "--short", "HEAD") or ""
+    usual = {name: entry.seconds for name, entry in choice.entries.items() if entry.checksum}
+    run = Run(used, usual, limit=limit, keep=bool(asked), finished=lambda result: save(choice, used, commit, result))
+    for title, stage in (("To run", plan.required), ("Then, touched by the change", plan.touched),
+                         ("Then, longest without a run", plan.waiting)):
+        if stage:
+            print(f"{title}: {', '.join(part.name for part in stage)}", flush=True)
+    # Commands run in sessions of their own, and would outlive this process.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    interrupted = False
+    try:
+        run.all(plan)
+    except KeyboardInterrupt:
+        interrupted = True
+        run.stop()
+        print("\nInterrupted. The passes so far are recorded.")
+    planned = plan.required + plan.touched + plan.waiting
+    results = list(run.results.values())
+    for part in asked or choice.suite.parts:
+        if part.name not in run.results:
+            reason = "interrupted" if interrupted else NO_TIME
+            results.append(Result(part, SKIPPED, reason=reason if part in planned else "up to date"))
+    report.summary(results, run.spent())
+    if interrupted:
+        return 130
+    return int(any(result.verdict == FAILED or (result.reason == ALL_TESTS_SKIPPED and result.part in plan.required)
+                   for result in results))
 
 
 def main() -> int:
-    """Choose, run, judge."""
-    parser = argparse.ArgumentParser(prog="tests/run", description=(__doc__ or "").splitlines()[0])
-    parser.add_argument("--all", action="store_true", help="everything that is not green yet; then write the record")
-    parser.add_argument("--list", action="store_true", help="say what would run, and why")
+    """Choose, run, report."""
+    parser = argparse.ArgumentParser(prog="tests/run", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--all", action="store_true", help="every part that is not up to date, without a time limit")
+    parser.add_argument("--list", action="store_true", help="say when each part last passed, and what would run")
     parser.add_argument("part", nargs="*", help="only these parts, or those on this lab")
     arguments = parser.parse_args()
     try:
         suite = parts.read()
         asked = suite.named(arguments.part)
-    except parts.BadParts as error:
+        choice = Choice(suite)
+        plan = choice.plan(change_under_test())
+        limit: float = time_limit()
+    except (BadParts, record.BadRecord) as error:
         print(f"ha-mail: {error}", file=sys.stderr)
         return 2
-    choice = Choice(suite)
     if arguments.list:
-        listing(choice)
+        report.listing(choice, plan)
         return 0
-
-    clean = not [line for line in git("status", "--porcelain").splitlines() if not line.endswith(str(RECORD.relative_to(ROOT)))]
-    commit = git("rev-parse", "--short", "HEAD")
-    green = {part.name: choice.green(part) for part in suite.parts}
-    if asked:
-        chosen = asked
-    elif arguments.all:
-        chosen = [part for part in suite.parts if not green[part.name]]
-        if not clean:
-            print("The tree has changes that are not committed: the parts run, but the record will not be written.")
-    else:
-        chosen = choice.core_and_changed()
-    left_out = {} if asked else {part.name: known for part in suite.parts if part not in chosen and (known := green[part.name])}
-
-    def passed(result: running.Result) -> None:
-        # Somebody may have changed a file, or the commit, while the part ran.
-        if clean and changes.fingerprint(suite, result.part, changes.files(ROOT)) == choice.checksums[result.part.name]:
-            choice.found[result.part.name] = Green(commit, result.seconds, choice.checksums[result.part.name])
-            record.write(FOUND, choice.found)
-
-    environment = {**suite.environment, "ANSIBLE_FORCE_COLOR": "0", "NO_COLOR": "1", "PY_COLORS": "0", "FAST": os.environ.get("FAST", "1")}
-    labs = suite.labs
-    own = any(part.bare or part.makes for part in chosen)
-    if asked and not own:  # the lab of whoever asks, with its own share of the processors
-        labs = {**labs, running.MAIN: parts.Lab(running.MAIN, {"LAB": os.environ.get("LAB", "lab")}, labs[running.MAIN].make)}
-    run = Run(labs, environment, {name: known.seconds for name, known in choice.last.items()},
-              limit=0 if asked or arguments.all else int(os.environ.get("LIMIT", LIMIT)), keep=bool(asked), passed=passed)
-    if chosen:
-        print(f"{len(chosen)} parts: {', '.join(part.name for part in chosen)}", flush=True)
-        try:
-            run.all(chosen)
-        except KeyboardInterrupt:
-            run.stop()
-            print("\nInterrupted; the same command goes on from here.")
-            if arguments.all:
-                write_record(suite, run, clean, commit)
-            return 130
-    code = verdict(run, left_out) if run.results else 0
-    return code or int(arguments.all and not write_record(suite, run, clean, commit))
-
-
-def write_record(suite: Suite, run: Run, clean: bool, commit: str) -> bool:
-    """Say in the repository which parts are green, so that a fresh clone leaves them out; whether that was done.
-
-    After an interruption it has those that are through: what is missing there, or was tested with other files, runs everywhere.
-    """
-    if any(result.verdict == FAILED for result in run.results):
-        print("The record is not written, for a part has failed.")
-        return False
-    if not clean:
-        print("The record is not written, for the tree has changes; commit them and call this again.")
-        return False
-    choice = Choice(suite)
-    green = {part.name: known for part in suite.parts if (known := choice.green(part))}
-    # Of the others it is still worth knowing how long they take.
-    timed = {part.name: choice.last[part.name] for part in suite.parts if part.name in choice.last}
-    record.write(RECORD, {**timed, **green}, commit=commit, seconds_for_ten_million_additions=machine.speed())
-    print(f"{len(green)} of {len(suite.parts)} parts are green; {RECORD.relative_to(ROOT)} says so. Commit it.")
-    return True
+    if asked or arguments.all:
+        plan, limit = Plan(asked or [part for part in suite.parts if not choice.is_current(part)]), math.inf
+    return execute(choice, plan, asked, limit)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ from __future__ import annotations
 import fnmatch
 import functools
 import hashlib
+import json
 import os
 import pathlib
 import re
@@ -14,13 +15,14 @@ from .parts import Part, Suite
 
 # What says that parts are green changes nothing for any of them.
 RECORD = "tests/record.json"
+RECORD_TEMPORARY = "tests/record.json.new"
 
 
 def files(root: pathlib.Path) -> dict[str, str]:
     """``{path: checksum}`` of all files as they are now, without those that git ignores."""
     listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"], cwd=root, check=True, capture_output=True, text=True)
     found = {}
-    for name in set(filter(None, listed.stdout.split("\0"))) - {RECORD}:
+    for name in set(filter(None, listed.stdout.split("\0"))) - {RECORD, RECORD_TEMPORARY}:
         path = root / name
         if path.is_symlink():
             content = os.readlink(path).encode()
@@ -37,30 +39,61 @@ def _expression(patterns: tuple[str, ...]) -> re.Pattern[str]:
     return re.compile("|".join(map(fnmatch.translate, patterns)) or "(?!)")
 
 
+@functools.cache
 def matches(name: str, patterns: tuple[str, ...]) -> bool:
     """Whether a path fits one of the patterns; ``*`` stands for slashes too."""
     return _expression(patterns).match(name) is not None
 
 
+def unassigned(suite: Suite, names: list[str]) -> list[str]:
+    """Files that tests/parts.yml does not mention."""
+    covered = tuple(sorted({pattern for part in suite.parts for pattern in part.covers}))
+    known = covered + suite.documentation + suite.without_tests + suite.common
+    return [name for name in sorted(names) if name != RECORD and not matches(name, known)]
+
+
+def is_specific(suite: Suite, part: Part, name: str) -> bool:
+    """Whether a part itself names a file, under `covers` or `reads`."""
+    return matches(name, part.reads) or (matches(name, part.covers) and not matches(name, suite.documentation))
+
+
 def relevant(suite: Suite, part: Part, names: list[str]) -> list[str]:
-    """The files that matter to a part: what it covers, and what no part covers, for that may be anybody's. In doubt, a file matters."""
-    special = tuple(sorted({pattern for other in suite.parts for pattern in other.covers}))
-    return [name for name in sorted(names)
-            if matches(name, part.covers + part.reads) or not (matches(name, special) or matches(name, suite.without_tests))]
+    """The files that a part depends on: its own, the common ones and, to be safe, those that are not assigned yet."""
+    shared = {name for name in names if matches(name, suite.common) and not matches(name, suite.documentation)}
+    shared.update(unassigned(suite, names))
+    return [name for name in sorted(names) if name in shared or is_specific(suite, part, name)]
 
 
 def fingerprint(suite: Suite, part: Part, now: dict[str, str]) -> str:
-    """One checksum over a part and all that matters to it."""
-    whole = hashlib.sha256(part.run.encode())
+    """One checksum over a part's command, its environment and the files that it depends on."""
+    environment = {**suite.environment, **(suite.labs[part.lab].environment if part.lab else {})}
+    whole = hashlib.sha256(json.dumps([part.run, environment], sort_keys=True).encode())
     for name in relevant(suite, part, list(now)):
         whole.update(f"{name}\0{now[name]}\n".encode())
     return whole.hexdigest()[:16]
 
 
+def git(root: pathlib.Path, *arguments: str) -> str | None:
+    """The output of a git command; None if it failed."""
+    done = subprocess.run(["git", *arguments], cwd=root, check=False, capture_output=True, text=True)
+    return None if done.returncode else done.stdout.strip()
+
+
 def since(root: pathlib.Path, commit: str) -> list[str] | None:
-    """Files that differ from a commit; None where this checkout does not know it."""
-    changed = subprocess.run(["git", "diff", "--name-only", commit], cwd=root, check=False, capture_output=True, text=True)
-    untracked = subprocess.run(["git", "ls-files", "--others", "--exclude-standard"], cwd=root, check=False, capture_output=True, text=True)
-    if changed.returncode:
+    """Files that differ from a commit; None if this repository lacks it."""
+    changed = git(root, "diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, "--")
+    if changed is None:
         return None
-    return [name for name in changed.stdout.splitlines() + untracked.stdout.splitlines() if name != RECORD]
+    untracked = git(root, "ls-files", "--others", "--exclude-standard", "-z") or ""
+    return sorted(set(f"{changed}\0{untracked}".split("\0")) - {"", RECORD, RECORD_TEMPORARY})
+
+
+def current_change(root: pathlib.Path) -> list[str]:
+    """Files of the change under test: what is not pushed yet, or else what is newer than the record's last commit.
+
+    The second case is that of a fresh clone. A clone of depth 1 has no history, and so no change.
+    """
+    for base in (git(root, "merge-base", "HEAD", "@{upstream}"), git(root, "log", "-1", "--format=%H", "--", RECORD)):
+        if base and (names := since(root, base)):
+            return names
+    return since(root, "HEAD") or []

@@ -6,10 +6,6 @@ import os
 import shutil
 import signal
 import subprocess
-import time
-
-# Ten million additions; the record says how long they took, so that its seconds mean something on another machine.
-ADDITIONS = 10_000_000
 
 
 def prefix(idle: bool) -> list[str]:
@@ -27,13 +23,3 @@ def end(process: subprocess.Popen) -> None:
             return
         except subprocess.TimeoutExpired:
             continue
-
-
-def speed() -> float:
-    """Seconds that ADDITIONS take here and now, the best of three."""
-    def once() -> float:
-        began, number = time.perf_counter(), 0
-        while number < ADDITIONS:
-            number += 1
-        return time.perf_counter() - began
-    return round(min(once() for _ in range(3)), 2)

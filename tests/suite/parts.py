@@ -27,9 +27,12 @@ class Part:
     lab: str = ""
     core: bool = False
     instead: tuple[str, ...] = ()
+    together: tuple[str, ...] = ()
     idle: bool = False
     bare: bool = False
     makes: bool = False
+    alters: bool = False
+    removes: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,6 +42,8 @@ class Lab:
     name: str
     environment: dict[str, str]
     make: str
+    small: bool = False
+    borrowed: bool = False  # the user's own, from `make lab`: never removed
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,7 +52,10 @@ class Suite:
 
     parts: tuple[Part, ...]
     labs: dict[str, Lab]
+    documentation: tuple[str, ...]
     without_tests: tuple[str, ...]
+    common: tuple[str, ...]
+    deployed: tuple[str, ...]
     environment: dict[str, str]
 
     def named(self, names: list[str]) -> list[Part]:
@@ -57,6 +65,10 @@ class Suite:
         if unknown:
             raise BadParts(f"There is no part {', '.join(unknown)}; expected some of: {', '.join(part.name for part in self.parts)}.")
         return [part for part in self.parts if part.name in names or part.lab in names]
+
+    def group(self, part: Part) -> list[Part]:
+        """A part and those that have to run together with it, in the suite's order."""
+        return [other for other in self.parts if other.name in (part.name, *part.together)]
 
 
 def load(text: str, roles: list[str]) -> Suite:
@@ -74,7 +86,8 @@ def load(text: str, roles: list[str]) -> Suite:
     areas["roles"] = [pattern for role in roles for pattern in areas[role]]
     for name, patterns in data["areas"].items():
         areas.setdefault(name, []).extend(patterns)
-    labs = {name: Lab(name, lab["environment"], lab["make"]) for name, lab in data["labs"].items()}
+    labs = {name: Lab(name, lab["environment"], lab["make"], lab.get("small", False))
+            for name, lab in data["labs"].items()}
     parts = []
     for name, entry in data["parts"].items():
         unknown = set(entry) - {field.name for field in dataclasses.fields(Part)}
@@ -92,9 +105,12 @@ def load(text: str, roles: list[str]) -> Suite:
                 raise BadParts(f"{FILE}: part {name} covers {word}, which is no role, no area and no path.")
         if strangers := set(entry.get("instead", ())) - set(data["parts"]):
             raise BadParts(f"{FILE}: part {name} may give way to {', '.join(sorted(strangers))}, which is no part.")
-        lists = {field: tuple(entry.get(field, ())) for field in ("reads", "instead")}
+        if strangers := set(entry.get("together", ())) - set(data["parts"]):
+            raise BadParts(f"{FILE}: part {name} runs together with {', '.join(sorted(strangers))}, which is no part.")
+        lists = {field: tuple(entry.get(field, ())) for field in ("reads", "instead", "together")}
         parts.append(Part(**{**entry, "name": name, "covers": tuple(covers), **lists}))
-    return Suite(tuple(parts), labs, tuple(data["without_tests"]), data["environment"])
+    patterns = {key: tuple(data[key]) for key in ("documentation", "without_tests", "common", "deployed")}
+    return Suite(tuple(parts), labs, environment=data["environment"], **patterns)
 
 
 def read() -> Suite:

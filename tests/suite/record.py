@@ -1,34 +1,58 @@
-"""Which parts are green, with what they were tested with: tests/record.json in the repository, and what this checkout has found since."""
+"""tests/record.json: the last pass of each part, and whether the part has failed since."""
 
 from __future__ import annotations
 
 import dataclasses
+import datetime
+import fcntl
 import json
-import pathlib
+
+from . import changes
+from .parts import ROOT
+
+
+class BadRecord(Exception):
+    """The record cannot be read."""
 
 
 @dataclasses.dataclass(frozen=True)
-class Green:
-    """A part that has passed."""
+class Entry:
+    """What is known of a part. All but `failed` describe its last pass, and are empty if there was none."""
 
-    commit: str
-    seconds: int
-    checksum: str
+    commit: str = ""
+    seconds: int = 0
+    checksum: str = ""
+    passed: str = ""  # ISO 8601; older entries have no time
+    uncommitted: bool = False  # files that the part depends on differed from the commit
+    failed: str = ""  # ISO 8601
 
 
-def read(path: pathlib.Path) -> dict[str, Green]:
-    """``{part: Green}``; nothing where there is no such file, or half of one."""
+def now() -> str:
+    """The time, as the record holds it."""
+    return datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def read() -> dict[str, Entry]:
+    """``{part: Entry}``; empty if there is no record."""
     try:
-        parts = json.loads(path.read_text(encoding="utf-8"))["parts"]
-        return {name: Green(**entry) for name, entry in parts.items()}
-    except (OSError, ValueError, KeyError, TypeError):
+        parts = json.loads((ROOT / changes.RECORD).read_text(encoding="utf-8"))["parts"]
+        return {name: Entry(**entry) for name, entry in parts.items()}
+    except FileNotFoundError:
         return {}
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise BadRecord(f"{changes.RECORD} is damaged ({error}); expected JSON with an entry for each part. "
+                        "Resolve the merge conflict, or restore the file from git.") from error
 
 
-def write(path: pathlib.Path, parts: dict[str, Green], **about: object) -> None:
-    """Write it whole or not at all."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    half = path.with_suffix(".half")
-    half.write_text(json.dumps({**about, "parts": {name: dataclasses.asdict(green) for name, green in sorted(parts.items())}}, indent=1) + "\n",
-                    encoding="utf-8")
-    half.replace(path)
+def update(part: str, **fields: str | int) -> None:
+    """Change one entry atomically, and keep what other runs have written meanwhile."""
+    cache = ROOT / ".cache/test"
+    cache.mkdir(parents=True, exist_ok=True)
+    with open(cache / "record.lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        entries = {name: dataclasses.asdict(entry) for name, entry in read().items()}
+        entries.setdefault(part, {}).update(fields)
+        parts = {name: {key: value for key, value in entry.items() if value} for name, entry in sorted(entries.items())}
+        temporary = ROOT / changes.RECORD_TEMPORARY
+        temporary.write_text(json.dumps({"parts": parts}, indent=1) + "\n", encoding="utf-8")
+        temporary.replace(ROOT / changes.RECORD)

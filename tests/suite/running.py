@@ -1,8 +1,9 @@
-"""Run parts one after the other, for many are judged by the clock; beside them those that are not, with what is left of the processors."""
+"""Run parts within a time budget: one at a time, because many assert on timing, and the idle ones beside them."""
 
 from __future__ import annotations
 
 import dataclasses
+import math
 import os
 import pathlib
 import re
@@ -13,15 +14,20 @@ import time
 from collections.abc import Callable
 
 from . import machine
-from .parts import ROOT, Lab, Part
+from .labs import Labs
+from .parts import ROOT, Part, Suite
 
-MAIN = "cluster"
 LOGS = ROOT / ".cache/test"
-# A file for each lab that was made to its end; gone when the machine starts anew.
-MARKS = pathlib.Path("/run/ha-mail-labs")
-# Nothing hangs for ever: a part has this many times its usual time, and no less than so many seconds; an idle one waits for its processors as well.
-PATIENCE, LEAST, IDLE = 5, 1800, 4500
-PASSED, FAILED, LEFT = "passed", "FAILED", "no time"
+# A part times out after this many times its usual duration, but not before so many seconds.
+TIMEOUT_FACTOR, TIMEOUT_SECONDS, IDLE_TIMEOUT_SECONDS = 5, 1800, 4500
+# Estimates can be wrong, so a part outside the core is stopped at this multiple of the budget.
+DEADLINE_FACTOR = 1.3
+# A part that is stopped there has hung if it ran for TIMEOUT_FACTOR times its estimate, and at least so long.
+HUNG_SECONDS = 300
+PASSED, FAILED, SKIPPED = "passed", "FAILED", "skipped"
+NO_TIME, ALL_TESTS_SKIPPED, NO_LAB = "no time", "all its tests were skipped", "its lab could not be built"
+# pytest exits with 0 although it ran nothing.
+ONLY_SKIPS = re.compile(r"(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in \d")
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
 # What Ansible says of a command before it comes to what that has printed.
 TEXT = r'"(?:[^"\\]|\\.)*"'
@@ -30,160 +36,180 @@ NOISE = re.compile(rf'"(?:cmd|delta|start|end|stderr_lines)": (?:{TEXT}|\[(?:{TE
 
 @dataclasses.dataclass
 class Result:
-    """What came of a part."""
+    """The outcome of a part; `reason` is set if the part did not run to a verdict of its own."""
 
     part: Part
     verdict: str
-    seconds: int
+    seconds: int = 0
+    reason: str = ""
+
+
+@dataclasses.dataclass
+class Plan:
+    """What to run, in three stages."""
+
+    required: list[Part]  # whatever the time
+    touched: list[Part] = dataclasses.field(default_factory=list)  # in the suite's order
+    waiting: list[Part] = dataclasses.field(default_factory=list)  # longest without a run first
+
+    def lane(self, idle: bool) -> Plan:
+        """Only the idle parts, or only the others."""
+        stages = (self.required, self.touched, self.waiting)
+        return Plan(*([part for part in stage if part.idle == idle] for stage in stages))
 
 
 class Run:
-    """One run of some parts.
+    """One run of a plan.
 
-    :param labs: by name
-    :param environment: of all commands, beside this process's own
     :param usual: ``{part: seconds}`` that they took when they last passed
-    :param limit: seconds after which no part begins that is not in the core; 0 for no limit
+    :param limit: seconds within which the parts that are not required are expected to end
     :param keep: leave labs up
-    :param passed: told of each part that has passed, as soon as it has
+    :param finished: called with each result at once
     """
 
-    def __init__(self, labs: dict[str, Lab], environment: dict[str, str], usual: dict[str, int], *, limit: int = 0, keep: bool = False,
-                 passed: Callable[[Result], None] = lambda result: None) -> None:
-        self.labs, self.environment, self.usual, self.limit, self.keep, self.passed = labs, environment, usual, limit, keep, passed
+    def __init__(self, suite: Suite, usual: dict[str, int], *, limit: float = math.inf, keep: bool = False,
+                 finished: Callable[[Result], None] = lambda result: None) -> None:
+        self.suite, self.usual, self.limit, self.finished = suite, usual, limit, finished
+        self.labs = Labs(suite, keep, say)
         self.began = time.monotonic()
-        self.results: list[Result] = []
-        self._ready: dict[str, bool] = {}
+        self.results: dict[str, Result] = {}
         self._lock = threading.Lock()
         self._running: set[subprocess.Popen] = set()
         self._stopped = False
 
-    # ---- one command -----------------------------------------------------------------------------------------------------------------------------
-
-    def command(self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False, patience: float = LEAST) -> bool:
-        """Run a command of bash from the root of the checkout; whether it ended well."""
-        environment = {**os.environ, **self.environment, **(self.labs[lab].environment if lab else {})}
+    def command(self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False,
+                timeout: float = TIMEOUT_SECONDS) -> bool:
+        """Run a bash command from the root of the checkout; whether it succeeded."""
+        environment = {**os.environ, **self.suite.environment, **(self.suite.labs[lab].environment if lab else {})}
         log.parent.mkdir(parents=True, exist_ok=True)
-        with open(log, "wb") as out:
+        with self._lock, open(log, "wb") as out:
+            if self._stopped:
+                return False
             process = subprocess.Popen([*machine.prefix(idle), "bash", "-euo", "pipefail", "-c", text], cwd=ROOT,
-                                       env=environment, stdin=subprocess.DEVNULL, stdout=out, stderr=subprocess.STDOUT, start_new_session=True)
-        with self._lock:
+                                       env=environment, stdin=subprocess.DEVNULL, stdout=out,
+                                       stderr=subprocess.STDOUT, start_new_session=True)
             self._running.add(process)
         try:
-            code = process.wait(patience)
+            code = process.wait(timeout)
         except subprocess.TimeoutExpired:
             machine.end(process)
             with open(log, "ab") as out:
-                out.write(f"\nerror: ended after {patience:.0f} s, several times what it usually takes\n".encode())
+                out.write(f"\nerror: stopped after {timeout:.0f} s\n".encode())
             code = 1
         with self._lock:
             self._running.discard(process)
         return code == 0
 
     def stop(self) -> None:
-        """End all that runs."""
-        self._stopped = True
-        for process in list(self._running):
+        """End all running commands."""
+        with self._lock:
+            self._stopped = True
+            running = list(self._running)
+        for process in running:
             machine.end(process)
 
-    # ---- labs ------------------------------------------------------------------------------------------------------------------------------------
-
-    def _mark(self, lab: str) -> pathlib.Path:
-        """A file that says that this lab was made to its end."""
-        return MARKS / self.labs[lab].environment["LAB"]
-
-    def ready(self, lab: str) -> bool:
-        """Have a lab up; one that is up already is taken."""
-        if lab not in self._ready:
-            mark = self._mark(lab)
-            self._ready[lab] = mark.exists() or self._make(lab)
-        return self._ready[lab]
-
-    def _make(self, lab: str) -> bool:
-        say(f"making the lab {self.labs[lab].environment['LAB']} ...")
-        made = self.command(self.labs[lab].make, LOGS / f"lab-{lab}.log", lab)
-        if made:
-            self.made(lab)
-        else:
-            say(f"the lab could not be made; the end of {LOGS / f'lab-{lab}.log'}:\n{tail(LOGS / f'lab-{lab}.log', 40)}")
-        return made
-
-    def made(self, lab: str) -> None:
-        """Remember that a lab is up."""
-        self._ready[lab] = True
-        self._mark(lab).parent.mkdir(parents=True, exist_ok=True)
-        self._mark(lab).touch()
-
-    def down(self, lab: str) -> None:
-        """Remove a lab without a trace."""
-        self._mark(lab).unlink(missing_ok=True)
-        self._ready.pop(lab, None)
-        self.command("lab/down", LOGS / f"down-{lab}.log", lab)
-
-    # ---- parts -----------------------------------------------------------------------------------------------------------------------------------
-
-    def part(self, part: Part) -> None:
-        """Run one part and note what came of it."""
-        if self._stopped:
-            return
-        usual = self.usual.get(part.name, 0)
-        # An idle one takes longer the more the others do, so one that begins late would be the last to end.
-        limit = self.limit / 2 if part.idle else self.limit
-        # What was never timed may be one of the long ones.
-        if self.limit and not part.core and self.spent() + (usual * self.slower() or self.limit / 4) > limit:
-            self._note(Result(part, LEFT, 0))
-            return
-        began, log = time.monotonic(), LOGS / f"{part.name}.log"
-        if part.lab and not part.bare and not part.makes and not self.ready(part.lab):
-            log.write_text("error: its lab could not be made\n", encoding="utf-8")
-            self._note(Result(part, FAILED, 0))
-            return
-        say(f"{part.name} ...")
-        good = self.command(part.run, log, part.lab, part.idle, max(IDLE if part.idle else LEAST, PATIENCE * usual))
-        if part.makes:
-            self._ready[part.lab] = good
-            if good:
-                self.made(part.lab)
-        if not self._stopped:
-            self._note(Result(part, PASSED if good else FAILED, round(time.monotonic() - began)))
-
-    def _note(self, result: Result) -> None:
-        with self._lock:
-            self.results.append(result)
-        log = LOGS / f"{result.part.name}.log"
-        say(f"{result.part.name}: {result.verdict}{f' after {result.seconds} s' if result.seconds else ''}")
-        if result.verdict == FAILED:
-            print(f"---- the end of {log.relative_to(ROOT)}\n{tail(log, 60)}\n----", flush=True)
-        elif result.verdict == PASSED:
-            self.passed(result)
-
     def spent(self) -> float:
-        """Seconds since the beginning."""
+        """Seconds since the run began."""
         return time.monotonic() - self.began
 
-    def slower(self) -> float:
-        """How many times slower than the record this run is, by the parts that are through."""
-        known = [(result.seconds, self.usual[result.part.name]) for result in self.results
-                 if result.verdict == PASSED and not result.part.idle and self.usual.get(result.part.name, 0) > 20]
+    def slowdown(self) -> float:
+        """How many times slower than the record this run has been so far."""
+        known = [(result.seconds, self.usual[name]) for name, result in list(self.results.items())
+                 if result.verdict == PASSED and not result.part.idle and self.usual.get(name, 0) > 20]
         return max(0.5, sum(now for now, _ in known) / sum(then for _, then in known)) if known else 1.0
 
-    def all(self, parts: list[Part]) -> None:
-        """Run them all."""
-        bare = {part.lab for part in parts if part.bare or part.makes}
-        for lab in sorted(bare - {""}):
-            say(f"removing what is there of the lab {self.labs[lab].environment['LAB']} ...")
-            self.down(lab)
-        idle = threading.Thread(target=self._one_after_the_other, args=([part for part in parts if part.idle],), daemon=True)
-        idle.start()
-        self._one_after_the_other([part for part in parts if not part.idle])
-        idle.join()
+    def _duration(self, part: Part | None) -> float:
+        """Expected seconds; a part that was never timed may be a long one."""
+        return self.usual[part.name] * self.slowdown() if part and part.name in self.usual else self.limit / 4
 
-    def _one_after_the_other(self, parts: list[Part]) -> None:
-        """Run parts; a lab that no later one needs goes, for an idle one takes a third of two processors."""
-        for number, part in enumerate(parts):
-            self.part(part)
-            if part.lab and not self.keep and part.lab not in {later.lab for later in parts[number + 1:]}:
-                self.down(part.lab)
+    def _fits(self, parts: list[Part]) -> bool:
+        """Whether these parts, and building the labs that they need, are expected to end within the budget."""
+        members = {member for part in parts for member in self.suite.group(part)}
+        makers = [part for part in self.suite.parts if part.makes]
+        seconds = sum(map(self._duration, members))
+        for lab in {part.lab for part in members if self.labs.needs_build(part)}:
+            # A lab without a part that times its build is estimated like the first one that has such a part.
+            own = [part for part in makers if part.lab == lab]
+            if not members.intersection(own):
+                seconds += self._duration(next(iter(own + makers), None))
+        return self.spent() + seconds <= self.limit
+
+    def _attempt(self, part: Part, deadline: float) -> Result:
+        """Prepare the lab of a part and run the part, until `deadline` seconds into the run at the latest."""
+        log = LOGS / f"{part.name}.log"
+
+        def build(text: str, lab: str) -> bool:
+            timeout = min(TIMEOUT_SECONDS, deadline - self.spent())
+            return self.command(text, log, lab, timeout=timeout)
+
+        if not part.idle and not self.labs.prepare(part, build, self._remove):
+            late = self.spent() >= deadline
+            return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
+        say(f"{part.name} ...")
+        began = self.spent()
+        timeout = max(IDLE_TIMEOUT_SECONDS if part.idle else TIMEOUT_SECONDS,
+                      TIMEOUT_FACTOR * self.usual.get(part.name, 0))
+        good = self.command(part.run, log, part.lab, part.idle, min(timeout, deadline - began))
+        seconds = round(self.spent() - began)
+        if not part.idle:
+            self.labs.finish(part, good)
+        hung = not part.idle and seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
+        if not good and self.spent() >= deadline and not hung:
+            return Result(part, SKIPPED, seconds, NO_TIME)
+        if good and ONLY_SKIPS.match(tail(log, 1)):
+            return Result(part, SKIPPED, seconds, ALL_TESTS_SKIPPED)
+        return Result(part, PASSED if good else FAILED, seconds)
+
+    def _remove(self, lab: str) -> None:
+        self.command("lab/down", LOGS / f"down-{lab}.log", lab)
+
+    def _note(self, result: Result) -> None:
+        name = result.part.name
+        with self._lock:
+            if self._stopped:
+                return
+            # A part may run again together with another one; that neither hides a failure nor undoes a pass.
+            earlier = self.results.get(name)
+            if earlier and (earlier.verdict == FAILED or result.verdict == SKIPPED):
+                return
+            self.results[name] = result
+            self.finished(result)
+        say(f"{name}: {result.verdict}" + (f", {result.reason}" if result.reason else f" after {result.seconds} s"))
+        if result.verdict == FAILED:
+            log = LOGS / f"{name}.log"
+            print(f"---- the end of {log.relative_to(ROOT)}\n{tail(log, 60)}\n----", flush=True)
+
+    def _stage(self, parts: list[Part], required: bool = False) -> None:
+        """Run parts in the suite's order, each with its group; unless they are required, only those that fit."""
+        deadline = math.inf if required else self.limit * DEADLINE_FACTOR
+        for part in self.suite.parts:
+            if part in parts and part.name not in self.results and (required or self._fits([part])):
+                for member in self.suite.group(part):
+                    if not self._stopped and self.spent() < deadline:
+                        self._note(self._attempt(member, deadline))
+
+    def _lane(self, plan: Plan) -> None:
+        self._stage(plan.required, required=True)
+        self._stage(plan.touched)
+        # Age decides which parts get the remaining time, but they run in the suite's order, which needs fewest labs.
+        waiting = plan.waiting
+        while True:
+            batch: list[Part] = []
+            for part in waiting:
+                if part.name not in self.results and self._fits([*batch, part]):
+                    batch.append(part)
+            if not batch:
+                return
+            self._stage(batch)
+            waiting = [part for part in waiting if part not in batch]
+
+    def all(self, plan: Plan) -> None:
+        """Run a plan. Parts for which there was no time have no result."""
+        idle = threading.Thread(target=self._lane, args=(plan.lane(idle=True),), daemon=True)
+        idle.start()
+        self._lane(plan.lane(idle=False))
+        self.labs.remove_others("", self._remove)
+        idle.join()
 
 
 def say(text: str) -> None:

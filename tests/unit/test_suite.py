@@ -1,20 +1,24 @@
 """The test suite itself: what has to run after a change, in which order, and what is recorded."""
 
-from __future__ import annotations
-
+import dataclasses
 import json
+import os
 import pathlib
+import re
+import shutil
 import subprocess
+import sys
 import time
 
 import pytest
+import yaml
 
-import tests.suite.__main__ as program
-from tests.suite import changes, parts, record, running
+from tests.suite import changes, parts, running
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SUITE = parts.read()
 FILES = changes.files(ROOT)
+PLUGINS = "collections/ansible_collections/mail/ha/plugins"
 
 
 def runs_after(name):
@@ -24,7 +28,8 @@ def runs_after(name):
 
 def test_every_pattern_means_a_file():
     """A path that has moved would leave its part green for ever."""
-    dead = {pattern for part in SUITE.parts for pattern in part.covers if not any(changes.matches(name, (pattern,)) for name in FILES)}
+    patterns = {pattern for part in SUITE.parts for pattern in part.covers + part.reads}.union(SUITE.common)
+    dead = {pattern for pattern in patterns if not any(changes.matches(name, (pattern,)) for name in FILES)}
     assert {pattern for pattern in dead if not pattern.startswith(("molecule/", "playbooks/group_vars/all/wiring/"))} == set()
 
 
@@ -47,197 +52,307 @@ def test_check_mode_is_tried_when_tasks_change():
     assert "again-check-mode" in runs_after("collections/ansible_collections/mail/ha/plugins/modules/mail_account.py")
 
 
-def test_what_nobody_covers_counts_for_all():
-    assert runs_after("playbooks/group_vars/all/wiring/cluster.yml") == {part.name for part in SUITE.parts}
-    assert runs_after("collections/ansible_collections/mail/ha/plugins/module_utils/topology.py") == {part.name for part in SUITE.parts}
-    assert runs_after("a/new/place") == {part.name for part in SUITE.parts}
+def test_every_tracked_file_is_assigned():
+    tracked = [name for name in changes.git(ROOT, "ls-files", "-z").split("\0") if name in FILES]
+    assert tracked
+    assert changes.unassigned(SUITE, tracked) == [], "add these to a part's `covers` or to an area in tests/parts.yml"
 
 
-def test_prose_is_read_by_linters_only_and_the_record_by_nobody():
-    assert runs_after("roles/haproxy/README.md") >= {"unit", "lint"}
-    assert runs_after("docs/measurements.md") == {"unit", "lint"}
-    assert changes.RECORD not in FILES, "the record says that parts are green; it must not change that"
+@pytest.mark.parametrize("name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/module_utils/topology.py",
+                                  "a/new/place"])
+def test_common_and_unassigned_files_count_for_all(name):
+    assert runs_after(name) == {part.name for part in SUITE.parts}
 
 
-def test_another_content_or_command_is_another_part():
+def test_documentation_invalidates_only_the_parts_that_read_it():
+    readers = {"docs/operations.md": {"operations-manual"}, "roles/upgrade/README.md": {"upgrade-goes-wrong"},
+               "roles/firewall_pair/README.md": {"firewalls-simulated"}}
+    for name in FILES:
+        if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):
+            sanity = {"sanity"} if name.startswith("collections/") else set()
+            assert runs_after(name) == {"lint", "unit"} | sanity | readers.get(name, set()), name
+    assert changes.RECORD not in FILES, "recording a pass must not invalidate it"
+
+
+def test_content_command_and_environment_are_in_the_checksum():
     part = SUITE.parts[0]
-    assert changes.fingerprint(SUITE, part, FILES) != changes.fingerprint(SUITE, part, {**FILES, "Makefile": "another"})
-    changed = parts.Part(**{**part.__dict__, "run": "true"})
-    assert changes.fingerprint(SUITE, part, FILES) != changes.fingerprint(SUITE, changed, FILES)
+    assert len({changes.fingerprint(SUITE, part, FILES),
+                changes.fingerprint(SUITE, part, {**FILES, "Makefile": "another"}),
+                changes.fingerprint(SUITE, dataclasses.replace(part, run="true"), FILES),
+                changes.fingerprint(dataclasses.replace(SUITE, environment={}), part, FILES)}) == 4
 
 
-TEXT = """
-labs: {cluster: {environment: {LAB: suite-test-%s}, make: echo made >>%s}}
-without_tests: ['*.md']
-environment: {}
-areas: {web: ['web/*']}
-parts:
-  quick: {run: echo quick >>%s, covers: [], reads: ['*'], core: true}
-  mail: {run: echo mail >>%s, covers: ['mail/*'], lab: cluster}
-  web: {run: echo web >>%s, covers: [web], lab: cluster}
-"""
+def test_parts_that_run_together_are_neighbours_on_one_lab():
+    for part in SUITE.parts:
+        group = SUITE.group(part)
+        first = SUITE.parts.index(group[0])
+        assert list(SUITE.parts[first:first + len(group)]) == group
+        assert {(member.lab, member.idle) for member in group} == {(part.lab, part.idle)}
 
 
-@pytest.fixture(name="checkout")
-def fixture_checkout(tmp_path, monkeypatch):
-    """A checkout with three parts, in which each part writes its name to a file; `run(*arguments)` gives (exit code, [name])."""
-    root, trace = tmp_path / "checkout", tmp_path / "trace"
-    for name in ("tests", "web", "mail", "lab"):
-        (root / name).mkdir(parents=True)
-    (root / "web/page").write_text("1")
-    (root / "mail/box").write_text("1")
-    (root / "tests/parts.yml").write_text(TEXT % (tmp_path.name, *[trace] * 4))
-    (root / ".gitignore").write_text("/.cache/\n")
-    down = root / "lab/down"
-    down.write_text("#!/bin/sh\n")
-    down.chmod(0o755)
+class Checkout:
+    """A repository with a copy of the suite, whose parts and labs only write their names to a file.
 
-    def git(*arguments):
-        subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=root, check=True, capture_output=True)
+    Each part covers the file src/NAME. The first part, `core`, is the core.
+    """
 
-    git("init", "--quiet")
-    git("add", "-A")
-    git("commit", "--quiet", "-m", "first")
-    monkeypatch.setattr(program, "ROOT", root)
-    monkeypatch.setattr(program, "RECORD", root / changes.RECORD)
-    monkeypatch.setattr(program, "LOGS", root / ".cache/test")
-    monkeypatch.setattr(program, "FOUND", root / ".cache/test/green.json")
-    monkeypatch.setattr(running, "ROOT", root)
-    monkeypatch.setattr(running, "LOGS", root / ".cache/test")
-    monkeypatch.setattr(running, "MARKS", tmp_path / "marks")
-    monkeypatch.setattr(program.parts, "read", lambda: parts.load((root / "tests/parts.yml").read_text(), []))
-    monkeypatch.setattr(program.machine, "speed", lambda: 1.0)
+    def __init__(self, base, **definitions):
+        self.base, self.root, self.trace = base, base / "checkout", base / "trace"
+        shutil.copytree(ROOT / "tests/suite", self.root / "tests/suite", ignore=shutil.ignore_patterns("__pycache__"))
+        definitions = {"core": {"core": True}, **definitions}
+        self.write("tests/parts.yml", yaml.safe_dump({
+            "labs": {name: {"environment": {"LAB": name}, "make": 'echo "+$LAB" >>"$TRACE"; test -z "${NO_LAB:-}"'}
+                     for name in ("cluster", "other")},
+            "documentation": ["*.md"], "without_tests": ["tests/*"], "common": ["shared"], "deployed": ["src/*"],
+            "environment": {}, "areas": {},
+            "parts": {name: {"covers": [f"src/{name}"], **fields,
+                             "run": f'echo {name} >>"$TRACE"; {fields.get("run", "")}'}
+                      for name, fields in definitions.items()}}, sort_keys=False))
+        for name in definitions:
+            self.write(f"src/{name}", "1")
+        self.write(".gitignore", "/.cache/\n__pycache__/\n")
+        self.write("roles/README.md", "")
+        self.write("lab/down", '#!/bin/sh\necho "-$LAB" >>"$TRACE"\n').chmod(0o755)
+        self.git("init", "--quiet")
+        self.commit()
 
-    def run(*arguments):
-        trace.write_text("")
-        monkeypatch.setattr("sys.argv", ["tests/run", *arguments])
-        return program.main(), trace.read_text().split()
+    def write(self, name, text):
+        path = self.root / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
 
-    run.root, run.git, run.trace = root, git, trace
-    return run
+    def git(self, *arguments):
+        subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=self.root,
+                       check=True, capture_output=True)
 
+    def commit(self):
+        self.git("add", "-A")
+        self.git("commit", "--quiet", "-m", "change")
 
-def test_the_record_makes_a_fresh_clone_leave_out_what_is_green(checkout, capsys):
-    assert checkout() == (0, ["quick", "made", "mail", "web"]), "in order, and the lab once"
-    assert not program.RECORD.exists(), "only --all writes it"
-    assert checkout("--all") == (0, [])
-    checkout.git("add", "-A")
-    checkout.git("commit", "--quiet", "-m", "record")
-    assert changes.since(checkout.root, "HEAD~1") == [], "the record is no reason to run anything"
-    program.FOUND.unlink()
-    assert checkout() == (0, ["quick"])
-    assert "web" in capsys.readouterr().out
-    (checkout.root / "web/page").write_text("2")
-    assert checkout() == (0, ["quick", "made", "web"])
-    assert "0 failed, 1 skipped" in capsys.readouterr().out
+    def record(self):
+        return json.loads((self.root / changes.RECORD).read_text())["parts"]
 
+    def amend_record(self, **fields_by_part):
+        entries = {name: {**entry, **fields_by_part.get(name, {})} for name, entry in self.record().items()}
+        self.write(changes.RECORD, json.dumps({"parts": entries}))
 
-def test_no_record_for_a_red_part_or_a_changed_tree(checkout, capsys):
-    file = checkout.root / "tests/parts.yml"
-    good = file.read_text()
-    file.write_text(good.replace("echo web >>", "false; echo web >>"))
-    checkout.git("commit", "--quiet", "-am", "red")
-    code, ran = checkout("--all")
-    assert code == 1 and "web" not in ran and not program.RECORD.exists()
-    assert "FAILED: web" in capsys.readouterr().out
-    file.write_text(good)
-    checkout.git("commit", "--quiet", "-am", "mended")
-    (checkout.root / "mail/box").write_text("2")
-    assert checkout("--all")[0] == 1 and not program.RECORD.exists(), "not committed"
-    checkout.git("commit", "--quiet", "-am", "changed")
-    assert checkout("--all")[0] == 0
-    assert set(record.read(program.RECORD)) == {"quick", "web", "mail"}
+    def run(self, *arguments, code=0, **environment):
+        """Run the suite and check its exit code; returns what ran, with +LAB for a build and -LAB for a removal."""
+        self.trace.write_text("")
+        program = ("import pathlib, sys; from tests.suite import labs, __main__ as program; "
+                   f"labs.MARKS = pathlib.Path({str(self.base / 'marks')!r}); sys.exit(program.main())")
+        done = subprocess.run([sys.executable, "-c", program, *arguments], cwd=self.root, check=False, text=True,
+                              env={"PATH": os.environ["PATH"], "TRACE": str(self.trace), **environment},
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.output = done.stdout
+        assert done.returncode == code and "Traceback" not in self.output, self.output
+        self.last_line = self.output.splitlines()[-1]
+        return " ".join(self.trace.read_text().split())
 
 
-def test_all_goes_on_where_it_was_interrupted(checkout, monkeypatch):
-    real = running.Run.command
-
-    def interrupted(self, text, *arguments, **keywords):
-        if "web" in text:
-            raise KeyboardInterrupt
-        return real(self, text, *arguments, **keywords)
-
-    monkeypatch.setattr(running.Run, "command", interrupted)
-    assert checkout("--all") == (130, ["quick", "made", "mail"])
-    assert set(record.read(program.RECORD)) == {"quick", "mail"}, "a fresh clone runs the rest"
-    monkeypatch.setattr(running.Run, "command", real)
-    assert checkout("--all") == (0, ["web"]), "and the lab is still up"
-    (checkout.root / "mail/box").write_text("2")
-    checkout.git("add", "-A")
-    checkout.git("commit", "--quiet", "-m", "changed")
-    monkeypatch.setattr(running.Run, "command", interrupted)
-    before = record.read(program.RECORD)["mail"]
-    checkout("--all")
-    (checkout.root / "web/page").write_text("2")
-    checkout.git("commit", "--quiet", "-am", "changed too")
-    assert checkout("--all")[0] == 130
-    after = record.read(program.RECORD)
-    assert set(after) == {"quick", "mail", "web"} and after["mail"] != before, "how long web takes is still known"
+ON_LAB = {"lab": "cluster"}
 
 
-def test_a_part_whose_files_change_while_it_runs_is_not_green(checkout, monkeypatch):
-    real = running.Run.command
-
-    def changing(self, text, *arguments, **keywords):
-        (checkout.root / "mail/box").write_text("changed meanwhile")
-        return real(self, text, *arguments, **keywords)
-
-    monkeypatch.setattr(running.Run, "command", changing)
-    checkout()
-    assert set(record.read(program.FOUND)) == {"web"}
+def passed_on(day, seconds=100):
+    return {"passed": f"2020-01-{day:02}T00:00:00Z", "seconds": seconds}
 
 
-def test_parts_by_name_take_the_lab_that_is_up(checkout, monkeypatch):
-    monkeypatch.setenv("LAB", f"mine-{checkout.root.parent.name}")
-    assert checkout("web") == (0, ["made", "web"])
-    assert checkout("web", "mail") == (0, ["mail", "web"])
-    assert checkout("wbe")[0] == 2
+def test_a_part_that_is_up_to_date_counts_as_skipped(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB, beside={"idle": True})
+    assert checkout.run().replace("beside", "").split() == ["core", "+cluster", "a", "b", "-cluster"]
+    assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
+    assert checkout.run() == "core"
+    assert checkout.last_line == "1 passed, 0 failed, 3 skipped"
+    assert checkout.run("--all") == ""
+    assert checkout.last_line == "0 passed, 0 failed, 4 skipped"
+    checkout.amend_record(b=passed_on(1))
+    assert checkout.run() == "core +cluster b -cluster", "an old pass is repeated"
 
 
-def test_no_part_begins_that_would_end_after_the_limit(checkout, monkeypatch, capsys):
-    monkeypatch.setenv("LIMIT", "50")
-    record.write(program.FOUND, {"web": record.Green("abc", 100, "old"), "quick": record.Green("abc", 100, "old")})
-    assert checkout() == (0, ["quick", "made", "mail"]), "the core runs whatever it takes"
-    assert "There was no time for 1 parts" in capsys.readouterr().out
-    # The first part takes its time, and nobody knows how long the others do.
-    program.FOUND.unlink()
-    monkeypatch.setattr(running.Run, "spent", lambda self: self.limit * 0.8)
-    assert checkout() == (0, ["quick"])
+def test_a_failure_keeps_the_other_passes_and_cancels_its_own(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": 'test -z "${BREAK:-}"'}, b={})
+    assert checkout.run("--all", code=1, BREAK="1") == "core a b"
+    assert checkout.last_line == "2 passed, 1 failed, 0 skipped" and "FAILED: a" in checkout.output
+    assert checkout.run("--all") == "a"
+    checkout.run("a", code=1, BREAK="1")
+    assert checkout.run() == "core a"
+    assert checkout.run() == "core"
 
 
-def test_a_part_that_has_to_run_takes_the_place_of_one_in_the_core(checkout, monkeypatch):
-    file = checkout.root / "tests/parts.yml"
-    file.write_text(file.read_text().replace("lab: cluster}\n  web: ", "lab: cluster, core: true, instead: [web]}\n  web: "))
-    checkout.git("commit", "--quiet", "-am", "two in the core")
-    assert checkout() == (0, ["quick", "made", "mail", "web"]), "not green yet"
-    assert checkout() == (0, ["quick", "made", "mail"])
-    (checkout.root / "web/page").write_text("2")
-    checkout.git("commit", "--quiet", "-am", "another page")
-    monkeypatch.setenv("LIMIT", "1")
-    record.write(program.FOUND, {**record.read(program.FOUND), "web": record.Green("abc", 100, "old")})
-    assert checkout() == (0, ["quick", "made", "web"]), "in the core now, so it runs whatever it takes"
+@pytest.mark.parametrize("signal, code", [("KILL", -9), ("TERM", 130)])
+def test_a_kill_keeps_the_passes_so_far(tmp_path, signal, code):
+    checkout = Checkout(tmp_path, a={}, b={"run": f'test -z "${{KILL:-}}" || {{ kill -{signal} $PPID; sleep 2; }}'})
+    checkout.run("--all", code=code, KILL="1")
+    assert signal == "KILL" or checkout.last_line == "2 passed, 0 failed, 1 skipped"
+    assert set(checkout.record()) == {"core", "a"}
+    assert checkout.run("--all") == "b"
 
 
-def test_a_part_that_hangs_is_ended_with_all_it_started(checkout, tmp_path):
-    run = running.Run({}, {}, {})
+def test_a_part_whose_tests_all_skip_has_not_passed(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "echo '2 skipped, 1 deselected in 0.1s'"},
+                        b={"run": "echo '1 passed, 2 skipped in 0.1s'"})
+    checkout.run()
+    assert checkout.last_line == "2 passed, 0 failed, 1 skipped"
+    assert set(checkout.record()) == {"core", "b"}
+    checkout.run("a", code=1)
+
+
+def test_a_pass_holds_for_the_files_that_it_began_with(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "echo 2 >src/a"}, b={})
+    checkout.write("src/b", "not committed")
+    checkout.run()
+    assert checkout.record()["b"]["uncommitted"] and "uncommitted" not in checkout.record()["core"]
+    checkout.commit()
+    assert checkout.run("--all") == "a"
+
+
+@pytest.fixture(name="aged")
+def fixture_aged(tmp_path):
+    """All parts are outdated and take 100 s. The last commit touches c and d; of the others b has waited longest."""
+    checkout = Checkout(tmp_path, a={}, b={}, c={}, d={}, e={"core": True})
+    checkout.run()
+    checkout.amend_record(a=passed_on(2), b=passed_on(1), c=passed_on(4), d=passed_on(3))
+    checkout.commit()
+    for name in ("shared", "src/c", "src/d"):
+        checkout.write(name, "2")
+    checkout.commit()
+    return checkout
+
+
+def test_core_then_touched_then_oldest(aged):
+    assert aged.run(LIMIT="90") == "core e"
+    assert aged.last_line == "2 passed, 0 failed, 4 skipped"
+    assert aged.run(LIMIT="140") == "core e c d a b", "the first two were quick, so both others fit"
+
+
+@pytest.mark.parametrize("depth, expected", [("1", "core e b"), ("9", "core e c d")])
+def test_a_fresh_clone_finds_the_change_unless_it_is_shallow(aged, depth, expected):
+    aged.git("clone", "--quiet", "--depth", depth, aged.root.as_uri(), "../clone")
+    aged.root = aged.base / "clone"
+    assert aged.run(LIMIT="140").startswith(expected)
+
+
+def test_base_says_where_the_change_begins(aged):
+    assert aged.run(LIMIT="140", BASE="HEAD").startswith("core e b")
+
+
+def test_a_part_that_never_passed_has_waited_longest(tmp_path):
+    checkout = Checkout(tmp_path, a={}, b={})
+    checkout.run("a")
+    checkout.amend_record(a=passed_on(1, seconds=900))
+    assert checkout.run(LIMIT="1000") == "core b a"
+
+
+def test_the_estimate_includes_building_the_lab(tmp_path):
+    checkout = Checkout(tmp_path, make={**ON_LAB, "makes": True}, a=ON_LAB)
+    checkout.run()
+    checkout.amend_record(make={"seconds": 300}, a=passed_on(1, seconds=100))
+    assert checkout.run(LIMIT="350") == "core"
+    assert checkout.run(LIMIT="450") == "core +cluster a -cluster"
+
+
+def test_a_part_that_overruns_the_budget_is_stopped_and_skipped(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "sleep 60"})
+    assert checkout.run(LIMIT="8") == "core a"
+    assert checkout.last_line == "1 passed, 0 failed, 1 skipped"
+    assert "a" not in checkout.record()
+
+
+def test_a_part_that_is_due_takes_the_place_of_one_in_the_core(tmp_path):
+    checkout = Checkout(tmp_path, a={"core": True, "instead": ["b"]}, b={})
+    assert checkout.run() == "core a b"
+    assert checkout.run() == "core a"
+    checkout.write("src/b", "2")
+    assert checkout.run(LIMIT="0") == "core b"
+
+
+def test_parts_that_belong_together_run_together_or_not_at_all(tmp_path):
+    checkout = Checkout(tmp_path, enter={"together": ["leave"]}, leave={"together": ["enter"]})
+    assert checkout.run("leave") == checkout.run("enter") == "enter leave"
+    checkout.amend_record(enter={"seconds": 60}, leave={"seconds": 60})
+    checkout.write("src/leave", "2")
+    assert checkout.run(LIMIT="100") == "core"
+    assert checkout.run(LIMIT="200") == "core enter leave"
+
+
+def test_a_half_built_lab_is_finished_by_the_part_that_makes_it(tmp_path):
+    checkout = Checkout(tmp_path, half={**ON_LAB, "bare": True, "together": ["make"]},
+                        make={**ON_LAB, "makes": True, "core": True}, a=ON_LAB)
+    assert checkout.run() == "core -cluster make -cluster half make a -cluster"
+    assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
+
+
+def test_an_altered_lab_is_rebuilt_for_earlier_parts_only(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB, upgrade={**ON_LAB, "alters": True}, b=ON_LAB, c={"lab": "other"})
+    checkout.write("src/upgrade", "2")
+    assert checkout.run() == "core +cluster upgrade -cluster +cluster a b -cluster +other c -other"
+    checkout.write("shared", "2")
+    assert checkout.run("--all") == "core +cluster a upgrade b -cluster +other c -other"
+
+
+def test_a_lab_that_cannot_be_built_fails_its_parts(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB)
+    assert checkout.run(code=1, NO_LAB="1") == "core +cluster -cluster"
+    assert checkout.last_line == "1 passed, 2 failed, 0 skipped"
+    assert set(checkout.record()) == {"core"}
+
+
+def test_named_parts_borrow_the_users_lab_and_are_recorded(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB, b={**ON_LAB, "alters": True}, gone={**ON_LAB, "removes": True})
+    (tmp_path / "marks").mkdir()
+    (tmp_path / "marks/mine").touch()
+    assert checkout.run("b", LAB="mine") == "b"
+    assert checkout.run("a", LAB="mine", LAYOUT="split") == "a"
+    assert set(checkout.record()) == {"b"}, "a pass on another layout is another test"
+    checkout.write("src/a", "2")
+    assert checkout.run("a", LAB="mine") == "+mine a", "the nodes had the old file"
+    assert checkout.run("a", LAB="mine") == "a"
+    assert set(checkout.record()) == {"a", "b"}
+    assert checkout.run("gone", LAB="mine") == "+cluster gone"
+
+
+def test_the_list_says_when_each_part_passed(tmp_path):
+    checkout = Checkout(tmp_path, a={}, b={}, c={})
+    checkout.run("core", "a", "b")
+    checkout.amend_record(a={"commit": "4985bf8", "passed": ""}, b=passed_on(2))
+    checkout.write("shared", "2")
+    checkout.run("core")
+    assert checkout.run("--list") == ""
+    for line in (r"core .* up to date", r"a .* undated at 4985bf8 .* recorded commit 4985bf8 is not in this repository",
+                 r"b .* 2020-01-02 00:00 at \w+ .* shared changed", r"c .* never passed"):
+        assert re.search(f"(?m)^{line}$", checkout.output), checkout.output
+    assert checkout.last_line == "4 parts: 1 up to date, 2 outdated or failed, 1 never passed"
+
+
+def test_a_part_that_hangs_is_ended_with_all_it_started(tmp_path):
     log, began = tmp_path / "log", time.monotonic()
-    assert not run.command("sleep 71 & sleep 72", log, patience=0.5)
-    assert time.monotonic() - began < 20 and "ended after" in log.read_text()
+    assert not running.Run(SUITE, {}).command("sleep 71 & sleep 72", log, timeout=0.5)
+    assert time.monotonic() - began < 20 and "stopped after" in log.read_text()
     assert subprocess.run(["pgrep", "-f", "^sleep 7[12]$"], check=False).returncode == 1
 
 
-@pytest.mark.parametrize("old, new, words", [
-    ("covers: [web]", "covers: [wep]", "covers wep, which is no role, no area and no path"),
-    ("[web], lab: cluster", "[web], lab: moon", "wants the lab moon, expected one of cluster"),
-    ("core: true", "core: true, instead: [wbe]", "may give way to wbe, which is no part"),
-    ("core: true", "coer: true", "has coer, which is no field of a part"),
-    ("parts:\n", "parts: x: y\n", "tests/parts.yml:"),
+@pytest.mark.parametrize("fields, message", [
+    ({"covers": ["wep"]}, "covers wep, which is no role, no area and no path"),
+    ({"lab": "moon"}, "wants the lab moon, expected one of cluster"),
+    ({"instead": ["wbe"]}, "may give way to wbe, which is no part"),
+    ({"together": ["wbe"]}, "runs together with wbe, which is no part"),
+    ({"coer": True}, "has coer, which is no field of a part"),
 ])
-def test_mistakes_in_the_list_of_parts_are_named(checkout, capsys, old, new, words):
-    file = checkout.root / "tests/parts.yml"
-    file.write_text(file.read_text().replace(old, new))
-    assert checkout()[0] == 2
-    assert words in capsys.readouterr().err
+def test_mistakes_in_the_list_of_parts_are_named(tmp_path, fields, message):
+    checkout = Checkout(tmp_path, a=fields)
+    assert checkout.run(code=2) == "" and message in checkout.output
+
+
+def test_bad_arguments_and_damaged_files_are_refused(tmp_path):
+    checkout = Checkout(tmp_path)
+    assert checkout.run("wbe", code=2) == "" and "There is no part wbe" in checkout.output
+    assert checkout.run(code=2, LIMIT="1h") == "" and "expected whole seconds" in checkout.output
+    assert checkout.run(code=2, BASE="nowhere") == "" and "expected a commit" in checkout.output
+    checkout.write(changes.RECORD, "<<<<<<< HEAD")
+    assert checkout.run(code=2) == "" and "tests/record.json is damaged" in checkout.output
+    checkout.write("tests/parts.yml", "parts: x: y")
+    assert checkout.run(code=2) == "" and "tests/parts.yml:" in checkout.output
 
 
 @pytest.mark.parametrize("command", ['ps -p "$speaker"\n' * 40, ["python3", "-c", 'print(["a"][0])\n' * 40]], ids=["shell", "argv"])

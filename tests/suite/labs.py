@@ -1,0 +1,121 @@
+"""Give each part a lab in the state that it expects, whatever ran before it."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+from collections.abc import Callable
+
+from . import changes
+from .parts import ROOT, Part, Suite
+
+# One file for each complete lab, also written by lab/make-lab. Its time is that of the last converge, and its content
+# the name of the part that has altered the lab, if any.
+MARKS = pathlib.Path("/run/ha-mail-labs")
+
+
+class Labs:
+    """The labs of one run.
+
+    :param keep: leave labs up that are no longer needed
+    :param say: prints a line of progress
+    """
+
+    def __init__(self, suite: Suite, keep: bool, say: Callable[[str], None]) -> None:
+        self.suite, self.keep, self.say = suite, keep, say
+        self._used: set[str] = set()
+        self._broken: set[str] = set()
+        self._left_by_bare_part = ""
+
+    def _name(self, lab: str) -> str:
+        return self.suite.labs[lab].environment["LAB"]
+
+    def _mark(self, lab: str) -> pathlib.Path:
+        return MARKS / self._name(lab)
+
+    def _mark_converged(self, lab: str) -> None:
+        MARKS.mkdir(parents=True, exist_ok=True)
+        self._mark(lab).touch()
+
+    def _is_altered_for(self, part: Part) -> bool:
+        """Whether the lab was altered by this part, or by one that follows it in the suite."""
+        if self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
+            return False
+        later = self.suite.parts[self.suite.parts.index(part):]
+        return self._mark(part.lab).read_text(encoding="utf-8") in {other.name for other in later}
+
+    def _newer_file(self, part: Part) -> str:
+        """A deployed file that the part depends on and that has changed since the lab was converged, if any."""
+        converged = self._mark(part.lab).stat().st_mtime
+        deployed = [name for name in changes.files(ROOT) if changes.matches(name, self.suite.deployed)]
+        return next((name for name in changes.relevant(self.suite, part, deployed)
+                     if (ROOT / name).lstat().st_mtime > converged), "")
+
+    def needs_build(self, part: Part) -> bool:
+        """Whether a lab has to be built before this part can start."""
+        if not part.lab or part.bare or part.makes:
+            return False
+        return not self._mark(part.lab).exists() or self._is_altered_for(part)
+
+    def _remove(self, lab: str, remove: Callable[[str], None]) -> None:
+        self.say(f"removing the lab {self._name(lab)} ...")
+        self._mark(lab).unlink(missing_ok=True)
+        remove(lab)
+        self._used.discard(lab)
+
+    def remove_others(self, needed: str, remove: Callable[[str], None]) -> None:
+        """Remove the other labs that this run has used, because an unused one takes a third of two CPUs."""
+        if not self.keep:
+            for lab in sorted(self._used - {needed}):
+                self._remove(lab, remove)
+
+    def prepare(self, part: Part, build: Callable[[str, str], bool], remove: Callable[[str], None]) -> bool:
+        """Get the lab of a part ready; whether that worked.
+
+        :param build: runs a command in the environment of a lab, and returns whether it succeeded
+        :param remove: removes a lab
+        """
+        lab = part.lab
+        needs_whole_machine = not self.suite.labs[lab].small if lab else part.bare
+        if needs_whole_machine:
+            self.remove_others(lab, remove)
+        if not lab:
+            return True
+        if part.bare or (part.makes and self._left_by_bare_part != lab) or self._is_altered_for(part):
+            self._remove(lab, remove)
+        self._used.add(lab)
+        if part.bare or part.makes:
+            return True
+        if lab in self._broken:
+            # Through `build`, so that the part's log gives the cause in place of the output of an earlier run.
+            return build("echo 'error: the lab could not be built earlier in this run'; false", lab)
+        if not self._converge(part, build):
+            self._broken.add(lab)
+            return False
+        if part.alters:
+            # Before the part starts, because it may be killed.
+            converged = self._mark(lab).stat().st_mtime_ns
+            self._mark(lab).write_text(part.name, encoding="utf-8")
+            os.utime(self._mark(lab), ns=(converged, converged))
+        return True
+
+    def _converge(self, part: Part, build: Callable[[str, str], bool]) -> bool:
+        if not self._mark(part.lab).exists():
+            self.say(f"building the lab {self._name(part.lab)} ...")
+        elif newer := self._newer_file(part):
+            self.say(f"converging the lab {self._name(part.lab)}, which is older than {newer} ...")
+        else:
+            return True
+        if not build(self.suite.labs[part.lab].make, part.lab):
+            return False
+        self._mark_converged(part.lab)
+        return True
+
+    def finish(self, part: Part, good: bool) -> None:
+        """Note what a part has done to its lab."""
+        self._left_by_bare_part = part.lab if part.bare else ""
+        if part.makes and good:
+            self._broken.discard(part.lab)
+            self._mark_converged(part.lab)
+        elif part.makes:
+            self._broken.add(part.lab)
