@@ -30,8 +30,13 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # The site's variables, as the hosts see them.
     __check_redundancy_node: "{{ hostvars[(groups['mailservers'] | default([]) + groups['all'])[0]] }}"
+    # A public address has one holder.
+    __check_redundancy_public: >-
+      {{ dict(__check_redundancy_balancers | map(attribute='public_address') | zip(__check_redundancy_balancers | map(attribute='name') | batch(1)))
+         | dict2items(key_name='name', value_name='holders') }}
+    __check_redundancy_balancers: "{{ __overlay_members | selectattr('name', 'in', groups['loadbalancers'] | default([])) }}"
     __check_redundancy_facts:
-      vips: "{{ __check_redundancy_node.mail_service_vips | mail.ha.vip_holders(groups['loadbalancers'] | default([])) }}"
+      vips: "{{ __vips + __check_redundancy_public }}"
       seats: "{{ __seats }}"
       store: {engine: "{{ 'replicated' if __replicated and not __moving else __check_redundancy_node.mail_store_engine | default('glusterfs') }}"}
       accepting: "{{ 2 if __queue_uncopied | string in ['0', '0.0'] else 1 }}"

@@ -20,3 +20,14 @@
     - name: Set up name service and the foreign mail exchanger
       ansible.builtin.include_tasks: ../lab/tasks/outside.yml
       when: inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
+
+- name: 3. The hoster's router, and machines as a hoster delivers them
+  hosts: all:!firewalls
+  gather_facts: false
+  vars_files: [../lab/vars.yml]
+  tasks:
+    - name: Set up the router or the machine
+      ansible.builtin.include_tasks: ../lab/tasks/{{ 'stock' if lab_stock is defined else 'router' }}.yml
+      when:
+        - lab_stock is defined or lab_drops_vrrp | default(false)
+        - inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')

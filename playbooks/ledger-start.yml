@@ -79,7 +79,7 @@
         __ledger_open: "{{ __services | selectattr('from', 'equalto', ['any']) }}"
         __ledger_site:
           name: "{{ __ledger_name }}"
-          vips: "{{ (mail_service_vips | map(attribute='address') | list) + (mail_service_vips | map(attribute='address6', default='') | select | list) }}"
+          vips: "{{ __client_addresses + (mail_service_vips | map(attribute='address6', default='') | select | list) }}"
           service_name: "{{ mail_service_name }}"
           ca_file: "{{ none if mail_service_certificate_file | default('') else __ledger_dir ~ '/ca.crt' }}"
           services: >-

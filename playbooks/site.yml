@@ -35,11 +35,21 @@
         name: validate_inventory
         tasks_from: host
       tags: [always]
+
+    - name: Refuse to cut off a former load balancer that still holds an address
+      ansible.builtin.include_role:
+        name: haproxy
+        tasks_from: may_leave
+      vars:
+        __haproxy_moving: "{{ __vips | map(attribute='address') | list }}"
+      when: __is_mailserver and not __is_loadbalancer
+      tags: [always]
   roles:
     - {role: base, tags: [base]}
     - {role: certificates, tags: [certificates]}
     - {role: resolver, tags: [resolver], when: "mail_nameservers | default([]) | length > 0"}
     - {role: host_firewall, tags: [host_firewall]}
+    - {role: overlay, tags: [overlay], when: __overlay}
 
 - name: 2. etcd, the database and the directory
   hosts: databases
@@ -93,6 +103,23 @@
   hosts: loadbalancers:mailservers
   roles:
     - {role: keepalived, tags: [keepalived]}
+    - {role: floating_address, tags: [floating_address], when: __is_loadbalancer and __floating | length > 0}
+  tasks:
+    - name: Remove the daemon of floating addresses where there are none any more
+      ansible.builtin.include_role:
+        name: floating_address
+        tasks_from: remove
+        apply: {tags: [floating_address]}
+      when: __overlay and not (__is_loadbalancer and __floating | length > 0)
+      tags: [floating_address]
+
+    - name: Stop HAProxy on a mail server that is no longer a load balancer
+      ansible.builtin.include_role:
+        name: haproxy
+        tasks_from: remove
+        apply: {tags: [haproxy]}
+      when: not __is_loadbalancer
+      tags: [haproxy]
 
 - name: Finish the conversion of mailservers
   hosts: mailservers

@@ -36,7 +36,7 @@
       no_log: true
       vars:
         __test_service_site:
-          vips: "{{ mail_service_vips | map(attribute='address') }}"
+          vips: "{{ __client_addresses }}"
           service_name: "{{ mail_service_name }}"
           foreign_domain: "{{ lab_foreign_domain }}"
           size_limit: "{{ postfix_message_size_limit | default(52428800) }}"

@@ -9,7 +9,7 @@
     __lab_given: >-
       {{ [__lab_host.ansible_host, __lab_host.mail_address | default(''), __lab_host.mail_address6 | default(''),
           __lab_host.lab_dmz_address | default(''), __lab_host.lab_dmz_address6 | default(''), __lab_host.lab_wan_address | default(''),
-          __lab_host.lab_wan_address6 | default('')]
+          __lab_host.lab_wan_address6 | default(''), __lab_host.mail_public_address | default('')]
          + (__lab_host.mail_firewall_addresses | default({})).values() | list + __lab_host.lab_addresses | default([]) }}
     # A hardware address of its own for each address, which stays when the node is started anew, as that of a machine does.
     __lab_attached: |
@@ -44,4 +44,4 @@
       - [--volume, "{{ ansible_ssh_private_key_file }}.pub:/root/.ssh/authorized_keys:ro"]
       - "{{ ['--volume', lab_store ~ ':' ~ __lab_host.lab_store_mount] if __lab_host.lab_store_mount is defined else [] }}"
       - "{{ ['--volume', lab_processors_group ~ '/' ~ __lab_node ~ ':/mnt/processors'] if lab_shares else [] }}"
-      - ["{{ __lab_image.stdout_lines | last }}", /sbin/init]
+      - ["{{ (__lab_stock_image if __lab_host.lab_stock is defined else __lab_image).stdout_lines | last }}", /sbin/init]

@@ -33,6 +33,12 @@
   register: __lab_image
   changed_when: "'Building' in __lab_image.stderr"
 
+- name: Build the image of stock nodes (some minutes where it is not there yet)
+  ansible.builtin.command: "{{ playbook_dir }}/../lab/build-image stock"
+  register: __lab_stock_image
+  changed_when: "'Building' in __lab_stock_image.stderr"
+  when: __lab_wanted | map('extract', hostvars) | selectattr('lab_stock', 'defined') | list | length > 0
+
 # Every systemd takes a handful of the kernel's 128 for each user: enough for two labs, and a third would have nodes that die at once.
 - name: Read how many inotify instances this machine allows
   ansible.builtin.slurp:

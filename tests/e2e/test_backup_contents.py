@@ -225,6 +225,28 @@ print(json.dumps([problems, after_the_lock, len(before), interrupted, run.everyt
     assert "The archive at dead" in problem and rest == [[], 2, ["ZeroDivisionError: division by zero"], [], True]
 
 
+def test_a_copy_that_runs_out_of_time_is_finished_by_the_next_run(user, alone):
+    user.append("INBOX", ["one"])
+    problems, copied, *rest = alone("""
+import subprocess
+from ha_mail_backup import remotes
+far = settings.Place("far", f"{ours.folder}/far")
+ours = dataclasses.replace(ours, places=(far,))
+assert run.everything(ours) == []
+with open(f"{ours.present}/large", "wb") as file:
+    file.write(os.urandom(8_000_000))
+time_left, remotes.seconds_until_next_run = remotes.seconds_until_next_run, lambda _settings: 10
+problems = run.everything(dataclasses.replace(ours, rate=100))
+copied, remotes.seconds_until_next_run = len(archive.times(ours, far)), time_left
+again = run.everything(ours)
+check = subprocess.run(["restic", "-q", "--no-cache", "-r", far.repository, "-p", archive.KEY, "check", "--read-data"],
+                       capture_output=True)
+print(json.dumps([problems, copied, again, len(archive.times(ours, far)), check.returncode]))
+""")
+    assert copied == 1 and "The next run goes on from there" in problems[0]
+    assert rest == [[], 3, 0]
+
+
 def test_a_bad_mailbox_and_an_unserved_seat_cost_seconds_and_are_named(new_account):
     bad, unserved = new_account("seat02"), new_account(SEAT)
     bad.append("INBOX", ["one"])

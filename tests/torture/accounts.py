@@ -78,8 +78,8 @@ class Accounts:
         mailserver = lab.mailservers[0]
         name = mailserver.run("doveconf", "-h", "hostname").strip()
         vips = sorted({line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()})
-        interface = mailserver.run("ip", "-4", "-brief", "address", "show", "dmz0").split()[2]
-        network = ipaddress.ip_interface(interface).network
+        interface = mailserver.run("ip", "-4", "-brief", "address", "show", "eth0").split()[2]
+        network = ipaddress.ip_interface(interface).network.supernet(new_prefix=16)
         if not all(ipaddress.ip_address(vip) in network for vip in vips):
             raise LabError(f"{name} resolves to {vips} on `outside`, expected addresses in the lab's network {network}")
         self.service = {"name": name, "vips": vips, "ca": mailserver.run("cat", "/etc/ha-mail/tls/ca.crt")}

@@ -16,7 +16,7 @@ def heal_everything(lab: Lab) -> None:
             disks.thaw(node)
             # A power cut that was interrupted leaves file systems that are shut down, or interfaces that are down.
             if "shutdown" in node.run("findmnt", "-no", "OPTIONS", "/srv/mail", check=False) or node.failure_of(
-                    "sh", "-c", "ls /srv/mail/ && grep -qx up /sys/class/net/dmz0/operstate"):
+                    "sh", "-c", "ls /srv/mail/ && ! ip -brief link show type veth | grep DOWN"):
                 node.kill()
         if is_mailserver and not node.pid:
             disks.check(node)

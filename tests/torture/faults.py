@@ -63,10 +63,11 @@ class PacketFilter(Injector):
     """Frames are dropped on the service network, ARP included. Each kind has a table of its own."""
 
     def drop(self, node: Node, match: str, hooks: tuple[str, ...] = ("ingress",)) -> None:
-        """Drop what matches, if the node is on."""
-        chains = "".join(f"chain {hook}_filter {{ type filter hook {hook} device dmz0 priority -400; {match} drop; }}\n"
-                         for hook in hooks)
+        """Drop what matches, if the node is on. Without a match, its public interface is cut too."""
         if node.pid:
+            devices = node.interface if match else ", ".join(node.links())
+            chains = "".join(f"chain {hook}_filter {{ type filter hook {hook} devices = {{ {devices} }} priority -400; "
+                             f"{match} drop; }}\n" for hook in hooks)
             node.run("nft", "-f", "-", stdin=f"table netdev torture-{self.fault.kind} {{\n{chains}}}\n")
 
     def heal(self) -> None:
@@ -85,7 +86,7 @@ class LinkCut(PacketFilter):
 
     def prepare(self) -> None:
         self.peer = self.rng.choice([node for node in self.lab.mailservers if node is not self.node])
-        self.mac = {node.name: node.run("cat", "/sys/class/net/dmz0/address").strip()
+        self.mac = {node.name: node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
                     for node in (self.node, self.peer)}
         self.details["text"] = f"to {self.peer.name}"
 

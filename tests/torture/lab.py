@@ -1,6 +1,7 @@
 """The nodes of a running lab, as seen from the control host (inside lab/enter)."""
 
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
@@ -65,6 +66,16 @@ class Node:
         self.cgroup = pathlib.Path("/sys/fs/cgroup" + facts["State"].get("CgroupPath", "/none"))
         self.layer = pathlib.Path(facts["GraphDriver"]["Data"]["UpperDir"])
 
+    @functools.cached_property
+    def interface(self) -> str:
+        """The interface of the service network."""
+        return "hamail0" if (self.layer / "etc/ha-mail/overlay").exists() else "dmz0"
+
+    def links(self) -> list[str]:
+        """All interfaces that lead to other machines, except the one of the management network."""
+        return [link["ifname"] for link in json.loads(self.run("ip", "-json", "link", "show", "type", "veth"))
+                if link["ifname"] != "eth0"]
+
     def enter(self) -> list[str]:
         """What precedes a command that is to run on this node."""
         if not self.pid:
@@ -105,7 +116,7 @@ class Node:
 
     def kill(self) -> None:
         """End the node without a closing packet."""
-        self.run("sh", "-c", "ip link set dmz0 down; ip link set eth0 down")
+        self.run("sh", "-c", "; ".join(f"ip link set {link} down" for link in [*self.links(), "eth0"]))
         run("podman", "kill", "--signal", "KILL", self.container)
         self.pid = 0
         run("podman", "wait", self.container)

@@ -40,6 +40,9 @@ mail_cluster_ports:
   patroni: 8008
   etcd_client: 2379
   etcd_peer: 2380
+  # between machines without a common network (UDP): WireGuard at their public addresses, and VXLAN inside it
+  wireguard: 51820
+  vxlan: 4789
   # GlusterFS: management, and the range that bricks take their ports from
   gluster: 24007
   gluster_bricks: 49152-49251
@@ -52,12 +55,17 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 # from/to: inventory groups, or `any` (the Internet), `admin` (mail_admin_networks). `protocol` is tcp by default. Two keys are only for the
 # firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and `limit` limits new connections of
 # one source.
-mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups }}"
+mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
+  + (__flows_of_the_overlay if __overlay else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
 __flows_of_backups: >-
   {{ [{'name': 'copies of backups', 'from': ['backups'], 'to': ['any'], 'ports': [22, 443]}] if __backup_site.places | default([]) else [] }}
+# WireGuard answers only peers with a known key. VXLAN comes from the ends of its tunnels (role overlay).
+__flows_of_the_overlay:
+  - {name: wireguard, from: [any], to: [all], protocol: udp, ports: ["{{ mail_ports.wireguard }}"]}
+  - {name: vxlan, from: [169.254.64.0/24], to: [all], protocol: udp, ports: ["{{ mail_ports.vxlan }}"]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],

@@ -11,6 +11,7 @@ __settable:
   directory_writer_password: all
   dovecot_backup_password: all
   dovecot_guard_secret: mailservers
+  overlay_secret: all
   postgresql_patroni_api_password: databases
   postgresql_replication_password: databases
   postgresql_rewind_password: databases

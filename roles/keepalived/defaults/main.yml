@@ -2,6 +2,7 @@ keepalived_packages:
   - keepalived
 keepalived_address6: ''
 keepalived_interface: ''
+keepalived_planned_interface: ''
 keepalived_startup_delay: 1
 keepalived_garp_repeat: 3
 keepalived_garp_delay: 1

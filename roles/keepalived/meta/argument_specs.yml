@@ -22,6 +22,10 @@ argument_specs:
         type: str
         default: ''
         description: Interface of the VIPs. If empty, the interface with keepalived_address, which is found from the facts.
+      keepalived_planned_interface:
+        type: str
+        default: ''
+        description: The interface that gets keepalived_address earlier in the same run, so that the facts do not have it yet.
       keepalived_instances:
         type: list
         elements: dict
@@ -48,6 +52,14 @@ argument_specs:
             elements: str
             required: true
             description: Names of the hosts that may hold it, the preferred one first.
+          checks:
+            type: list
+            elements: str
+            choices: [haproxy, dovecot, mail_store]
+            description: Those of keepalived_checks that count for this address. All of them by default.
+          group_size:
+            type: int
+            description: Number of hosts among which addresses of this kind move; it sets the priority steps. All peers by default.
           prefers:
             type: str
             description: Not used by this role, which uses holders.

@@ -64,6 +64,38 @@ argument_specs:
         description: >-
           Absolute path of the directory on the control node for generated secrets: passwords, keys and the internal certificate
           authority. They are generated only once. Keep it out of version control, or encrypt it with ansible-vault.
+      mail_secrets_encrypted:
+        type: bool
+        default: false
+        description: Whether new secrets are written encrypted with the vault password of the run, which every run then needs.
+      mail_overlay_network:
+        type: str
+        description: >-
+          For machines without a common network, as at a hoster: a private IPv4 /24 that role overlay builds between their
+          mail_public_address. Every mail_address and the seats are in it. By default the machines' own network is used.
+      mail_floating_addresses:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Public addresses that the hoster routes to one machine at a time, moved by mail_floating_commands. At most ten; needs
+          mail_overlay_network.
+      mail_floating_commands:
+        type: dict
+        description: Two shell commands that ask and instruct the hoster; roles/floating_address/README.md has examples.
+        options:
+          who_has:
+            type: str
+            required: true
+            description: Prints the mail_hoster_id of the machine to which $ADDRESS is routed, or nothing.
+          bring_here:
+            type: str
+            required: true
+            description: Routes $ADDRESS to the machine $MACHINE.
+      mail_floating_secrets:
+        type: dict
+        default: {}
+        description: Files for these commands, name to content, such as a header with an API token. They are in the directory $SECRETS.
       mail_networks:
         type: list
         elements: dict
@@ -268,7 +300,7 @@ argument_specs:
         required: true
         description: >-
           Addresses which clients and other mail servers connect to. All of them are in DNS under mail_service_name. At least two,
-          each with a different load balancer as its preferred holder.
+          each with a different load balancer as its preferred holder. Empty where clients use the mail_public_address of the load balancers.
         options:
           name:
             type: str
@@ -681,6 +713,18 @@ argument_specs:
       mail_address6:
         type: str
         description: A further IPv6 address of the node, where mail_address is an IPv4 address.
+      mail_public_address:
+        type: str
+        description: With mail_overlay_network, the address at which the other machines and clients reach this one.
+      mail_public_address6:
+        type: str
+        description: A public IPv6 address of a load balancer at which clients are served too, where mail_public_address is IPv4.
+      mail_bind_address:
+        type: str
+        description: The machine's own address, where a 1:1 NAT translates mail_public_address to it.
+      mail_hoster_id:
+        type: str
+        description: What the hoster calls this machine, for mail_floating_commands. By default its mail_public_address.
       mail_rack:
         type: str
         description: >-
@@ -777,6 +821,22 @@ argument_specs:
       lab_forwards:
         type: bool
         description: Whether a node of the lab's infrastructure is a router.
+      lab_drops_vrrp:
+        type: bool
+        description: Whether this router drops VRRP and packets with foreign source addresses, as a hoster's does.
+      lab_stock:
+        type: str
+        choices: [installer, cloud]
+        description: Makes the node like one from Debian's installer or cloud image, with the sudo user admin.
+      lab_rent1_prefix:
+        type: str
+        description: First three octets of the subnet of the first rented machine.
+      lab_rent2_prefix:
+        type: str
+        description: The same for the second.
+      lab_rent3_prefix:
+        type: str
+        description: The same for the third.
       lab_only:
         type: str
         description: Names of the nodes to start, separated by commas. By default all.

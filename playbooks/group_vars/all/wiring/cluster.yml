@@ -10,6 +10,20 @@ __backups: "{{ groups['backups'] | default([]) | reject('in', groups['mailserver
   | mail.ha.members(hostvars, mail_internal_domain) }}"
 # Every host with a service address; hosts that are only lab infrastructure have none.
 __nodes: "{{ groups['all'] | mail.ha.members(hostvars, mail_internal_domain) }}"
+# Whether the machines have no common network, so that role overlay builds one.
+__overlay: "{{ mail_overlay_network | default('', true) | length > 0 }}"
+__overlay_members: "{{ groups | mail.ha.overlay_members(hostvars) if __overlay else [] }}"
+# For each floating address, an address in the overlay network: its VRRP master has the hoster route the floating address to it.
+__floating: "{{ mail_floating_addresses | default([], true) | mail.ha.floating_addresses(mail_overlay_network) if __overlay else [] }}"
+# What VRRP moves between the load balancers.
+__vips: >-
+  {{ (mail_service_vips + __floating | mail.ha.floating_vips(groups['loadbalancers'] | default([])))
+     | mail.ha.vip_holders(groups['loadbalancers'] | default([])) }}
+# Where clients connect to, which is what DNS has under mail_service_name.
+__client_addresses: >-
+  {{ __floating | map(attribute='address') | list
+     + __overlay_members | selectattr('name', 'in', groups['loadbalancers'] | default([])) | map(attribute='public_address') | list
+     if __overlay else mail_service_vips | map(attribute='address') | list }}
 # Seats with the ordered list of mailservers that may hold each. The first is preferred. The second choices for one node's seats are
 # distributed over all the others, so that the load of a dead node is too.
 # Where each mailbox lies on two mailservers, no others may hold its seat.
@@ -35,7 +49,7 @@ __is_mailserver: "{{ inventory_hostname in groups['mailservers'] | default([]) }
 # Timers depend on each other, so all of them are calculated here and nowhere else; playbooks/show-objectives.yml shows them.
 __objectives: "{{ mail_objectives | default({}, true) | mail.ha.objectives }}"
 # How long each failure may take here.
-__objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated) | mail.ha.objectives_of_site(groups) }}"
+__objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated) | mail.ha.objectives_of_site(groups, __overlay) }}"
 # The client services of this site, with the defaults filled in.
 __services: "{{ mail_services | mail.ha.client_services(mail_further_services | default([]), mail_services_off | default([])) }}"
 # Where served certificates are checked: at all client services of a mailserver, with the PROXY header of the balancers ...

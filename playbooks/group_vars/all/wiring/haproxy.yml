@@ -1,4 +1,8 @@
-haproxy_vips: "{{ mail_service_vips }}"
+haproxy_vips: "{{ mail_service_vips + __floating | mail.ha.only_keys('address') | map('combine', {'name': 'floating'}) | list + __haproxy_public }}"
+# Without a common network each load balancer serves at its own public address.
+__haproxy_public: >-
+  {{ [{'name': 'public', 'address': mail_bind_address | default(mail_public_address), 'address6': mail_public_address6 | default('')}]
+     if __overlay else [] }}
 haproxy_backends: "{{ __mailservers }}"
 haproxy_ports: "{{ mail_ports }}"
 haproxy_services: "{{ __services | mail.ha.only_keys('name', 'protocol', 'check', 'balance', 'idle') }}"

@@ -1,14 +1,16 @@
-# Loadbalancers hold the service VIPs, mailservers hold the seats; a host that is neither has no keepalived.
+# Load balancers hold the service VIPs, mail servers hold the seats. On a host that is both, each kind has its own checks.
 keepalived_instances: >-
-  {{ ((mail_service_vips | mail.ha.vip_holders(groups['loadbalancers'])) if inventory_hostname in groups['loadbalancers'] | default([]) else [])
-     + (__seats if __is_mailserver else []) }}
+  {{ (__vips | map('combine', {'checks': ['haproxy'], 'group_size': groups['loadbalancers'] | length}) | list if __is_loadbalancer else [])
+     + (__seats | map('combine', {'checks': ['dovecot', 'mail_store'], 'group_size': groups['mailservers'] | length}) | list
+        if __is_mailserver else []) }}
 keepalived_mail_store_path: "{{ __mail_places }}"
 keepalived_peers: >-
-  {{ groups['loadbalancers' if inventory_hostname in groups['loadbalancers'] | default([]) else 'mailservers']
+  {{ ((groups['loadbalancers'] if __is_loadbalancer else []) + (groups['mailservers'] if __is_mailserver else [])) | unique
      | mail.ha.members(hostvars, mail_internal_domain, dual_stack=true) }}
 keepalived_address: "{{ mail_address }}"
 keepalived_address6: "{{ mail_address6 | default('') }}"
-keepalived_checks: "{{ ['haproxy'] if inventory_hostname in groups['loadbalancers'] | default([]) else ['dovecot', 'mail_store'] }}"
+keepalived_checks: "{{ (['haproxy'] if __is_loadbalancer else []) + (['dovecot', 'mail_store'] if __is_mailserver else []) }}"
+keepalived_planned_interface: "{{ 'hamail0' if __overlay else '' }}"
 keepalived_copied: "{{ __seats | map(attribute='name') | list if __replicated else [] }}"
 keepalived_dovecot_port: "{{ mail_ports.health_dovecot }}"
 keepalived_advert_interval: "{{ __objectives.timers.keepalived_advert_interval }}"

@@ -7,7 +7,8 @@ DOCUMENTATION:
     - The worst cases of the objectives assume that another node takes over. Where the inventory has none, the failure lasts until it is repaired, and
       its verdict is C(exceeded).
     - Failures of firewalls are left out where the inventory has none.
-  positional: groups
+    - Where load balancers are mail servers too, the loss of either is the loss of both.
+  positional: groups, public_addresses
   options:
     _input:
       description: What the filter P(mail.ha.objectives#filter) returns.
@@ -17,6 +18,10 @@ DOCUMENTATION:
       description: The groups of the inventory, with their hosts.
       type: dict
       required: true
+    public_addresses:
+      description: Whether clients use the load balancers' own addresses, which do not move.
+      type: bool
+      default: false
 
 EXAMPLES: |
   - name: Show the objectives of a site

@@ -204,7 +204,8 @@ def judge(fault, failures, records, writes, report, runs, *, events=(), allowanc
     if before:  # the writer is started later than the ledger
         usual.update(longest_gaps([], before, min(before), begun))
     # Between runs nobody writes, so the next run's writes end no gap of this one.
-    measured = [longest_gaps(records, [time for time in writes if time <= run['watched']], run['begun'], run['watched']) for run in runs]
+    measured = [longest_gaps([record for record in records if record.get('vip') not in run.get('excused', ())],
+                             [time for time in writes if time <= run['watched']], run['begun'], run['watched']) for run in runs]
     predicted = prediction(failures, fault)
     longest = calm(report)
     rows = [_row(service, predicted, [(run, gap.get(service)) for run, gap in zip(runs, measured)], usual.get(service), longest[service], allowance)

@@ -70,7 +70,7 @@ def check_networks(values):
         problem = network_problem(place, cidr)
         if problem:
             result.append(problem)
-        elif parse_network(cidr).prefixlen == 0:
+        elif parse_network(cidr).prefixlen == 0 and not values.get('mail_overlay_network'):  # rented machines have no other way in
             result.append(finding(place, f'{show(cidr)} is the whole Internet', 'the networks of your administrators',
                                   'name them, unless ssh is meant to be open to everybody', severity=WARNING))
     return result

@@ -18,6 +18,7 @@ from ansible_collections.mail.ha.plugins.module_utils import (
     inventory_firewall,
     inventory_leftovers,
     inventory_names,
+    inventory_overlay,
     inventory_policy,
     inventory_roles,
     inventory_senders,
@@ -37,7 +38,8 @@ PYTHON_MIN = (3, 11)
 ANSIBLE_MIN = (2, 19)
 
 # Each node has its own; nodes of different sites may ask different servers; all other site variables have one value.
-PER_HOST = ('mail_address', 'mail_address6', 'mail_rack', 'mail_firewall_addresses')
+PER_HOST = ('mail_address', 'mail_address6', 'mail_rack', 'mail_firewall_addresses', 'mail_hoster_id',
+            *inventory_overlay.PUBLIC_ADDRESSES)
 PER_SITE = ('mail_nameservers', 'mail_ntp_servers')
 
 # Made of other variables: where it cannot be read, one of these is wrong, and that is told.
@@ -110,6 +112,7 @@ def check_inventory(data):
     for variable, group in (('mail_service_vips', 'loadbalancers'), ('mail_seats', 'mailservers')):
         result += inventory_addresses.check_virtual(variable, values, hosts, groups.get(group, []), group)
     result += inventory_addresses.check_vrids(values)
+    result += inventory_overlay.check_overlay(hosts, groups, values)
     result += inventory_firewall.check_firewalls(hosts, groups, values)
     result += inventory_services.check_services(values, groups)
     for variant in [values] + [inventory_variables.well_formed(options, variant) for variant in data['variants']]:
@@ -131,7 +134,7 @@ def check_inventory(data):
     result += inventory_senders.check_senders('mail_senders', values.get('mail_senders', []))
     holding = set(groups.get('mailservers', [])) | set(groups.get('databases', []))
     protected = {name: [name, f"{name}.{values.get('mail_internal_domain')}", *filter(None, (
-        hosts[name].get(key) for key in ('ansible_host', 'mail_address', 'mail_address6')))] for name in sorted(holding & set(hosts))}
+        hosts[name].get(key) for key in ('ansible_host', 'mail_address', 'mail_address6', 'mail_public_address')))] for name in sorted(holding & set(hosts))}
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
     result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                               set(groups.get('backups', [])) - holding)

@@ -15,7 +15,6 @@ _SITE = 'site_'
 
 # Groups that cannot share a host, and why.
 _CONTRADICTIONS = (
-    ('loadbalancers', 'mailservers', 'both listen on the mail ports and both run VRRP'),
     ('firewalls', 'loadbalancers', 'a firewall does nothing else'),
     ('firewalls', 'mailservers', 'a firewall does nothing else'),
     ('firewalls', 'databases', 'a firewall does nothing else'),
@@ -102,8 +101,9 @@ def check_redundancy(groups, values, single_points):
     if vips is not None and len(vips) == 1:
         result.append(finding('mail_service_vips', f"{vips[0]['name']} is the only one", 'two, one for each load balancer to be the master of',
                               f'add a second one, {way_out}', severity=severity))
-    elif vips is not None and not vips:
-        result.append(finding('mail_service_vips', 'the list is empty', 'two addresses that clients connect to', 'add them'))
+    elif vips is not None and not vips and not values.get('mail_overlay_network'):
+        result.append(finding('mail_service_vips', 'the list is empty', 'two addresses that clients connect to',
+                              'add them, or set mail_overlay_network if the machines have no common network'))
     if len(values.get('mail_nameservers', [])) == 1:
         result.append(finding('mail_nameservers', f"{values['mail_nameservers'][0]} is the only one",
                               'two, for mail waits for the answers of a dead one', 'add a second one', severity=WARNING))

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.mail.ha.plugins.module_utils import objectives_layout
+
 # {fault: groups that lose a member}. Not among these: planned work, what takes no address away, and what hits all.
 LOSES = {
     'firewall-killed': ['firewalls'],
@@ -34,16 +36,17 @@ LOSES = {
 GRACE = 60.0
 
 
-def of_site(derived: dict, groups: dict[str, list[str]]) -> dict:
+def of_site(derived: dict, groups: dict[str, list[str]], public_addresses: bool = False) -> dict:
     """The objectives as they are at this site.
 
     :param derived: what ``objectives.derive`` returns
     :param groups: hosts of each group of the inventory
+    :param public_addresses: whether clients use the load balancers' own addresses, which do not move
     :returns: the same, where a failure that nobody takes over is ``exceeded`` and has no end by itself (``worst`` None); those of
         firewalls are left out where the inventory has none
     """
     failures = []
-    for failure in derived['failures']:
+    for failure in objectives_layout.of_layout(derived['failures'], groups, public_addresses):
         if failure['fault'].startswith('firewall-') and not groups.get('firewalls'):
             continue
         loses = LOSES.get(failure['fault'], [])

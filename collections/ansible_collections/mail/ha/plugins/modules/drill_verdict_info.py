@@ -38,7 +38,8 @@ options:
     description:
       - The runs, at least one. The worst one counts.
       - Each has C(begun), when the fault began, C(mended), when it was repaired, and C(watched), until when clients were watched after that;
-        all in seconds since the epoch. Other keys are ignored.
+        all in seconds since the epoch. C(excused) lists addresses that fail with the broken machine; their gaps are not judged.
+        Other keys are ignored.
     type: list
     elements: dict
     required: true
@@ -225,13 +226,13 @@ def _each(parse):
 
 
 def times_of(runs):
-    """The runs with nothing but their times.
+    """The runs with nothing but their times and excused addresses.
 
     :raises ValueError: there is none, or one lacks a time
     """
     names = ('begun', 'mended', 'watched')
     try:
-        times = [{name: float(run[name]) for name in names} for run in runs]
+        times = [{name: float(run[name]) for name in names} | ({'excused': run['excused']} if 'excused' in run else {}) for run in runs]
     except (KeyError, TypeError, ValueError):
         times = []
     if not times:

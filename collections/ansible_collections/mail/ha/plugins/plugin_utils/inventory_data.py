@@ -69,7 +69,7 @@ def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days
     return {
         'hosts': {
             name: {'groups': of_groups[name],
-                   **{key: reader.read(name, key) for key in (*HOST_ADDRESSES, 'mail_firewall_addresses') if key in raw[name]}}
+                   **{key: reader.read(name, key) for key in (*HOST_ADDRESSES, *inventory_rules.PER_HOST) if key in raw[name]}}
             for name in names},
         'groups': groups,
         'values': {name: value for name, value in values.items() if value is not None},

@@ -397,10 +397,8 @@ ERRORS = [
      'mail_service_vips: vip1 is the only one, expected two, one for each load balancer to be the master of; '
      'add a second one, or set mail_allow_single_points: true to accept the outage.'),
     ('no VIP', change('values.mail_service_vips', []),
-     'mail_service_vips: the list is empty, expected two addresses that clients connect to; add them.'),
-    ('load balancer and mailserver', regroup(mailservers=['mail1', 'mail2', 'lb1']),
-     "groups of lb1: it is in both 'loadbalancers' and 'mailservers', expected one of the two, "
-     'for both listen on the mail ports and both run VRRP; take it out of one of them.'),
+     'mail_service_vips: the list is empty, expected two addresses that clients connect to; add them, '
+     'or set mail_overlay_network if the machines have no common network.'),
     ('firewall and database', regroup(firewalls=['mail1', 'ops1']),
      "groups of mail1: it is in both 'firewalls' and 'databases', expected one of the two, for a firewall does nothing else; "
      'take it out of one of them.'),

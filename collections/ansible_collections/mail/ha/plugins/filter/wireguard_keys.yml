@@ -1,0 +1,24 @@
+DOCUMENTATION:
+  name: wireguard_keys
+  short_description: Derive the WireGuard key pair of a host
+  version_added: 0.2.0
+  author: ha-mail
+  description: The private key is an HMAC-SHA256 of the host's name under the site's secret.
+  positional: secret
+  options:
+    _input:
+      description: Name of the host.
+      type: str
+      required: true
+    secret:
+      description: A random secret of the site.
+      type: str
+      required: true
+
+EXAMPLES: |
+  public_key: "{{ (inventory_hostname | mail.ha.wireguard_keys(overlay_secret)).public }}"
+
+RETURN:
+  _value:
+    description: C(private) and C(public), in base64.
+    type: dict

@@ -1,0 +1,2 @@
+scenario:
+  name: floating_address

@@ -1,0 +1,2 @@
+overlay_packages: [wireguard-tools, wireguard-go, iproute2, iputils-ping, nftables]
+overlay_path_mtu: 1500
