@@ -122,8 +122,8 @@ class Run:
         """Expected seconds; a part that was never timed may be a long one."""
         return self.usual[part.name] * self.slowdown() if part and part.name in self.usual else self.limit / 4
 
-    def _fits(self, parts: list[Part]) -> bool:
-        """Whether these parts, and building the labs that they need, are expected to end within the budget."""
+    def _fits(self, parts: list[Part], limit: float) -> bool:
+        """Whether these parts, and building the labs that they need, are expected to end within `limit`."""
         members = {member for part in parts for member in self.suite.group(part)}
         makers = [part for part in self.suite.parts if part.makes]
         seconds = sum(map(self._duration, members))
@@ -132,7 +132,7 @@ class Run:
             own = [part for part in makers if part.lab == lab]
             if not members.intersection(own):
                 seconds += self._duration(next(iter(own + makers), None))
-        return self.spent() + seconds <= self.limit
+        return self.spent() + seconds <= limit
 
     def _attempt(self, part: Part, deadline: float) -> Result:
         """Prepare the lab of a part and run the part, until `deadline` seconds into the run at the latest."""
@@ -179,28 +179,29 @@ class Run:
             log = LOGS / f"{name}.log"
             print(f"---- the end of {log.relative_to(ROOT)}\n{tail(log, 60)}\n----", flush=True)
 
-    def _stage(self, parts: list[Part], required: bool = False) -> None:
-        """Run parts in the suite's order, each with its group; unless they are required, only those that fit."""
-        deadline = math.inf if required else self.limit * DEADLINE_FACTOR
+    def _stage(self, parts: list[Part], limit: float, deadline: float) -> None:
+        """Run parts in the suite's order, each with its group, as far as they fit into `limit`."""
         for part in self.suite.parts:
-            if part in parts and part.name not in self.results and (required or self._fits([part])):
+            if part in parts and part.name not in self.results and self._fits([part], limit):
                 for member in self.suite.group(part):
                     if not self._stopped and self.spent() < deadline:
                         self._note(self._attempt(member, deadline))
 
     def _lane(self, plan: Plan) -> None:
-        self._stage(plan.required, required=True)
-        self._stage(plan.touched)
+        deadline = self.limit * DEADLINE_FACTOR
+        self._stage(plan.required, math.inf, math.inf)
+        self._stage(plan.touched, self.limit, deadline)
         # Age decides which parts get the remaining time, but they run in the suite's order, which needs fewest labs.
         waiting = plan.waiting
         while True:
             batch: list[Part] = []
             for part in waiting:
-                if part.name not in self.results and self._fits([*batch, part]):
+                if part.name not in self.results and self._fits([*batch, part], self.limit):
                     batch.append(part)
             if not batch:
                 return
-            self._stage(batch)
+            # The oldest part may come last, and a small delay before it must not cost it its turn.
+            self._stage(batch, deadline, deadline)
             waiting = [part for part in waiting if part not in batch]
 
     def all(self, plan: Plan) -> None:

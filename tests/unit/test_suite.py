@@ -244,6 +244,15 @@ def test_a_part_that_never_passed_has_waited_longest(tmp_path):
     assert checkout.run(LIMIT="1000") == "core b a"
 
 
+def test_the_oldest_part_keeps_its_turn_when_one_before_it_is_late(monkeypatch):
+    first, oldest = (parts.Part(name, "true", ()) for name in ("first", "oldest"))
+    run = running.Run(dataclasses.replace(SUITE, parts=(first, oldest)), {"first": 10, "oldest": 90}, limit=100)
+    monkeypatch.setattr(run, "spent", lambda: 15 * len(run.results))
+    monkeypatch.setattr(run, "_attempt", lambda part, deadline: running.Result(part, running.PASSED))
+    run.all(running.Plan([], waiting=[oldest, first]))
+    assert list(run.results) == ["first", "oldest"]
+
+
 def test_the_estimate_includes_building_the_lab(tmp_path):
     checkout = Checkout(tmp_path, make={**ON_LAB, "makes": True}, a=ON_LAB)
     checkout.run()
