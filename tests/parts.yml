@@ -19,6 +19,8 @@ labs:
   cluster: {environment: {LAB: test}, make: lab/make-lab}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab}
+  # Three stock machines in different subnets.
+  hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -66,6 +68,8 @@ areas:
   haproxy: ['*/plugins/*/haproxy.py', '*/plugins/*/haproxy_limits.py', '*/plugins/*/haproxy_info.py',
             '*/plugins/*/haproxy_server.py']
   keepalived: ['*/plugins/*/vrrp*']
+  overlay: ['*/plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
+  floating_address: [tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['*/plugins/*/etcd*']
   postgresql: ['*/plugins/*/patroni*']
   dovecot: ['*/plugins/*/dovecot.py', '*/plugins/*/dovecot_info.py']
@@ -386,10 +390,29 @@ parts:
     covers: [firewall_pair]
     lab: pair
 
+  # ---- three rented machines ----
+  role-overlay: {run: lab/enter molecule verify -s overlay, covers: [overlay, host_firewall], lab: hoster}
+  role-floating_address:
+    run: lab/enter molecule verify -s floating_address
+    covers: [floating_address, overlay, keepalived]
+    lab: hoster
+  hoster-lose:
+    run: FAULTS="mailserver-power-off mailserver-cut" lab/enter tests/drills
+    covers: [overlay, keepalived, drill]
+    lab: hoster
+  hoster-torture:
+    run: lab/enter python -m tests.torture --seed 1 --minutes 1
+    covers: [overlay, 'tests/torture/*']
+    lab: hoster
+
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----
   layout-split:
     run: tests/run-layout split
     covers: [etcd, postgresql, directory, mail_store, 'tests/layouts/split/*', tests/run-layout]
+    bare: true
+  layout-three:
+    run: tests/run-layout three
+    covers: [keepalived, haproxy, 'tests/layouts/three/*', tests/run-layout]
     bare: true
 
 # What all commands find in their environment.
