@@ -56,6 +56,13 @@
         quiet: true
         fail_msg: "None of {{ groups['databases'] | join(', ') }} can be reached by ssh; account changes need one of them."
 
+    # A fact, because the next task creates the files.
+    - name: Note which accounts get a new password
+      ansible.builtin.set_fact:
+        __accounts_generated: >-
+          {{ (__accounts_wanted | mail.ha.password_files(__accounts_present)).values()
+             | difference(__accounts_present) | sort }}
+
     - name: Write the changes, unless they disturb somebody
       ansible.builtin.include_role:
         name: directory
@@ -249,3 +256,6 @@
       loop: "{{ __accounts_wanted | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"
       loop_control:
         label: "{{ item.address }}"
+
+    - name: Say which passwords are new
+      ansible.builtin.import_tasks: tasks/show-new-passwords.yml

@@ -1,20 +1,48 @@
-# Sends and reads test mails through the service VIPs: submission through each VIP, IMAP through the next one, and inbound mail.
-# Runs on the host `outside` in the lab; for a real site, name the host that sends with -e check_service_from=ops1.
-# Uses the first two accounts of mail_accounts, or others: -e '{"check_service_accounts": ["anna@example.org", "bert@example.org"]}'
+# Sends and reads test mails at the addresses that clients use: submission at each address, IMAP at the next one, and
+# inbound mail. Each test mail is deleted again.
+#   -e check_service_from=ops1    the host that sends; by default the first mail server, and in the lab `outside`
+#   -e '{"check_service_accounts": ["anna@example.org", "bert@example.org"]}'
+#                                 sender and recipient, or one address for both; by default from mail_accounts
 - name: Check that mail is accepted and delivered
-  hosts: "{{ check_service_from | default('outside') }}"
+  hosts: "{{ check_service_from | default('outside' if 'outside' in groups['all'] else 'mailservers[0]') }}"
   gather_facts: false
   vars:
-    __check_service_accounts: "{{ check_service_accounts | default((mail_accounts | mail.ha.ledger_accounts(mail_domains))[:2]) }}"
-    __check_service_files: "{{ __check_service_accounts | map('regex_replace', '^', mail_secrets_dir ~ '/accounts/') | list }}"
-    __check_service_passwords: "{{ query('mail.ha.secret', *__check_service_files, make=false) }}"
-    __check_service_vips: "{{ mail_service_vips | map(attribute='address') | list }}"
+    __check_service_accounts: >-
+      {{ ([check_service_accounts | default('')] | flatten | select | list
+          or mail_accounts | default([], true) | mail.ha.probe_accounts(mail_domains | default([], true)))[:2] }}
+    __check_service_sender: "{{ __check_service_accounts | first }}"
+    __check_service_recipient: "{{ __check_service_accounts | last }}"
+    __check_service_given: >-
+      {{ mail_accounts | default([], true) | selectattr('address', 'in', __check_service_accounts)
+         | selectattr('password', 'defined') | rejectattr('password', 'none') | items2dict('address', 'password') }}
+    __check_service_generated: "{{ __check_service_accounts | reject('in', __check_service_given) | list }}"
+    __check_service_files: >-
+      {{ __check_service_generated | map('regex_replace', '^', mail_secrets_dir ~ '/accounts/') | list }}
+    __check_service_passwords: >-
+      {{ __check_service_given
+         | combine(dict(__check_service_generated | zip(query('mail.ha.secret', *__check_service_files, make=false)))) }}
     __check_service_ca: "{{ '/etc/ha-mail-probe-ca.crt' if not mail_service_certificate_file | default('') else omit }}"
   tasks:
     # First of all, for a failure below ends the play.
     - name: Give the next job a result, in case that no mail is carried
       ansible.builtin.set_stats:
         data: {check_service_result: {healthy: false}}
+
+    - name: Check that there is an account to test with
+      ansible.builtin.assert:
+        that: __check_service_accounts | length > 0
+        quiet: true
+        fail_msg: >-
+          Found no account to test with, expected one in mail_accounts that is enabled and has neither password_hash
+          nor forward. Add one and run playbooks/accounts.yml.
+
+    - name: Check that the passwords are known
+      ansible.builtin.assert:
+        that: __check_service_files | reject('file') | list | length == 0
+        quiet: true
+        fail_msg: >-
+          Found no {{ __check_service_files | reject('file') | join(' and no ') }}, expected the password that
+          accounts.yml generates. Run playbooks/accounts.yml first, or name other accounts in check_service_accounts.
 
     - name: Install the internal CA certificate, if the internal CA signs the service's certificate
       ansible.builtin.copy:
@@ -23,34 +51,38 @@
         mode: '0644'
       when: not mail_service_certificate_file | default('')
 
-    - name: Send a mail with a login through each VIP and read it through the next
+    - name: Send a mail with a login through each address and read it through the next
       mail.ha.mail_round_trip:
         smtp_address: "{{ item.0 }}"
-        smtp_user: "{{ __check_service_accounts[0] }}"
-        smtp_password: "{{ __check_service_passwords[0] }}"
-        sender: "{{ __check_service_accounts[0] }}"
+        smtp_user: "{{ __check_service_sender }}"
+        smtp_password: "{{ __check_service_passwords[__check_service_sender] }}"
+        sender: "{{ __check_service_sender }}"
         imap_address: "{{ item.1 }}"
         server_name: "{{ mail_service_name }}"
         ca_file: "{{ __check_service_ca }}"
-        recipient: "{{ __check_service_accounts[1] }}"
-        imap_password: "{{ __check_service_passwords[1] }}"
-      loop: "{{ __check_service_vips | zip(__check_service_vips[1:] + __check_service_vips[:1]) }}"
+        recipient: "{{ __check_service_recipient }}"
+        imap_password: "{{ __check_service_passwords[__check_service_recipient] }}"
+      loop: "{{ __client_addresses | zip(__client_addresses[1:] + __client_addresses[:1]) }}"
       loop_control:
         label: "in by {{ item.0 }}, out by {{ item.1 }}"
       register: check_service_submission
 
-    - name: Deliver a mail as a foreign server does and read it through the other VIP
+    - name: Deliver a mail as a foreign server does and read it through another address
       mail.ha.mail_round_trip:
-        smtp_address: "{{ mail_service_vips[0].address }}"
+        smtp_address: "{{ __client_addresses | first }}"
         smtp_port: 25
         smtp_tls: starttls
         sender: probe@{{ lab_foreign_domain | default(mail_service_name) }}
-        imap_address: "{{ mail_service_vips[-1].address }}"
+        imap_address: "{{ __client_addresses | last }}"
         server_name: "{{ mail_service_name }}"
         ca_file: "{{ __check_service_ca }}"
-        recipient: "{{ __check_service_accounts[1] }}"
-        imap_password: "{{ __check_service_passwords[1] }}"
+        recipient: "{{ __check_service_recipient }}"
+        imap_password: "{{ __check_service_passwords[__check_service_recipient] }}"
       register: check_service_inbound
+
+    - name: Show the result
+      mail.ha.show:
+        text: "{{ lookup('ansible.builtin.template', 'check-service.txt.j2') }}"
 
     - name: Give the result to the next job
       ansible.builtin.set_stats:
@@ -58,3 +90,4 @@
           check_service_result:
             healthy: true
             delivered_seconds: "{{ check_service_inbound.delivered_seconds }}"
+      when: not ansible_check_mode

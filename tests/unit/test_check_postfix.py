@@ -165,3 +165,28 @@ def test_all_that_is_wrong_is_said(program, monkeypatch, capsys, certificates):
         for port, implicit_tls, login in ((1, False, False), (2, False, True), (3, True, True), (5, True, True))]
     wrong = (1, 3)
     assert program.main() == 1 and capsys.readouterr().out == "port 1 is wrong\nport 3 is wrong\n"
+
+
+RESOLVED = "postfix/postlog: warning: not owned by root: /var/spool/postfix/etc/resolv.conf\n"
+
+
+def postfix_check_prints(program, monkeypatch, stderr, code=0):
+    monkeypatch.setattr(program.commands, "run", lambda *argv: subprocess.CompletedProcess(argv, code, "", stderr))
+
+
+@pytest.mark.parametrize("stderr", [
+    "", RESOLVED, RESOLVED.replace("postfix/etc", "postfix/./etc"),
+    "postfix/postlog: warning: /var/spool/postfix/etc/hosts and /etc/hosts differ\n"])
+def test_copies_for_the_unused_chroot_are_no_fault(program, monkeypatch, stderr):
+    postfix_check_prints(program, monkeypatch, stderr)
+    assert program.check_configuration() is None
+
+
+@pytest.mark.parametrize("stderr, code, found", [
+    ("warning: not owned by root: /etc/postfix/main.cf\n", 0, "warning: not owned by root: /etc/postfix/main.cf;"),
+    ("warning: not owned by postfix: /var/spool/postfix/active\n", 0, "warning: not owned by postfix: /var/spool"),
+    ("", 1, "exit code 1;")])
+def test_other_findings_of_postfix_check_are_faults(program, monkeypatch, stderr, code, found):
+    postfix_check_prints(program, monkeypatch, RESOLVED + stderr, code)
+    with pytest.raises(program.Problem, match=f"finds: {found}"):
+        program.check_configuration()

@@ -6,6 +6,11 @@
     mode: '0644'
   when: base_nameservers | length > 0
 
+# For all roles that install packages, so also in a run with the tag of one of them.
+- name: Make sure that apt has package lists
+  ansible.builtin.import_tasks: package_lists.yml
+  tags: [always]
+
 - name: Install packages
   ansible.builtin.apt:
     name: "{{ base_packages }}"

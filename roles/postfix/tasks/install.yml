@@ -2,6 +2,9 @@
   ansible.builtin.import_role:
     name: node_library
 
+- name: Stop the MTA that Postfix replaces
+  ansible.builtin.import_tasks: stop_other_mta.yml
+
 - name: Install the packages
   ansible.builtin.apt:
     name: "{{ postfix_packages }}"

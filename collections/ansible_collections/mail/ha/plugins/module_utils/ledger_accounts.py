@@ -1,6 +1,6 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which mailboxes the loss ledger can send to, and why it cannot to others. Pure functions.
+"""Which mailboxes the loss ledger and check-service.yml can send to, and why they cannot to others. Pure functions.
 
 ``accounts`` and ``domains`` are the lists ``mail_accounts`` and ``mail_domains`` of an inventory.
 """
@@ -22,6 +22,18 @@ def usable(accounts: Entries, domains: Entries) -> list[str]:
     closed = _closed(accounts, domains)
     return [account['address'] for account in accounts
             if account['address'] not in closed and all(account.get(key) is None for key in _SETTINGS_OF_ITS_OWN)]
+
+
+def for_probe(accounts: Entries, domains: Entries) -> list[str]:
+    """The addresses that can send and read one test message, best first.
+
+    A quota does no harm, because the message is deleted. A hash gives no login, and a forward would pass the message on.
+    """
+    closed = _closed(accounts, domains)
+    preferred = set(usable(accounts, domains))
+    suitable = [account['address'] for account in accounts
+                if account['address'] not in closed and account.get('password_hash') is None and not account.get('forward')]
+    return sorted(suitable, key=lambda address: address not in preferred)
 
 
 def refusals(chosen: object, accounts: Entries, domains: Entries, without_password: t.Sequence[str], directory: str) -> list[str]:

@@ -41,3 +41,10 @@ def test_other_reasons():
         'No password is kept for anna@alpha.test in /secrets/accounts; run playbooks/accounts.yml first, or name other accounts.']
     assert 'There is no account to send to' in refusals([])[0]
     assert "found 'anna@alpha.test', expected a list of addresses" in refusals('anna@alpha.test')[0]
+
+
+def test_a_probe_takes_accounts_with_a_quota_or_a_password_last():
+    unsuitable = [{'address': 'hash@alpha.test', 'password_hash': '{PLAIN}x'},
+                  {'address': 'away@alpha.test', 'forward': ['anna@alpha.test']}]
+    assert ledger_accounts.for_probe(unsuitable + ACCOUNTS[::-1], DOMAINS) == [
+        'anna@alpha.test', 'own@alpha.test', 'tiny@alpha.test']
