@@ -8,6 +8,12 @@ dovecot_packages:
   - dovecot-sieve
   - dovecot-pgsql
   - python3-psycopg2
+dovecot_services:
+  - {name: imaps, protocol: imap, tls: implicit}
+  - {name: pop3s, protocol: pop3, tls: implicit}
+  - {name: sieve, protocol: sieve, tls: starttls}
+dovecot_address: "{{ (dovecot_peers | selectattr('name', 'equalto', inventory_hostname) | first).address }}"
+dovecot_guard_secret: "{{ ('login guard ' ~ dovecot_directory_password) | hash('sha256') }}"
 dovecot_next_mail_path: ''
 dovecot_directory_sockets: []
 dovecot_directory_hosts: []

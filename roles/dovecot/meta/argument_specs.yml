@@ -41,7 +41,6 @@ argument_specs:
       dovecot_services:
         type: list
         elements: dict
-        required: true
         description: What the node serves to clients through the loadbalancers. A protocol that no service uses is not served at the seats either.
         options:
           name: {type: str, required: true, description: "The port is proxied_ and this name in dovecot_ports."}
@@ -91,12 +90,14 @@ argument_specs:
         description: Password of the database role mail_reader; used over TCP only. The UNIX socket identifies the user of the operating system.
       dovecot_address:
         type: str
-        required: true
-        description: This node's own address, where the other mailservers tell it of wrong passwords.
+        description: >-
+          This node's own address, where the other mailservers tell it of wrong passwords. By default that of its entry
+          in dovecot_peers.
       dovecot_guard_secret:
         type: str
-        required: true
-        description: Secret with which mailservers tell each other of wrong passwords.
+        description: >-
+          Secret with which mailservers tell each other of wrong passwords. By default it is derived from
+          dovecot_directory_password, which is the same on all of them.
       dovecot_backup_password:
         type: str
         default: ''

@@ -1,5 +1,10 @@
 postfix_packages: [postfix, postfix-pgsql, postfix-lmdb, ca-certificates]
 
+postfix_services:
+  - {name: smtp, protocol: smtp, tls: starttls}
+  - {name: submissions, protocol: submission, tls: implicit}
+  - {name: submission, protocol: submission, tls: starttls}
+
 # Who may ask the health port besides the loadbalancers and the node itself.
 postfix_health_clients: []
 

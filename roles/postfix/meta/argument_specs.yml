@@ -34,7 +34,6 @@ argument_specs:
       postfix_services:
         type: list
         elements: dict
-        required: true
         description: Services that clients reach on this node through the loadbalancers.
         options:
           name: {type: str, required: true, description: "The port is proxied_ and this name in postfix_ports; the log has it too."}
