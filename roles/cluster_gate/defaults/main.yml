@@ -9,3 +9,17 @@ cluster_gate_patience: 0
 cluster_gate_timeout: 60
 cluster_gate_max_waiting: 120
 cluster_gate_playbook: "{{ playbook_dir }}/check-health.yml"
+cluster_gate_checks: null
+cluster_gate_near: []
+cluster_gate_seats: {}
+cluster_gate_members: []
+cluster_gate_patroni_url: ''
+cluster_gate_etcd_urls: {}
+cluster_gate_mail_store_engine: glusterfs
+cluster_gate_mail_store_path: /srv/mail
+cluster_gate_mail_store_source: ''
+cluster_gate_mail_store_volume: {}
+cluster_gate_delivery_socket: /run/dovecot/lmtp-postfix
+cluster_gate_domains: []
+cluster_gate_endpoints: []
+cluster_gate_ca_file: /etc/ha-mail/tls/ca.crt

@@ -55,6 +55,7 @@ argument_specs:
         required: true
         description: >-
           All nodes that the cluster should have, each with groups (of the inventory), address, and checks, the names of those that it must answer.
+          Without checks, a node must answer the standard checks of its groups (filter mail.ha.health_checks).
       cluster_gate_firewalls:
         type: dict
         default: {}
@@ -95,8 +96,56 @@ argument_specs:
         description: Whether this host stores who holds the seats. The newest stored placement replaces the holders in cluster_gate_addresses.
       cluster_gate_checks:
         type: dict
-        required: true
-        description: Options of the checks that this host must answer, by their names; those of the module of each.
+        description: >-
+          Options of the checks that this host must answer, by their names; those of the module of each. By default they
+          are built from the variables that follow, which the wiring uses for the same purpose.
+      cluster_gate_near:
+        type: list
+        elements: dict
+        description: Check vrrp. The VIPs and seats in this host's networks, for which it sends ARP requests.
+        options:
+          name: {type: str, required: true, description: Name of the VIP or seat.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+      cluster_gate_seats:
+        type: dict
+        description: Check dovecot. Address of each seat by its name.
+      cluster_gate_members:
+        type: list
+        elements: str
+        description: Check patroni. Names of all databases.
+      cluster_gate_patroni_url:
+        type: str
+        description: Check patroni. URL of the REST API on this host.
+      cluster_gate_etcd_urls:
+        type: dict
+        description: Check etcd. Client URL of each member by its name.
+      cluster_gate_mail_store_engine:
+        type: str
+        choices: [glusterfs, mounted, local]
+        description: Check mail_store. The engine, as in role mail_store; local for a replicated store.
+      cluster_gate_mail_store_path:
+        type: path
+        description: Check mail_store. Mount point of the store.
+      cluster_gate_mail_store_source:
+        type: str
+        description: Check mail_store. What must be mounted there with engine mounted; empty accepts any source.
+      cluster_gate_mail_store_volume:
+        type: dict
+        description: Check mail_store. The GlusterFS volume, as mail.ha.mail_store_info takes it.
+      cluster_gate_delivery_socket:
+        type: path
+        description: Check postfix_queue. Dovecot's LMTP socket. Mail that is deferred there for a minute is a problem.
+      cluster_gate_domains:
+        type: list
+        elements: str
+        description: Check postfix_queue. The service's own domains, to which cluster_gate_max_waiting applies.
+      cluster_gate_endpoints:
+        type: list
+        elements: dict
+        description: Check certificates. Where this host connects, as mail.ha.certificate_served_info takes it.
+      cluster_gate_ca_file:
+        type: str
+        description: Check certificates. PEM file of the CA on this host; empty skips the verification of signatures.
       cluster_gate_commands:
         type: list
         elements: dict

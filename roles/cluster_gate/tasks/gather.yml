@@ -13,9 +13,9 @@
     - name: Run all its health checks
       mail.ha.node_report_info:
         round: "{{ __cluster_gate_round }}"
-        checks: "{{ __cluster_gate_expected[inventory_hostname].checks }}"
+        checks: "{{ __cluster_gate_check_names }}"
         commands: "{{ cluster_gate_commands }}"
-        questions: "{{ cluster_gate_checks }}"
+        questions: "{{ __cluster_gate_check_options }}"
         deadline: "{{ cluster_gate_timeout * 3 // 4 }}"
         placement: "{{ cluster_gate_stored_placement }}"
       # For a connection that hangs; each check has a shorter limit.

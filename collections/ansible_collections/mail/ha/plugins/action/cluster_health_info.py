@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.mail.ha.plugins.module_utils import cluster_evidence, cluster_health, cluster_metrics, seat_placement
+from ansible_collections.mail.ha.plugins.module_utils import cluster_evidence, cluster_health, cluster_metrics, group_checks, seat_placement
 
 
 class ActionModule(ActionBase):
@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
         expected = {'nodes': arguments['nodes'], 'addresses': seat_placement.with_stored_holders(arguments['addresses'], placements)}
         reports = {host: report['checks'] for host, report in current.items()}
         for host, node in expected['nodes'].items():
-            node.setdefault('checks', list(reports.get(host, {})))
+            node.setdefault('checks', list(reports.get(host) or group_checks.health_checks(node['groups'])))
         verdict = cluster_health.verdict(reports, expected)
         answers = cluster_health.useful(reports)
         evidence = cluster_evidence.evidence(answers, expected, verdict)

@@ -22,7 +22,9 @@ DOCUMENTATION:
       type: str
       required: true
     register:
-      description: Variable in which a loop over the groups registered the answers.
+      description:
+        - Variable in which a loop over the groups registered the answers.
+        - Or the common prefix of one variable for each group, such as V(check_drift_) for C(check_drift_mailservers).
       type: str
       required: true
 

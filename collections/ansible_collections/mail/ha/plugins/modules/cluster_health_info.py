@@ -28,7 +28,7 @@ options:
     description:
       - All nodes that the cluster should have, each with C(groups) (of the inventory), C(address), and C(checks), those that it must answer, as
         P(mail.ha.with_checks#filter) adds them.
-      - Without C(checks) they are those that its report names.
+      - Without C(checks) they are those that its report names, or, without a report, those of P(mail.ha.health_checks#filter).
     type: dict
     required: true
   addresses:
