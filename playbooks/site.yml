@@ -153,3 +153,12 @@
         dest: /etc/ha-mail/configuration
         mode: '0644'
       when: ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0
+      register: __site_finished
+
+- name: 9. Say how to log in, and what to do next
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Show the next steps after a complete run
+      ansible.builtin.include_tasks: tasks/show-next-steps.yml
+      when: cluster_gate_nodes | map('extract', hostvars) | selectattr('__site_finished', 'undefined') | list | length == 0

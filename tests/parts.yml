@@ -410,6 +410,11 @@ parts:
     run: tests/run-layout split
     covers: [etcd, postgresql, directory, mail_store, 'tests/layouts/split/*', tests/run-layout]
     bare: true
+  # The README's path on stock machines, as a sudo user with encrypted secrets, over plain ssh.
+  first-site:
+    run: LAYOUT=hoster LAB=first-test lab/enter pytest -q -s -x -p no:cacheprovider tests/e2e/test_first_site.py
+    covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*', tests/e2e/test_first_site.py]
+    bare: true
   layout-three:
     run: tests/run-layout three
     covers: [keepalived, haproxy, 'tests/layouts/three/*', tests/run-layout]

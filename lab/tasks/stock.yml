@@ -11,6 +11,9 @@
       install -o admin -m 600 /root/.ssh/authorized_keys ~admin/.ssh/authorized_keys
       printf '127.0.0.1 localhost\n127.0.1.1 {{ inventory_hostname }}\n' >/etc/hosts
       chpasswd
+      rm /etc/ssh/ssh_host_*
+      ssh-keygen -A
+      systemctl reload ssh
       {% if lab_stock == 'installer' %}
       apt-get -qq install exim4 </dev/null
       systemctl start exim4

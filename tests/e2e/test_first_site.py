@@ -1,0 +1,175 @@
+"""The README's path, on three stock machines at a hoster, as a sudo user with encrypted secrets.
+
+The tests build on each other. They make and remove the machines of LAYOUT=hoster themselves; KEEP=1 leaves them.
+"""
+
+import contextlib
+import os
+import re
+import secrets
+import shutil
+import threading
+import time
+
+import pytest
+from hoster_lab import LAB, NODES, ROOT, on, public, run, until
+
+FOLDER = ROOT / ".cache/first-site"
+SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
+LAB_SECRETS = ROOT / "inventories/lab/secrets" / LAB / "ssh"
+USER = "postmaster@ha.test"
+# Only options, as a user gives them.
+OPTIONS = ["-i", SITE, "--vault-password-file", VAULT, "--become-password-file", LAB_SECRETS / "sudo",
+           "--private-key", LAB_SECRETS / "id_ed25519", f"--ssh-common-args=-o UserKnownHostsFile={KNOWN_HOSTS}"]
+ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ("ANSIBLE_INVENTORY", "LAB", "LAYOUT")}
+# Standard input has the password. Sends a message in and one out if a subject is given; prints the subjects in INBOX.
+CLIENT = """
+import imaplib, smtplib, ssl, sys
+user, password, context = sys.argv[1], input(), ssl.create_default_context(cafile="/root/ca.crt")
+for subject in sys.argv[2:]:
+    with smtplib.SMTP("mail.ha.test", 25, "mx.foreign.test", 30) as smtp:
+        smtp.sendmail("friend@foreign.test", user, f"Subject: {subject}\\r\\n\\r\\nin")
+    with smtplib.SMTP_SSL("mail.ha.test", 465, context=context, timeout=30) as smtp:
+        smtp.login(user, password)
+        smtp.sendmail(user, "friend@foreign.test", f"From: {user}\\r\\nSubject: {subject}\\r\\n\\r\\nout")
+with imaplib.IMAP4_SSL("mail.ha.test", ssl_context=context, timeout=30) as imap:
+    imap.login(user, password)
+    if imap.select()[1] != [b"0"]:
+        print(imap.fetch("1:*", "(BODY.PEEK[HEADER.FIELDS (SUBJECT)])")[1])
+"""
+
+
+def playbook(name, *arguments, check=True):
+    began = time.monotonic()
+    result = run("ansible-playbook", *map(str, OPTIONS), f"playbooks/{name}.yml", *arguments, env=ENVIRONMENT,
+                 timeout=3600, check=False, input="")
+    with open(FOLDER / f"{name}.log", "a", encoding="utf-8") as log:
+        log.write(result.stdout + result.stderr)
+    assert not check or result.returncode == 0, f"{name}.yml:\n{result.stdout[-4000:]}\n{result.stderr[-2000:]}"
+    if check:
+        print(f"\n{name}.yml {' '.join(arguments)}: {time.monotonic() - began:.0f} s", flush=True)
+    return result
+
+
+def client(*subjects):
+    password = run("ansible-vault", "view", "--vault-password-file", str(VAULT), str(SITE / "secrets/accounts" / USER))
+    return run("podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", CLIENT, USER, *subjects,
+               input=password.stdout).stdout
+
+
+def carries_mail(subject):
+    client(subject)
+    until(lambda: subject in client(), 60, "the message is in the mailbox")
+    until(lambda: not on("outside", f"grep -rq '^Subject: {subject}' /var/mail/foreign", check=False).returncode, 60,
+          "the message is at the foreign server")
+    assert client().count("Subject: built") == 1
+
+
+def wait_until_healthy():
+    until(lambda: playbook("check-health", check=False).returncode == 0, 300, "the cluster is fully redundant")
+
+
+def boots():
+    return [run("podman", "inspect", "--format={{.State.Pid}}", f"{LAB}-{node}").stdout for node in NODES]
+
+
+@contextlib.contextmanager
+def firmware():
+    """A reboot ends a container, and this starts it again."""
+    ended = threading.Event()
+
+    def watch():
+        while not ended.wait(2):
+            for name in run("podman", "ps", "--format={{.Names}}", "--filter=status=exited",
+                            f"--filter=label=ha-mail-lab={LAB}").stdout.split():
+                run("podman", "container", "cleanup", name, check=False)
+                run("podman", "start", name, check=False)
+
+    thread = threading.Thread(target=watch)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fixture_machines():
+    yield
+    if not os.environ.get("KEEP"):
+        run("lab/down")
+        shutil.rmtree(FOLDER / "mysite", ignore_errors=True)
+
+
+def test_new_site():
+    run("lab/down")
+    run("ansible-playbook", "playbooks/lab-up.yml", timeout=1800)
+    shutil.rmtree(FOLDER, ignore_errors=True)
+    FOLDER.mkdir(parents=True, mode=0o700)
+    VAULT.write_text(secrets.token_hex())
+    KNOWN_HOSTS.write_text(run("ssh-keyscan", *map(public, NODES)).stdout)
+    for node in NODES:
+        on(node, "echo PermitRootLogin no >/etc/ssh/sshd_config.d/test.conf; systemctl reload ssh")
+    run("tools/new-site", str(SITE), "domain=HA.test.", f"machines={','.join(map(public, NODES))}", "free=none",
+        "user=admin", "backup=none", "encrypt=yes")
+    playbook("check-inventory")
+
+
+def test_check_mode_leaves_nothing():
+    playbook("site", "--check", "--diff")
+    assert not [path for path in SITE.glob("secrets/**/*") if path.is_file()]
+    for node in NODES:
+        on(node, "test ! -e /etc/ha-mail")
+
+
+def test_build():
+    screen = playbook("site").stdout
+    assert all(text in screen for text in ("ansible-vault view", "ca.crt", "accounts.yml", *map(public, NODES)))
+    assert USER in playbook("accounts").stdout
+    plain = [path.name for path in SITE.glob("secrets/**/*")
+             if path.is_file() and path.stat().st_size and not path.read_bytes().startswith(b"$ANSIBLE_VAULT")]
+    assert plain == ["ca.crt"]
+    for node in NODES:
+        assert on(node, "systemctl --failed --no-legend --plain 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
+
+
+def test_a_message_in_and_out():
+    assert "MAIL WORKS" in playbook("check-service").stdout
+    on("outside", "cat >/root/ca.crt", input=(SITE / "secrets/ca/ca.crt").read_text())
+    carries_mail("built")
+    wait_until_healthy()
+    playbook("check-drift")
+
+
+def test_a_second_run_changes_nothing():
+    for name in ("site", "accounts"):
+        changes = re.findall(r"changed=(\d+)", playbook(name).stdout)
+        assert changes and set(changes) == {"0"}
+
+
+def test_upgrade_with_reboots():
+    before = boots()
+    with firmware():
+        playbook("upgrade", "-e", "reboot=always")
+    assert not set(before) & set(boots())
+    carries_mail("upgraded")
+
+
+def test_reboot_of_all_three():
+    before = boots()
+    with firmware():
+        for node in NODES:
+            on(node, "systemctl reboot", check=False)
+        until(lambda: not {*before, "0\n"} & set(boots()), 300, "all three have started again")
+    wait_until_healthy()
+    carries_mail("rebooted")
+
+
+def test_rebuild_of_one():
+    run("podman", "rm", "--force", "--time=0", f"{LAB}-mail2")
+    run("ansible-playbook", "playbooks/lab-up.yml", "-e", "lab_only=mail2")
+    key = on("mail2", "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").stdout.split()[1]
+    playbook("rebuild-node", "-e", "node=mail2", "-e", f"host_key={key}")
+    wait_until_healthy()
+    carries_mail("rebuilt")
