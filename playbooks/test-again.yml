@@ -10,13 +10,11 @@
     __test_again_options: {run: [--diff], check: [--check, --diff]}
     # localhost, because it checks the inventory.
     __test_again_limit: "{{ ['--limit', 'localhost,' ~ test_again_limit] if test_again_limit is defined else [] }}"
-    __test_again_playbooks: "{{ ['site.yml', 'accounts.yml'] | map('regex_replace', '^', playbook_dir ~ '/') | list }}"
   tasks:
     - name: Run site.yml and accounts.yml again, then in check mode
-      ansible.builtin.command:
-        argv: "{{ ['ansible-playbook'] + item + __test_again_limit + __test_again_playbooks }}"
-        chdir: "{{ playbook_dir | dirname }}" # where ansible.cfg is
+      mail.ha.run_playbook:
+        playbooks: [site.yml, accounts.yml]
+        options: "{{ item + __test_again_limit }}"
       loop: "{{ (test_again_how | default('run check')).split() | map('extract', __test_again_options) }}"
       register: __test_again_runs
-      changed_when: false
-      failed_when: __test_again_runs.rc != 0 or __test_again_runs.stdout is search('changed=[1-9]')
+      failed_when: __test_again_runs is failed or __test_again_runs.changed_hosts | length > 0

@@ -1,29 +1,244 @@
-"""A playbook that runs another one (playbooks/tasks/run-playbook.yml): how often, and what is said when it fails."""
+"""A playbook that runs another one (playbooks/tasks/run-playbook.yml): what the child inherits, and how it ends.
 
+Real ansible-playbook with local connections. sudo and ssh are small programs that record what they were given.
+"""
+
+import json
+import os
+import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
+import ansible_runner
+import pexpect
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 ROOT = Path(__file__).resolve().parents[2]
-ANSIBLE_PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
+PROGRAMS = Path(sys.executable).parent
+VAULT_PASSWORD = "opens-the-vault"
+# Ansible strips spaces from a password that it reads from a file, but not from one that is typed.
+SUDO_PASSWORD = " sudo {{ 'password' $x "
+SUDO = """#!/bin/sh
+while [ "$1" != /bin/sh ]; do [ "$1" != -p ] || printf %s "$2"; shift; done
+IFS= read -r password
+printf %s "$password" >"${0%/*}/../sudo-password"
+exec "$@"
+"""
+SSH = """#!/bin/sh
+echo "$@" >"${0%/*}/../ssh-arguments"
+[ -z "$SSH_ASKPASS" ] || "$SSH_ASKPASS" "password:" >"${0%/*}/../ssh-password"
+"""
+MITOGEN = {"ANSIBLE_STRATEGY": "mitogen_untied", "ANSIBLE_STRATEGY_PLUGINS": str(ROOT / "lab/strategy_plugins")}
 
 
-@pytest.mark.parametrize("words, times", [({}, 1), ({"run_playbook_tries": "3", "run_playbook_pause": 0}, 3)], ids=["once", "three times"])
-def test_it_is_tried_as_often_as_was_said(tmp_path, words, times):
+def encrypted(text, password=VAULT_PASSWORD):
+    return VaultLib().encrypt(text, VaultSecret(password.encode())).decode()
+
+
+def wait(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+class Project:
+    """outer.yml runs inner.yml."""
+
+    def __init__(self, directory):
+        self.directory = directory
+        self.environment = {
+            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
+            "PATH": f"{directory}/programs:{PROGRAMS}:{os.environ['PATH']}", "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
+            "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}  # or root would not call sudo
+        self.command = [str(PROGRAMS / "ansible-playbook"), "-i", "hosts.yml", "playbooks/outer.yml"]
+        local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+        hosts = {"localhost": local, "node": local, "remote": {"ansible_host": "127.0.0.1"}}
+        self.write("hosts.yml", yaml.safe_dump({"all": {"hosts": hosts}}))
+        self.write("programs/sudo", SUDO).chmod(0o755)
+        self.write("programs/ssh", SSH).chmod(0o755)
+        self.write("vault-password", VAULT_PASSWORD)
+        self.write("secret", encrypted("decrypted"))
+        self.calls("outer", "inner")
+
+    def write(self, name, text):
+        path = self.directory / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+        return path
+
+    def read(self, name):
+        path = self.directory / name
+        return path.read_text(encoding="utf-8") if path.exists() else ""
+
+    def playbook(self, name, *tasks, hosts="node"):
+        self.write(f"playbooks/{name}.yml", yaml.safe_dump([{"hosts": hosts, "gather_facts": False, "tasks": tasks}]))
+
+    def calls(self, parent, child, **variables):
+        self.playbook(parent, {"ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"),
+                               "vars": {"run_playbook": f"{child}.yml", **variables}}, hosts="localhost")
+
+    def save(self, expression):
+        """A task that writes the value into the file `saved`."""
+        return {"ansible.builtin.copy": {"content": f"{{{{ {expression} }}}}", "dest": f"{self.directory}/saved"}}
+
+    def save_secret(self):
+        return self.save(f"lookup('file', '{self.directory}/secret')")
+
+    def start(self, *arguments, **environment):
+        return subprocess.Popen([*self.command, *arguments], cwd=self.directory, env=self.environment | environment,
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+    def run(self, *arguments, code=0, **environment):
+        with self.start(*arguments, **environment) as process:
+            output = process.communicate(timeout=300)[0]
+        assert process.returncode == code, output
+        return output
+
+    def run_at_terminal(self, arguments, answers, **environment):
+        terminal = pexpect.spawn(self.command[0], self.command[1:] + arguments, cwd=self.directory, timeout=300,
+                                 env=self.environment | environment, encoding="utf-8")
+        for prompt, answer in answers.items():
+            terminal.expect(prompt)
+            terminal.sendline(answer)
+        output = terminal.read()
+        assert terminal.wait() == 0, output
+        return output
+
+
+@pytest.fixture(name="project")
+def fixture_project(tmp_path):
+    return Project(tmp_path)
+
+
+@pytest.mark.parametrize("variables, times", [({}, 1), ({"run_playbook_tries": "3", "run_playbook_pause": 0}, 3)],
+                         ids=["once", "three times"])
+def test_it_is_tried_as_often_as_was_said(project, variables, times):
     """A second try of an upgrade finds the package that broke its daemon installed already."""
-    runs, folder = tmp_path / "runs", tmp_path / "playbooks"
-    folder.mkdir()
-    plays = {
-        "outer": [{"ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"), "vars": {"run_playbook": "inner.yml", **words}}],
-        "inner": [{"ansible.builtin.shell": f"echo run >>{runs}"}, {"ansible.builtin.fail": {"msg": "The disk is full."}}]}
-    for name, tasks in plays.items():
-        (folder / f"{name}.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks}]))
-    host = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"localhost": host}}}))
-    done = subprocess.run([ANSIBLE_PLAYBOOK, "-i", tmp_path / "hosts.yml", folder / "outer.yml"], capture_output=True, text=True, timeout=120,
-                          check=False, cwd=ROOT)
-    assert done.returncode == 2 and "playbooks/inner.yml failed, The disk is full." in " ".join(done.stdout.split()), done.stdout
-    assert runs.read_text().split() == ["run"] * times
+    project.calls("outer", "inner", **variables)
+    project.playbook("inner", {"ansible.builtin.shell": f"echo run >>{project.directory}/runs"},
+                     {"ansible.builtin.fail": {"msg": "The disk is full."}})
+    assert "playbooks/inner.yml failed, node: The disk is full. The whole output is in" in project.run(code=2)
+    assert project.read("runs").split() == ["run"] * times
+    assert "The disk is full." in project.read(".cache/upgrade/inner.log")
+
+
+@pytest.mark.parametrize("task, message", [
+    ({"ansible.builtin.fail": {"msg": "Two errors:\n\n1. one\n2. two"}}, "node: Two errors: 1. one 2. two The whole"),
+    ({"ansible.builtin.shell": "echo no space >&2; false"}, "no space The whole"),
+    ({"ansible.builtin.fail": {"msg": "bad {{ item }}"}, "loop": [1]}, "node: bad 1"),
+    ({"no_such_module": {}}, "couldn't resolve module/action 'no_such_module'"),
+], ids=["several lines", "command", "loop", "syntax"])
+def test_the_cause_is_in_the_message_of_the_parent(project, task, message):
+    project.playbook("inner", {"ansible.builtin.fail": {"msg": "harmless"}, "ignore_errors": True}, task)
+    (line,) = [line for line in project.run(code=2).splitlines() if line.startswith("fatal: [localhost]")]
+    assert message in line and "harmless" not in line
+
+
+@pytest.mark.parametrize("environment", [{}, MITOGEN], ids=["linear", "mitogen"])
+def test_variables_and_vault_password_reach_a_grandchild(project, environment):
+    project.calls("outer", "middle")
+    project.calls("middle", "inner", run_playbook_vars={"own": "child"})
+    project.playbook("inner", project.save("[pair, flow, filed, vaulted, own] | to_json"))
+    project.write("plain.yml", "filed: '{{ pair }}'\nown: user")
+    project.write("vaulted.yml", encrypted("vaulted: hidden"))
+    output = project.run("--vault-password-file", "vault-password", "-e", "pair='a b' own=user", "-e", '{"flow": [1]}',
+                         "-e", "@plain.yml", "-e", "@vaulted.yml", **environment)
+    assert json.loads(project.read("saved")) == ["a b", [1], "a b", "hidden", "child"]
+    assert "  middle.yml |   inner.yml | changed: [node]" in output
+
+
+def test_typed_passwords_arrive_and_are_exposed_nowhere(project):
+    # Command line and environment of each process from the child's task up to this test.
+    processes = f"p=$$; while [ $p -ne {os.getpid()} ]; do ps eww $p; p=$(ps -o ppid= -p $p); done"
+    project.playbook("inner", project.save_secret(), {"ansible.builtin.shell": (
+        f"cd {project.directory}; ({processes}) >processes; find tmp -type f -exec cat {{}} + >files")})
+    output = project.run_at_terminal(["-b", "-K", "--ask-vault-pass", "-vvv"],
+                                     {"BECOME password": SUDO_PASSWORD, "Vault password": VAULT_PASSWORD})
+    assert (project.read("saved"), project.read("sudo-password")) == ("decrypted", SUDO_PASSWORD)
+    assert "--become-password-file=" in project.read("processes") and "IDENTITY_LIST=" in project.read("processes")
+    files = (project.directory / "files").read_bytes().decode(errors="replace")
+    for text in (output, project.read("processes"), files, project.read(".cache/upgrade/inner.log")):
+        assert text and VAULT_PASSWORD not in text and SUDO_PASSWORD.strip() not in text
+    assert not list((project.directory / "tmp").iterdir())
+
+
+def test_several_vault_ids_and_prompts_from_the_settings(project):
+    project.write("other", encrypted("second", "other-password"))
+    project.playbook("inner", project.save(f"query('file', '{project.directory}/secret', '{project.directory}/other')"))
+    project.run_at_terminal(["--vault-id", "site@vault-password"],
+                            {"BECOME password": "unused", r"Vault password \(other\)": "other-password"},
+                            ANSIBLE_VAULT_IDENTITY_LIST="other@prompt", ANSIBLE_BECOME_ASK_PASS="true")
+    assert json.loads(project.read("saved")) == ["decrypted", "second"]
+
+
+def test_a_password_file_wins_over_the_variables_of_the_control_node(project):
+    project.write("become-password", "from-a-file\n")
+    project.write("host_vars/localhost.yml", "ansible_become_password: of-the-control-node")
+    project.playbook("inner", {"ansible.builtin.command": "true", "become": True})
+    project.run("--become-password-file", "become-password")
+    assert project.read("sudo-password") == "from-a-file"
+
+
+def test_ssh_options_and_password(project):
+    project.playbook("inner", {"ansible.builtin.raw": "true"}, hosts="remote")
+    project.run_at_terminal(["-k", "-u", "admin", "--private-key", "key", "-T", "7", "--ssh-common-args=-o Port=2222",
+                             "--ssh-extra-args=-4"], {"SSH password": "ssh-secret"})
+    key = f'IdentityFile="{project.directory}/key"'
+    for expected in ('User="admin"', key, "ConnectTimeout=7", "Port=2222", " -4 "):
+        assert expected in project.read("ssh-arguments")
+    assert project.read("ssh-password").strip() == "ssh-secret"
+
+
+def test_selections_of_the_parent(project):
+    """--limit is about the parent's hosts; what the user wants skipped is skipped everywhere."""
+    project.playbook("inner", project.save("'ran'"), {"ansible.builtin.fail": {}, "tags": ["unwanted"]})
+    project.run("--check")
+    assert project.read("saved") == ""
+    assert "inner.yml | +ran" in project.run("--limit=localhost", "--skip-tags=unwanted", "--diff")
+
+
+@pytest.mark.parametrize("number, environment", [(signal.SIGINT, {}), (signal.SIGTERM, {}), (signal.SIGKILL, {}),
+                                                 (signal.SIGINT, MITOGEN)],
+                         ids=["interrupt", "terminate", "kill", "interrupt with mitogen"])
+def test_progress_is_shown_and_the_child_ends_with_its_parent(project, number, environment):
+    project.playbook("inner", {"name": "Long task", "ansible.builtin.pause": {"seconds": 200}})
+
+    def children():
+        listed = subprocess.run(["ps", "axww", "-o", "args"], capture_output=True, text=True, check=True).stdout
+        return listed.count(f"{project.directory}/playbooks/inner.yml")
+
+    with project.start(PYTHONUNBUFFERED="1", **environment) as parent:
+        assert any("inner.yml | Pausing for 200 seconds" in line for line in parent.stdout)
+        assert children()
+        parent.send_signal(number)
+        wait(lambda: not children())
+
+
+def test_under_awx(project):
+    """AWX answers prompts, and gives variables in a file. The child's events are not those of the job."""
+    project.playbook("inner", {"name": "Of the child", **project.save(
+        f"lookup('file', '{project.directory}/secret') ~ ' ' ~ awx_job_id")})
+    project.write("env/extravars", "awx_job_id: 7")
+    done = ansible_runner.run(
+        private_data_dir=str(project.directory), project_dir=str(project.directory), playbook="playbooks/outer.yml",
+        inventory=str(project.directory / "hosts.yml"), envvars=project.environment, quiet=True,
+        suppress_env_files=True, cmdline="--ask-vault-pass", passwords={r"Vault password:\s*?$": VAULT_PASSWORD})
+    with done.stdout as stdout:
+        output = stdout.read()
+    assert done.rc == 0 and project.read("saved") == "decrypted 7", output
+    assert "inner.yml | TASK [Of the child]" in output
+    assert "Of the child" not in [event.get("event_data", {}).get("task") for event in done.events]
+
+
+@pytest.mark.parametrize("changed, code", [(False, 0), (True, 2)])
+def test_the_idempotence_test_notices_a_change(project, changed, code):
+    project.write("playbooks/outer.yml", (ROOT / "playbooks/test-again.yml").read_text(encoding="utf-8"))
+    project.playbook("site", {"ansible.builtin.debug": {}, "changed_when": changed})
+    project.playbook("accounts", {"ansible.builtin.debug": {}})
+    assert "site.yml accounts.yml | PLAY RECAP" in project.run("-e", "test_again_how=check", code=code)
