@@ -6,6 +6,8 @@ export LAB ?= $(or $(LAYOUT),lab)
 export LAYOUT
 # A site of your own: make health SITE=inventories/mysite
 SITE ?=
+# Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
+ARGS ?=
 
 .PHONY: help lab lab-down lab-shell test test-all lint unit health bench drill drills torture docs requirements
 
@@ -25,12 +27,12 @@ lint:           ## playbooks, Python, shell
 	@tools/run tests/run-lint
 unit:           ## tests that need no node
 	@tools/run tests/run-unit tests/unit tests/playbooks collections/ansible_collections/mail/ha/tests/unit
-health:         ## is the cluster at full strength? make health SITE=inventories/mysite
-	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml
+health:         ## is the cluster at full strength? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
+	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## measure the running lab; results go to docs/measurements.md
 	@lab/bootstrap && tests/bench/run
 drill:          ## break one thing, watch, judge: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
-	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1)
+	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1) $(ARGS)
 drills:         ## all of them, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]
 	@lab/bootstrap && lab/enter tests/drills
 torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1] [RESTORE=1]

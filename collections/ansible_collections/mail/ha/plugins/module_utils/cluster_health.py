@@ -5,6 +5,7 @@
 Shapes::
 
     reports   {host: {check: result of its module}}     a check is a file in checks/; a host that gave none is missing
+    errors    {host: str}                               Ansible's message, for a host on which the checks could not be run
     expected  {nodes: {host: {groups: [str], address, checks: [str]}}, addresses: [{name, address, holders: [host]}, perhaps with address6]}
     verdict   {healthy: bool, strength: 'full' | 'degraded' | 'down', answered: [host], can_lose: [host], why_not: {host: [sentence]},
                in_use: {host: [sentence]}, unwell: {host: [sentence]}, problems: [sentence], holders: {name: host or None}, active_firewall: host or None,
@@ -16,7 +17,9 @@ ask, are problems. A module says what is wrong from where it runs; what only sho
 
 from __future__ import annotations
 
-from ansible_collections.mail.ha.plugins.module_utils import cluster_share, cluster_spare, dovecot, firewall_pair, haproxy, mail_store_samples, vrrp
+import textwrap
+
+from ansible_collections.mail.ha.plugins.module_utils import access_errors, cluster_share, cluster_spare, dovecot, firewall_pair, haproxy, mail_store_samples, vrrp
 from ansible_collections.mail.ha.plugins.module_utils.checks import known
 
 FIREWALLS = 'firewalls'
@@ -37,7 +40,16 @@ def by_check(reports, check):
     return {host: report[check] for host, report in reports.items() if check in report}
 
 
-def silent(reports, answers, expected):
+def _no_report(host, error):
+    """The sentence about a host without a report."""
+    cause = access_errors.explain(error)
+    if cause:
+        return '%s gave no report: %s Until then its state is unknown; it may be working.' % (host, cause)
+    return ('%s gave no report: it could not be reached, or was lost while it was asked%s. Look whether it is up, and '
+            'whether ssh gets there.' % (host, ' (%s)' % textwrap.shorten(error, 300) if error else ''))
+
+
+def silent(reports, answers, expected, errors=None):
     """Who gave no answer -> {host: [sentence]}.
 
     :param reports: as they came, for the reasons.
@@ -46,8 +58,7 @@ def silent(reports, answers, expected):
     told = {}
     for host, node in expected['nodes'].items():
         if host not in answers:
-            told[host] = ['%s gave no report: it could not be reached, or was lost while it was asked. Look whether it is up, and whether '
-                          'ssh gets there.' % host]
+            told[host] = [_no_report(host, (errors or {}).get(host, ''))]
             continue
         for check in node['checks']:
             if check not in answers[host]:
@@ -137,14 +148,17 @@ def _bare_services(balancers):
         [] if services else ['no loadbalancer says which services it has.'])
 
 
-def verdict(reports, expected):
+def verdict(reports, expected, errors=None):
     """Judge the cluster. See the top of this file for the shapes."""
     answers = useful(reports)
     answers = {host: answers[host] for host in expected['nodes'] if host in answers}
-    missing = silent(reports, answers, expected)
+    missing = silent(reports, answers, expected, errors)
     gone = down(answers, expected)
     shared, holders = _side_by_side(answers, expected)
     problems = gone + [sentence for told in missing.values() for sentence in told] + shared + _said(answers)
+    # Wrong credentials come first: the other problems may only follow from them.
+    denied = [missing[host][0] for host, error in (errors or {}).items() if host in missing and access_errors.explain(error)]
+    problems.sort(key=lambda sentence: sentence not in denied)
     why_not = cluster_spare.reasons(answers, expected, missing)
     leaders = {found['leader'] for found in by_check(answers, 'patroni').values()}
     return {
