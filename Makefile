@@ -19,9 +19,9 @@ lab-down:       ## remove every trace of the lab
 	@lab/down
 lab-shell:      ## a shell on a node: make lab-shell HOST=mail1
 	@lab/shell $(HOST)
-test:           ## the core, and what changed since it was green; PART="gate drift" only these, LIST=1 says what would run
+test:           ## the core, what a change touches, what has gone longest untested; PART="gate drift" only these, LIST=1 lists them
 	@tests/run $(if $(LIST),--list) $(PART)
-test-all:       ## everything that is not green yet, in any number of calls; then writes the record that `make test` starts from
+test-all:       ## every part that is not up to date, in any number of calls
 	@tests/run --all
 lint:           ## playbooks, Python, shell
 	@tools/run tests/run-lint

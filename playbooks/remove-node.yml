@@ -170,7 +170,7 @@
           register: __remove_units
           changed_when: false
 
-        # The packet filter and the name service stay.
+        # The packet filter, the name service and the network stay.
         - name: Stop them for good
           ansible.builtin.systemd_service:
             name: "{{ item }}"
@@ -178,7 +178,7 @@
             enabled: false
           loop: >-
             {{ __remove_units.stdout_lines | map('split') | map('first')
-               | select('match', '(ha-mail-(?!host-firewall|resolver)|mail-store|(postfix|dovecot|haproxy|keepalived|patroni)[.])') | list }}
+               | select('match', '(ha-mail-(?!host-firewall|resolver|overlay|wireguard)|mail-store|(postfix|dovecot|haproxy|keepalived|patroni)[.])') | list }}
 
         - name: Leave etcd
           ansible.builtin.include_role:

@@ -156,8 +156,7 @@ argument_specs:
   batch:
     short_description: The gate for a batch of a serial play
     description:
-      - Runs playbooks/check-health.yml as a separate process, and fails with its output. That process gets a vault password only through the
-        environment (ANSIBLE_VAULT_PASSWORD_FILE).
+      - Runs playbooks/check-health.yml as a separate process, and fails with its output. That process inherits the options and passwords of the run.
     author: [ha-mail]
     options:
       cluster_gate_may_lose:

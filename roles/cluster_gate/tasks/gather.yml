@@ -26,6 +26,7 @@
       any_errors_fatal: false
   rescue:
     # Does not fail: the verdict refuses if a node hangs, and says so.
-    - name: Leave the report empty
+    - name: Save the error in place of a report
       ansible.builtin.set_fact:
-        __cluster_gate_report: {}
+        __cluster_gate_report:
+          msg: "{{ ansible_failed_result.msg | default('') }} {{ ansible_failed_result.module_stderr | default('') }}"

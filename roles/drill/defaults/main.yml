@@ -15,3 +15,4 @@ drill_ledger_refusals: []
 drill_directory_port: 5432
 drill_directory_ca_file: /etc/ha-mail/tls/ca.crt
 drill_runner_events: ''
+drill_own_addresses: {}

@@ -60,6 +60,12 @@ argument_specs:
         type: str
         required: true
         description: Address of the first service VIP, whose holder is the loadbalancer to break.
+      drill_own_addresses:
+        type: dict
+        default: {}
+        description: >-
+          For each load balancer at a hoster, the client addresses that fail with it: its public address, and the floating ones. Their gaps are
+          not judged when it is broken.
       drill_power_commands:
         type: dict
         description: >-

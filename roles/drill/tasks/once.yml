@@ -49,7 +49,9 @@
       vars:
         __drill_names: "{{ __drill_targets | map(attribute='name') | list }}"
         __drill_this:
-          {begun: "{{ __drill_begun | float }}", mended: "{{ __drill_ended | float }}", watched: "{{ now().timestamp() }}", targets: "{{ __drill_names }}"}
+          {begun: "{{ __drill_begun | float }}", mended: "{{ __drill_ended | float }}", watched: "{{ now().timestamp() }}", targets: "{{ __drill_names }}",
+           excused: "{{ __drill_names | map('extract', drill_own_addresses) | select('defined') | flatten if __drill_takes_address else [] }}"}
+        __drill_takes_address: "{{ drill_failures | selectattr('fault', 'equalto', drill_fault) | selectattr('other_addresses', 'defined') | length > 0 }}"
         __drill_told:
           - {time: "{{ __drill_begun | float }}", kind: fault, text: "{{ drill_fault }} on {{ __drill_names | join(', ') }}"}
           - {time: "{{ __drill_ended | float }}", kind: heal, text: repaired}

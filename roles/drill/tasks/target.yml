@@ -25,7 +25,8 @@
     __drill_targets: "{{ (__drill_first + __drill_candidates | reject('in', __drill_first) | list)[: __drill_count | int] }}"
   vars:
     __drill_count: "{{ __drill_nodes | default(1) }}"
-    __drill_holder: "{{ __drill_holders.results | selectattr('stdout', 'truthy') | map(attribute='item') | first }}"
+    __drill_holder: "{{ __drill_holders.results | selectattr('stdout', 'truthy') | map(attribute='item') | first
+      | default(drill_loadbalancers[0].name) }}"
     __drill_leader: "{{ __drill_members.stdout | from_json | selectattr('Role', 'equalto', 'Leader') | map(attribute='Member') | first }}"
     __drill_wanted: >-
       {{ drill_target if drill_target | length > 0 else __drill_active_firewall if __drill_where == 'firewall'

@@ -14,6 +14,9 @@ drill_hosts: "{{ groups['all'] }}"
 drill_prober: "{{ ledger_from | default('outside') }}"
 drill_ledger_refusals: "{{ __ledger_refusals }}"
 drill_service_vip: "{{ __client_addresses[0] }}"
+drill_own_addresses: >-
+  {{ dict(__overlay_members | map(attribute='name')
+          | zip(__overlay_members | map(attribute='public_address') | product([mail_floating_addresses | default([], true)]) | map('flatten'))) }}
 drill_power_commands: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars) | map(attribute='mail_power_commands', default={}))) }}"
 drill_directory_port: "{{ mail_ports.postgresql }}"
 drill_directory_password: "{{ directory_writer_password }}"

@@ -32,7 +32,9 @@ class ActionModule(ActionBase):
         reports = {host: report['checks'] for host, report in current.items()}
         for host, node in expected['nodes'].items():
             node.setdefault('checks', list(reports.get(host) or group_checks.health_checks(node['groups'])))
-        verdict = cluster_health.verdict(reports, expected)
+        errors = {host: str(report['msg']) for host, report in arguments['reports'].items()
+                  if host not in current and isinstance(report, dict) and report.get('msg')}
+        verdict = cluster_health.verdict(reports, expected, errors)
         answers = cluster_health.useful(reports)
         evidence = cluster_evidence.evidence(answers, expected, verdict)
         result.update(

@@ -120,6 +120,10 @@ def _judge(entry, text, reports, owners):
         return ('%s has %d holders: %s, and %s answer for it to neighbours. Look whether VRRP passes between them; '
                 'if it does, restart keepalived where the address must go.'
                 % (place, max(len(claims), len(macs)), said, seen or 'none'))
+    silent = [host for host in entry['holders'] if host not in reports]
+    if not claims and macs and silent and macs[0] not in owners:
+        return '%s: %s answers for it, probably %s. Get a report from there before you change anything.' % (
+            place, seen, ' or '.join(silent))
     if not claims and macs:
         return '%s: %s, but %s answers for it. Take the address away there.' % (place, said, seen)
     if not claims:

@@ -104,8 +104,8 @@ def test_a_host_without_a_report_is_not_known_to_hold_nothing(reports, failed):
         reports['mail2'] = failed
     told = vrrp.verdict(reports, EXPECTED)
     assert told['problems'][0].startswith('mail2 gave no report: whether it holds seat01, seat02, ')
-    assert ('seat02 (10.77.1.202): none of mail2, mail3, mail1 says that it holds it, but a host that gave no report (%s) answers for it. '
-            'Take the address away there.' % MAIL2) in told['problems']
+    assert ('seat02 (10.77.1.202): a host that gave no report (%s) answers for it, probably mail2. '
+            'Get a report from there before you change anything.' % MAIL2) in told['problems']
     assert told['holders']['seat01'] == 'mail1' and told['holders']['seat02'] is None
 
 
