@@ -96,8 +96,13 @@ parts:
   lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true, idle: true}
   sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['collections/*'], idle: true}
   playbooks:
-    run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_cluster_gate.py --ignore=tests/playbooks/test_drill_refusals.py
+    run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_{cluster_gate,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*']
+    idle: true
+  compatibility:
+    run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
+    covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py]
+    reads: ['roles/*', 'playbooks/*', 'collections/*', Makefile]
     idle: true
   firewalls-simulated:
     run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall
@@ -419,6 +424,14 @@ parts:
     run: tests/run-layout three
     covers: [keepalived, haproxy, 'tests/layouts/three/*', tests/run-layout]
     bare: true
+
+  # ---- sites that earlier versions have built ----
+  upgrade-from-c9baed2:
+    run: tests/upgrade-from c9baed2 playbooks/site.yml playbooks/upgrade.yml
+    covers: &upgrade_from [upgrade, directory, dovecot, mail_store, replicator, tests/upgrade-from,
+                           tests/e2e/prepare-upgrade.yml, 'tests/e2e/*snapshot*']
+    bare: true
+  upgrade-from-9194cbd: {run: tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
 
 # What all commands find in their environment.
 environment:

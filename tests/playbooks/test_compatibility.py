@@ -15,8 +15,6 @@ INVENTORIES = [
     *((commit, f"inventories/{name}") for commit in SUPPORTED_COMMITS for name in ("example", "lab/hosts.yml")),
     ("9194cbd", "inventories/small"),
 ]
-# Breaks that are not repaired yet.
-OPEN_BREAKS = {"c9baed2": [], "9194cbd": ["role replicator (main): replicator_sync_timeout is newly required"]}
 
 
 @pytest.fixture(name="checkouts", scope="module")
@@ -63,7 +61,7 @@ def test_the_interface_is_still_offered(checkouts, today, commit):
     assert {"playbook site.yml", "tag postfix of site.yml", "make target lab", "playbook variable mail_ports",
             "role validate_inventory (site)", "module mail.ha.mail_account", "filter mail.ha.members",
             "test mail.ha.dovecot_password_verify"} <= set(old), "a reader found nothing"
-    assert list(interface.breaks(old, today)) == OPEN_BREAKS[commit]
+    assert list(interface.breaks(old, today)) == []
 
 
 @pytest.mark.parametrize(("before", "after", "expected"), [
@@ -107,8 +105,7 @@ def fixture_with_old_wiring(checkouts, evaluate):
     ("haproxy", "lb1", [f"\nfrontend {name}\n" for name in
                         ("smtp", "submissions", "submission", "imaps", "pop3s", "sieve")]),
     ("postfix", "mail1", ["\n10025 inet ", "\n10465 inet ", "\n10587 inet "]),
-    pytest.param("dovecot", "mail2", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."],
-                 marks=pytest.mark.xfail(strict=True, reason="the templates need dovecot_ports.login_guard")),
+    ("dovecot", "mail2", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."]),
 ])
 def test_roles_render_their_templates_from_old_inputs(with_old_wiring, role, host, expected):
     # Templates that are rendered in a loop need its item.

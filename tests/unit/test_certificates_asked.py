@@ -16,7 +16,7 @@ OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text
 PORTS = client_services.service_ports(OURS["mail_services"]) | OURS["mail_cluster_ports"]
 SERVICES = client_services.client_services(OURS["mail_services"])
 NOT_ASKED = {"health_postfix", "health_dovecot", "health_mail_store", "node_agent", "quota_status", "gluster", "gluster_bricks",
-             "login_guard", "replicator",  # no TLS
+             "login_guard", "replicator", "wireguard", "vxlan",  # no TLS
              "replicator_copies", "replicator_questions", "replicator_backups",
              "queue_journal",  # only for who has a certificate himself; the node's own, as at lmtp
              "doveadm"}  # the same daemon, with the same certificate as at lmtp

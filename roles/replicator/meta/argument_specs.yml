@@ -95,7 +95,6 @@ argument_specs:
         description: Syncs to one mail server at a time. Half of them may be comparisons of whole mailboxes.
       replicator_sync_timeout:
         type: float
-        required: true
         description: Seconds for which a write waits for the replica before the primary goes on alone. With 0 no write waits.
       replicator_boot_wait:
         type: int

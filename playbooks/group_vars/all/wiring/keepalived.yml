@@ -22,7 +22,8 @@ keepalived_mail_store_interval: "{{ __objectives.timers.keepalived_mail_store_in
 keepalived_mail_store_timeout: "{{ __objectives.timers.keepalived_mail_store_timeout }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
-cluster_gate_near: "{{ cluster_gate_addresses | mail.ha.near(mail_networks, [mail_address] + ([mail_address6] if mail_address6 | default('') else [])) }}"
+cluster_gate_near: >-
+  {{ cluster_gate_addresses | mail.ha.near(mail_networks, [mail_address | default(''), mail_address6 | default('')] | select | list) }}
 __keepalived_registers:
   - groups: [loadbalancers, mailservers]
     checks:

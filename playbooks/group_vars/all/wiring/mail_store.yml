@@ -11,7 +11,7 @@ cluster_gate_mail_store_source: "{{ mail_store_mounted_source | default('') }}"
 # The same as in the role: three copies, on the first three mailservers.
 cluster_gate_mail_store_volume:
   name: "{{ mail_store_gluster_volume | default('mail') }}"
-  address: "{{ mail_address }}"
+  address: "{{ mail_address | default('') }}"
   members: "{{ __mailservers | map(attribute='address') | list }}"
   brick_members: "{{ (__mailservers | map(attribute='address') | list)[:3] }}"
   brick_path: "{{ mail_store_gluster_brick_path | default('/var/lib/ha-mail/brick') }}"
