@@ -89,3 +89,39 @@ def test_the_authority_outlives_its_encryption(secrets):
     code, said = secrets.play(role)
     assert code == 2 and f"There is no '{key}'" in said and not key.exists(), said
     assert plain.splitlines()[1] not in said
+
+
+CREATE = [
+    {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": "authority"},
+     "vars": {"certificates_authority_dir": "{{ secrets }}/ca"}},
+    {"ansible.builtin.assert": {"that": [
+        "lookup('mail.ha.secret', secrets ~ '/one') is match('^[A-Za-z0-9]{32}$')",
+        "lookup('mail.ha.secret', secrets ~ '/one') == lookup('mail.ha.secret', secrets ~ '/one')",
+        "lookup('mail.ha.secret', secrets ~ '/one') != lookup('mail.ha.secret', secrets ~ '/accounts/two')"]}}]
+ENCRYPTED = ("-e", "mail_secrets_encrypted=true")
+
+
+def test_new_secrets_are_encrypted_from_the_start(secrets):
+    code, said = secrets.play(*CREATE, arguments=(*ENCRYPTED, "-vvv"))
+    assert code == 0 and " PUT " not in said, "a module with the key in it was written to a file: " + said
+    files = {path.name: path.read_bytes() for path in secrets.directory.rglob("*") if path.is_file()}
+    assert files.pop("ca.crt").startswith(b"-----BEGIN CERTIFICATE-----")
+    assert {name: text[:15] for name, text in files.items()} == dict.fromkeys(["ca.key", "one", "two"], b"$ANSIBLE_VAULT;")
+    view = subprocess.run([PROGRAMS / "ansible-vault", "view", "--vault-password-file", secrets.vault, secrets.directory / "one"],
+                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=True)
+    code, said = secrets.play(*CREATE, expect("/one'", view.stdout.strip()), arguments=ENCRYPTED)
+    assert code == 0 and "changed=0" in said, said
+
+
+@pytest.mark.parametrize("options", [(), ("--check",)], ids=["real", "check"])
+def test_encrypted_secrets_need_a_vault_password(secrets, options):
+    code, said = secrets.play(*CREATE, arguments=(*ENCRYPTED, *options), opened=False)
+    assert code == 2 and "mail_secrets_encrypted is true and no vault password was given" in said, said
+    assert not secrets.directory.exists()
+
+
+def test_check_mode_reports_a_change_and_writes_no_secret(secrets):
+    through_hostvars = {"ansible.builtin.assert": {"that": "hostvars['localhost'].wired | length == 32"}}
+    wired = f"""{{"wired": "{{{{ lookup('mail.ha.secret', '{secrets.directory}/three') }}}}"}}"""
+    code, said = secrets.play(*CREATE, through_hostvars, arguments=("--check", "-e", wired))
+    assert code == 0 and "changed=0" not in said and not secrets.directory.exists(), said

@@ -56,3 +56,9 @@ def test_what_is_wrong_with_a_certificate_is_said(node, name):
     assert check(node) == (1, f"{name}.crt does not belong to {name}.key.\n")
     issue(node, name, "other")
     assert check(node) == (1, f"{name}.crt is not signed by ca.crt.\n"), "an authority of the same name"
+
+
+def test_an_expiring_authority_is_named(node):
+    openssl("x509", "-in", node / "ca.crt", "-signkey", node / "ca.key", "-days", 0, "-out", node / "short.crt")
+    (node / "short.crt").replace(node / "ca.crt")
+    assert check(node) == (1, "ca.crt expires within a day; see roles/certificates/README.md.\n")

@@ -10,8 +10,8 @@ argument_specs:
         type: str
         required: true
         description:
-          - Directory on the control node that holds the authority (ca.key, ca.crt). Made at the first run. ca.key may be
-            encrypted with ansible-vault afterwards.
+          - Directory on the control node that holds the authority (ca.key, ca.crt). Made at the first run. Both may be
+            encrypted with ansible-vault.
       certificates_authority_name:
         type: str
         description: Common name of the authority.
@@ -23,7 +23,7 @@ argument_specs:
         description: Days for which a node's certificate is valid. Browsers accept at most 397.
       certificates_renew_days:
         type: int
-        description: A certificate with fewer days left than this is renewed by the next run.
+        description: site.yml and upgrade.yml renew a certificate with fewer days left than this; by default a third of its lifetime.
       certificates_node_names:
         type: list
         elements: str

@@ -1,9 +1,9 @@
 - name: Install the authority's certificate
   ansible.builtin.copy:
-    src: "{{ certificates_authority_dir }}/ca.crt"
-    dest: /etc/ha-mail/tls/ca.crt
+    src: "{{ __certificates_ca_crt }}"
+    dest: "{{ __certificates_dir }}/ca.crt"
     mode: '0644'
-  when: not ansible_check_mode
+  when: not ansible_check_mode or __certificates_ca_crt is exists
   notify: Reload certificates
 
 - name: Install the program that checks certificates and keys
@@ -16,12 +16,12 @@
 - name: Issue the certificate of the node
   ansible.builtin.import_tasks: issue.yml
   vars:
-    __certificates_item: {file: node, names: "{{ certificates_node_names }}", addresses: "{{ certificates_node_addresses }}"}
+    __certificates_item: "{{ __certificates_node }}"
 
 - name: Issue the certificate of the service
   ansible.builtin.import_tasks: issue.yml
   vars:
-    __certificates_item: {file: service, names: "{{ certificates_service_names }}", addresses: []}
+    __certificates_item: "{{ __certificates_service }}"
   when: __certificates_service_issued
 
 - name: Install the service certificate that the site provides

@@ -20,15 +20,30 @@ cluster_gate_endpoints: >-
         | mail.ha.endpoints([{'port': mail_ports.postgresql, 'starttls': 'postgresql'}, {'port': mail_ports.patroni}])) }}
 # If the site provides the certificate, the nodes may not know its authority.
 cluster_gate_ca_file: "{{ '' if __is_loadbalancer and certificates_service_file else '/etc/ha-mail/tls/ca.crt' }}"
+# Six weeks, or less where the site renews later than that.
+__certificates_warn_days: "{{ [42, certificates_renew_days | default(42) | int] | min }}"
+__certificates_watched:
+  - {path: /etc/ha-mail/tls/ca.crt, warn_days: 365, remedy: roles/certificates/README.md says how to renew the CA.}
+  - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run upgrade.yml to renew it.}
+  - path: /etc/ha-mail/tls/service.crt
+    warn_days: "{{ 21 if certificates_service_file else __certificates_warn_days }}"
+    remedy: >-
+      {{ 'Replace mail_service_certificate_file, and run site.yml with --tags certificates.' if certificates_service_file
+         else 'Run upgrade.yml to renew it.' }}
 __certificates_registers:
   - groups: [nodes]
     commands:
       - name: certificates
         argv: [/usr/local/lib/ha-mail/check-certificates]
         remedy: Run site.yml with --tags certificates.
-  - groups: [loadbalancers, databases]
     checks:
-      certificates: {endpoints: "{{ cluster_gate_endpoints }}", ca_file: "{{ cluster_gate_ca_file }}", timeout: 3}
+      certificates:
+        endpoints: "{{ cluster_gate_endpoints }}"
+        ca_file: "{{ cluster_gate_ca_file }}"
+        timeout: 3
+        # A warning leaves the exit code at 0, so in the last week it becomes a problem, which a cron job notices.
+        min_days: 7
+        files: "{{ __certificates_watched if __is_mailserver else __certificates_watched[:2] }}"
   - groups: [loadbalancers]
     drift:
       # The mailservers accept a PROXY header only from the loadbalancers.

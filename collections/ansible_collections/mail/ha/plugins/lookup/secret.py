@@ -10,9 +10,10 @@ author: ha-mail (@ha-mail)
 version_added: 0.12.0
 short_description: A secret that is made once and kept in a file on the control node
 description:
-  - Reads a secret from a file, which may be encrypted with ansible-vault. Makes both where there is no such file, also in check mode.
+  - Reads a secret from a file, which may be encrypted with ansible-vault. Creates the file if there is none.
+  - In check mode nothing is written. A missing secret is replaced by a placeholder, which for a password is the same on all hosts.
   - A secret is one line of text, or a key or certificate in PEM form.
-  - One that is made here consists of ASCII letters and digits. Its file has mode 0600, and directories that are made for it have mode 0700.
+  - A new password consists of ASCII letters and digits. A new file has mode 0600, and directories that are made for it have mode 0700.
   - Several hosts and several runs may ask at once and get the same secret.
   - A file that is empty, damaged, or encrypted while its vault password is missing fails the task. The secret is never part of a message.
   - Files made by P(ansible.builtin.password#lookup) are read as well.
@@ -23,7 +24,7 @@ options:
     elements: path
     required: true
   length:
-    description: Number of characters of a new secret.
+    description: Number of characters of a new password.
     type: int
     default: 32
   make:
@@ -31,6 +32,18 @@ options:
     type: bool
     default: true
     vars: [{name: mail_secrets_make}]
+  kind:
+    description: What a new secret is, a password or a private key (ECDSA P-256, PEM).
+    type: str
+    choices: [password, private_key]
+    default: password
+  encrypted:
+    description:
+      - Whether a new file is encrypted with the vault password of the run. Without a vault password that is an error.
+      - Of several vault passwords the first is used, or the one that E(ANSIBLE_VAULT_ENCRYPT_IDENTITY) names.
+    type: bool
+    default: false
+    vars: [{name: mail_secrets_encrypted}]
 """
 
 EXAMPLES = r"""
@@ -62,16 +75,25 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: dict | None = None, **kwargs: object) -> list[str]:
         """One secret for each path."""
         self.set_options(var_options=variables, direct=kwargs)
-        return [self._secret(self._loader.path_dwim(term)) for term in terms]
+        check_mode = bool((variables or {}).get('ansible_check_mode'))
+        return [self._secret(self._loader.path_dwim(term), check_mode) for term in terms]
 
-    def _secret(self, path: str) -> str:
-        if not os.path.lexists(path):
-            if not self.get_option('make'):
-                raise AnsibleError(f"There is no '{path}', expected a secret that an earlier run has made; "
-                                   'run that playbook first (accounts.yml for passwords of accounts), or restore the file from a backup.')
-            try:
-                secret_files.make(path, self.get_option('length'))
-            except OSError as error:
-                raise AnsibleError(f"'{path}' cannot be made: {error.strerror}, expected a directory to write to; "
-                                   'correct mail_secrets_dir or its rights.') from None
+    def _secret(self, path: str, check_mode: bool) -> str:
+        if os.path.lexists(path):
+            return secret_files.read(path)
+        if not self.get_option('make'):
+            raise AnsibleError(f"There is no '{path}', expected a secret that an earlier run has made; "
+                               'run that playbook first (accounts.yml for passwords of accounts), or restore the file from a backup.')
+        encrypted, length = self.get_option('encrypted'), self.get_option('length')
+        is_key = self.get_option('kind') == 'private_key'
+        if check_mode:
+            if encrypted:
+                secret_files.encryption_password()  # fails where the real run would
+            return secret_files.new_private_key() if is_key else secret_files.placeholder(path, length)
+        secret = secret_files.new_private_key() if is_key else secret_files.new_password(length)
+        try:
+            secret_files.store(path, secret, encrypted=encrypted)
+        except OSError as error:
+            raise AnsibleError(f"'{path}' cannot be made: {error.strerror}, expected a directory to write to; "
+                               'correct mail_secrets_dir or its rights.') from None
         return secret_files.read(path)

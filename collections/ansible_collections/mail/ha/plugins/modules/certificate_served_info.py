@@ -12,7 +12,7 @@ version_added: 0.1.0
 description:
   - Connects to each endpoint, reads the certificate served there, and checks its names,
     the days until it expires, and who signed it.
-  - Files are not read, so this also finds a daemon that was not reloaded after a renewal.
+  - This also finds a daemon that was not reloaded after a renewal.
 author: ["ha-mail authors (@ha-mail)"]
 attributes:
   check_mode:
@@ -58,6 +58,24 @@ options:
     description: A certificate must be valid for at least this number of days.
     type: int
     default: 14
+  files:
+    description: Certificate files to warn about when they expire soon. A warning is not a problem.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      path:
+        description: PEM file on the host that runs the module.
+        type: path
+        required: true
+      warn_days:
+        description: Warn with fewer days left than this, but not before the last third of the certificate's lifetime.
+        type: int
+        required: true
+      remedy:
+        description: A sentence that says how to renew it.
+        type: str
+        required: true
   timeout:
     description: Time limit of each network operation in seconds.
     type: float
@@ -89,6 +107,12 @@ certificates:
       days_left: 396
       tls: TLSv1.3
       error: ""
+expiring:
+  description: One sentence for each of O(files) that expires soon or cannot be read.
+  returned: always
+  type: list
+  elements: str
+  sample: ["/etc/ha-mail/tls/node.crt expires on 2027-12-01. Run upgrade.yml to renew it."]
 problems:
   description: One sentence for each problem, with what was found, what was expected and what to do; empty without any.
   returned: always

@@ -5,16 +5,38 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import pathlib
 import secrets
 import string
 import tempfile
 
+from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, VaultSecretsContext, is_encrypted
+from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext, is_encrypted, match_encrypt_secret
+
+# ansible-core requires the library, but ansible-test imports every plugin without it.
+with contextlib.suppress(ImportError):
+    from cryptography.hazmat.primitives.asymmetric import ec
+    from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 CHARACTERS = string.ascii_letters + string.digits
+
+
+def _vault_passwords() -> list[tuple[str, VaultSecret]]:
+    context = VaultSecretsContext.current(optional=True)
+    return context.secrets if context else []
+
+
+def encryption_password() -> tuple[str, VaultSecret]:
+    """Vault id and password for new secrets: ANSIBLE_VAULT_ENCRYPT_IDENTITY, or the first one. Raises AnsibleError."""
+    passwords = _vault_passwords()
+    if not passwords:
+        raise AnsibleError('mail_secrets_encrypted is true and no vault password was given, expected one to encrypt '
+                           'new secrets with; add --vault-password-file or --ask-vault-pass, or set '
+                           'ANSIBLE_VAULT_PASSWORD_FILE.')
+    return match_encrypt_secret(passwords, constants.DEFAULT_VAULT_ENCRYPT_IDENTITY)
 
 
 def is_encrypted_file(path: str) -> bool:
@@ -34,8 +56,7 @@ def decrypted(path: str) -> bytes:
         raise AnsibleError(f"'{path}': {error.strerror}, expected a file that can be read; correct its path or its rights.") from None
     if not is_encrypted(content):
         return content
-    context = VaultSecretsContext.current(optional=True)
-    passwords = context.secrets if context else []
+    passwords = _vault_passwords()
     try:
         return bytes(VaultLib(passwords).decrypt(content))
     except AnsibleError:
@@ -61,13 +82,33 @@ def read(path: str) -> str:
     return secret
 
 
-def make(path: str, length: int) -> None:
-    """Make a secret, unless there is a file already: of all who ask at once one makes it, and nobody sees half of it."""
+def new_password(length: int) -> str:
+    """Random ASCII letters and digits."""
+    return ''.join(secrets.choice(CHARACTERS) for _number in range(length))
+
+
+def placeholder(path: str, length: int) -> str:
+    """What check mode uses for a password that does not exist yet. Not secret: all hosts must get the same."""
+    return hashlib.shake_256(os.fsencode(path)).hexdigest(length)[:length]
+
+
+def new_private_key() -> str:
+    """An ECDSA key on the curve P-256, in PEM form."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    return key.private_bytes(Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()).decode().rstrip()
+
+
+def store(path: str, secret: str, *, encrypted: bool = False) -> None:
+    """Write a secret unless the file exists. Of concurrent writers one wins, and no reader sees a partial file."""
+    content = secret.encode() + b'\n'
+    if encrypted:
+        vault_id, password = encryption_password()
+        content = VaultLib().encrypt(content, password, vault_id)
     file = pathlib.Path(path)
     for directory in reversed(file.parents):
         directory.mkdir(mode=0o700, exist_ok=True)
     with tempfile.NamedTemporaryFile(dir=file.parent, prefix='.new-') as new:  # made with mode 0600
-        new.write(''.join(secrets.choice(CHARACTERS) for _number in range(length)).encode() + b'\n')
+        new.write(content)
         new.flush()
         os.fsync(new.fileno())
         with contextlib.suppress(FileExistsError):  # somebody else was first

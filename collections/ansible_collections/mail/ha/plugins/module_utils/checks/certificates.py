@@ -29,6 +29,11 @@ ARGUMENTS = {
     }},
     "ca_file": {"type": "path"},
     "min_days": {"type": "int", "default": 14},
+    "files": {"type": "list", "elements": "dict", "default": [], "options": {
+        "path": {"type": "path", "required": True},
+        "warn_days": {"type": "int", "required": True},
+        "remedy": {"type": "str", "required": True},
+    }},
     "timeout": {"type": "float", "default": 5},
 }
 AT_ONCE = 16  # endpoints
@@ -96,6 +101,22 @@ def examine(endpoint, authority, min_days, timeout, now):
     return entry, judge(endpoint, certificate, authority, min_days, now)
 
 
+def expiry_warning(file: dict, now: datetime.datetime) -> str:
+    """A sentence about an entry of ``files`` that expires soon, or an empty one.
+
+    Never before the last third of its lifetime, because the remedy would not renew it yet.
+    """
+    try:
+        with open(file["path"], "rb") as pem:
+            certificate = x509.load_pem_x509_certificate(pem.read())
+    except (OSError, ValueError):
+        return f"{file['path']} holds no readable certificate. Run site.yml."
+    end = certificate.not_valid_after_utc
+    if (end - now).days >= min(file["warn_days"], (end - certificate.not_valid_before_utc).days // 3):
+        return ""
+    return f"{file['path']} {'expires' if end > now else 'expired'} on {end:%Y-%m-%d}. {file['remedy']}"
+
+
 def answer(parameters):
     """The answer of this node. Raises CheckError."""
     if x509 is None:
@@ -112,11 +133,20 @@ def answer(parameters):
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
         answers = list(pool.map(
             lambda endpoint: examine(endpoint, authority, parameters["min_days"], parameters["timeout"], now), parameters["endpoints"]))
-    return {"certificates": [entry for entry, told in answers], "problems": [sentence for entry, told in answers for sentence in told]}
+    warnings = [expiry_warning(file, now) for file in parameters["files"]]
+    # Not "warnings", which Ansible takes out of a module's result.
+    return {"certificates": [entry for entry, told in answers], "problems": [sentence for entry, told in answers for sentence in told],
+            "expiring": [sentence for sentence in warnings if sentence]}
 
 
 def line(found):
     """Its line on the page."""
     served = [entry for result in found.values() for entry in result['certificates']]
     days = [entry['days_left'] for entry in served if 'days_left' in entry]
-    return '%d of %d read, the first ends in %s days' % (len(days), len(served), min(days, default='?'))
+    hosts = {}
+    for host, result in found.items():
+        for sentence in result.get('expiring', []):
+            hosts.setdefault(sentence, []).append(host)
+    summary = '%d of %d read, the first ends in %s days' % (len(days), len(served), min(days, default='?'))
+    warnings = ' '.join('WARNING for %s: %s' % (', '.join(names), sentence) for sentence, names in hosts.items())
+    return f'{summary}. {warnings}' if warnings else summary

@@ -28,7 +28,7 @@ def ask(directory, *servers):
         port = served.serve([], *certificate, directory) if certificate else closed_port()
         ports[f'proxied_service{number}'] = port
         endpoints.append({'name': node, 'address': '127.0.0.1', 'port': port, 'starttls': 'none', 'proxy': False, 'server_name': 'mail.test'})
-    return check.answer({'endpoints': endpoints, 'ca_file': None, 'min_days': 14, 'timeout': 5}), ports
+    return check.answer({'endpoints': endpoints, 'ca_file': None, 'min_days': 14, 'files': [], 'timeout': 5}), ports
 
 
 def test_the_one_that_ends_first_comes_first(tmp_path):

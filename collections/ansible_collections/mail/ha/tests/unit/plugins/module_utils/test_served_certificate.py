@@ -194,3 +194,12 @@ def test_faults_are_named(days, name, signed, expected, authority):
 ])
 def test_names_and_addresses_are_matched(name, names, expected):
     assert check.valid_for(name, names) is expected
+
+
+@pytest.mark.parametrize("days,warn_days,expected", [(42, 42, ""), (41, 42, "expires on"), (-2, 42, "expired on"), (300, 365, "")])
+def test_a_file_that_expires_soon_is_a_warning_and_no_problem(days, warn_days, expected, tmp_path):
+    path = tmp_path / "node.crt"
+    path.write_bytes(make_certificate("mail.test", days)[0].public_bytes(serialization.Encoding.PEM))
+    found = check.answer({"endpoints": [], "ca_file": None, "files": [{"path": str(path), "warn_days": warn_days, "remedy": "Renew it."}]})
+    assert found["problems"] == [] and len(found["expiring"]) == bool(expected)
+    assert (f"WARNING for mail1, mail2: {path} {expected} 20" in check.line({"mail1": found, "mail2": found})) == bool(expected)

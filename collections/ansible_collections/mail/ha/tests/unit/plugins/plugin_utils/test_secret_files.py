@@ -30,19 +30,19 @@ def test_a_new_secret_and_its_directories_are_for_the_owner_alone(tmp_path):
     path = tmp_path / 'secrets/accounts/anna@example.org'
     before = os.umask(0o022)
     try:
-        secret_files.make(str(path), 24)
+        secret_files.store(str(path), secret_files.new_password(24))
     finally:
         os.umask(before)
     assert [mode(path), mode(path.parent), mode(path.parent.parent)] == [0o600, 0o700, 0o700]
     secret = secret_files.read(str(path))
     assert len(secret) == 24 and set(secret) <= set(secret_files.CHARACTERS)
-    secret_files.make(str(path), 24)
+    secret_files.store(str(path), secret_files.new_password(24))
     assert secret_files.read(str(path)) == secret
     assert list(path.parent.iterdir()) == [path]
 
 
 def ask(path):
-    secret_files.make(path, 32)
+    secret_files.store(path, secret_files.new_password(32))
     return secret_files.read(path)
 
 

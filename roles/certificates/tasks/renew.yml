@@ -1,0 +1,76 @@
+# For upgrade.yml: renews the internal certificates that are due, and changes nothing else. It needs only ssh, so it also
+# works after they have expired. The daemons reload, and the node stays in service.
+- name: Read the certificates of the node
+  ansible.builtin.slurp:
+    src: "{{ __certificates_dir }}/{{ item }}"
+  loop: "{{ ['ca.crt', 'node.crt', 'reload-pending'] + (['service.crt'] if __certificates_service_issued else []) }}"
+  register: __certificates_read
+  # A node that was never built has none.
+  failed_when: false
+
+- name: Find the certificates that are due
+  ansible.builtin.set_fact:
+    __certificates_files: "{{ __certificates_contents }}"
+    __certificates_due: >-
+      {{ __certificates_contents | dict2items | selectattr('key', 'in', ['node.crt', 'service.crt']) | items2dict
+         | mail.ha.certificates_due(certificates_renew_days) }}
+  vars:
+    __certificates_found: "{{ __certificates_read.results | selectattr('content', 'defined') }}"
+    __certificates_contents: >-
+      {{ dict(__certificates_found | map(attribute='item')
+              | zip(__certificates_found | map(attribute='content') | map('b64decode'))) }}
+
+- name: Prepare the renewal
+  when: __certificates_due | length > 0
+  block:
+    - name: Check the authority's key
+      ansible.builtin.import_tasks: authority_key.yml
+
+    # The other nodes would reject certificates of another authority.
+    - name: Check that the node trusts the authority of the control node
+      ansible.builtin.assert:
+        that: >-
+          (__certificates_files['ca.crt'] | community.crypto.x509_certificate_info).public_key
+          == (lookup('mail.ha.secret', __certificates_ca_crt, make=false) | community.crypto.x509_certificate_info).public_key
+        fail_msg: >-
+          {{ inventory_hostname }} trusts another authority than '{{ __certificates_ca_crt }}', expected the same;
+          restore the site's secrets from a backup. If the authority was replaced on purpose, run site.yml.
+        quiet: true
+
+    - name: Show the certificates that are due
+      mail.ha.show:
+        text: >-
+          {{ 'Would renew' if ansible_check_mode else 'Renewing' }} on {{ inventory_hostname }}, which stays in service:
+          {{ __certificates_due.values() | join(', ') }}.
+
+# If this run stops before the reload, the next one finds no certificate due, but this file.
+- name: Note that the daemons have to reload
+  ansible.builtin.copy:
+    content: ''
+    dest: "{{ __certificates_dir }}/reload-pending"
+    mode: '0644'
+  when: __certificates_due | length > 0 or 'reload-pending' in __certificates_files
+  changed_when: true
+  notify: Reload certificates
+  register: __certificates_pending
+
+- name: Renew the certificate of the node
+  ansible.builtin.import_tasks: sign.yml
+  vars:
+    __certificates_item: "{{ __certificates_node }}"
+  when: "'node.crt' in __certificates_due"
+
+- name: Renew the certificate of the service
+  ansible.builtin.import_tasks: sign.yml
+  vars:
+    __certificates_item: "{{ __certificates_service }}"
+  when: "'service.crt' in __certificates_due"
+
+- name: Reload the daemons now
+  ansible.builtin.meta: flush_handlers
+
+- name: Note that the daemons have reloaded
+  ansible.builtin.file:
+    path: "{{ __certificates_dir }}/reload-pending"
+    state: absent
+  when: __certificates_pending is not skipped

@@ -1,0 +1,129 @@
+"""Role certificates renews what is due, on two nodes that are directories of this machine."""
+
+import datetime
+import pathlib
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+NOW = datetime.datetime.now(datetime.UTC)
+PEM = serialization.Encoding.PEM
+CA_NAME = "ha-mail internal CA"
+pytestmark = pytest.mark.skipif(not shutil.which("run-parts"), reason="the reload handler needs run-parts")
+
+
+def create(path, name, days_left, ca_key=None):
+    """Write PATH.key and PATH.crt, which is a CA without ``ca_key``. Returns the key."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    subject, issuer = (x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, text)]) for text in (name, CA_NAME))
+    end = NOW + datetime.timedelta(days=days_left, hours=6)
+    certificate = x509.CertificateBuilder(issuer, subject, key.public_key(), 1, end - datetime.timedelta(days=397), end)
+    certificate = certificate.add_extension(x509.BasicConstraints(ca_key is None, None), critical=True)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.with_suffix(".crt").write_bytes(certificate.sign(ca_key or key, hashes.SHA256()).public_bytes(PEM))
+    path.with_suffix(".key").write_bytes(
+        key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
+    return key
+
+
+class Site:
+    """Node one has nothing due yet; on node two, one certificate is due and the other has expired."""
+
+    def __init__(self, root):
+        self.root = root
+        ca_key = create(root / "ca/ca", CA_NAME, 300)
+        for node, node_days, service_days in (("one", 132, 300), ("two", 131, -5)):
+            create(root / node / "node", node, node_days, ca_key)
+            create(root / node / "service", "mail.test", service_days, ca_key)
+            shutil.copy(root / "ca/ca.crt", root / node)
+            hook = root / node / "reload.d/daemon"
+            hook.parent.mkdir()
+            hook.write_text(f"#!/bin/sh\n[ ! -e {root}/broken ] && echo {node} >>{root}/reloaded\n")
+            hook.chmod(0o755)
+        (root / "password").write_text("opens it\n")
+
+    def ansible(self, program, *arguments):
+        run = subprocess.run(
+            [pathlib.Path(sys.executable).with_name(program), *arguments, "--vault-password-file", self.root / "password"],
+            cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False)
+        return run.returncode, " ".join((run.stdout + run.stderr).split())
+
+    def play(self, *options, tasks_from="renew"):
+        variables = {
+            "ansible_python_interpreter": sys.executable, "certificates_authority_dir": str(self.root / "ca"),
+            "certificates_node_names": ["{{ inventory_hostname }}"], "certificates_node_addresses": ["192.0.2.1"],
+            "certificates_service_names": ["mail.test"], "certificates_service_wanted": True}
+        task = {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": tasks_from},
+                "vars": {"__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}"}}
+        play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
+        (self.root / "play.yml").write_text(yaml.safe_dump([play]))
+        return self.ansible("ansible-playbook", "-i", "one,two", self.root / "play.yml", *options)
+
+    def files(self):
+        return {str(path.relative_to(self.root)): path.read_bytes() for path in self.root.glob("*/*") if path.is_file()}
+
+    def changed_since(self, before):
+        after = self.files()
+        return sorted(name for name in after | before if after.get(name) != before.get(name))
+
+    def verifies(self, name, ca):
+        """Whether openssl accepts a certificate now."""
+        command = ["openssl", "verify", "-CAfile", self.root / ca, self.root / name]
+        return subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+
+@pytest.fixture(name="site")
+def fixture_site(tmp_path):
+    return Site(tmp_path)
+
+
+def test_what_is_due_or_expired_is_announced_and_renewed_once(site):
+    assert site.ansible("ansible-vault", "encrypt", site.root / "ca/ca.key", site.root / "ca/ca.crt")[0] == 0
+    before = site.files()
+    code, output = site.play("--check")
+    assert code == 0 and "Would renew on two, which stays in service: node.crt (expires on " in output, output
+    assert "service.crt (expired on " in output and "renew on one" not in output
+    assert site.changed_since(before) == [] and not (site.root / "reloaded").exists()
+
+    code, output = site.play()
+    assert code == 0 and site.changed_since(before) == ["two/node.crt", "two/service.crt"], output
+    for name in site.changed_since(before):
+        assert site.verifies(name, "one/ca.crt")
+        assert (x509.load_pem_x509_certificate(site.files()[name]).not_valid_after_utc - NOW).days in (396, 397)
+
+    code, output = site.play()
+    assert code == 0 and output.count("changed=0") == 2, output
+    assert (site.root / "reloaded").read_text() == "two\n"
+
+
+def test_a_failed_reload_is_repeated_and_the_sites_own_certificate_is_left(site):
+    options = ("--limit=two", "-e", "certificates_service_file=own.pem")
+    before = site.files()
+    (site.root / "broken").touch()
+    assert site.play(*options)[0] == 2
+    (site.root / "broken").unlink()
+    code, output = site.play(*options)
+    assert code == 0 and (site.root / "reloaded").read_text() == "two\n", output
+    assert site.changed_since(before) == ["two/node.crt"]
+
+
+def test_another_authority_renews_nothing(site):
+    create(site.root / "ca/ca", CA_NAME, 300)
+    before = site.files()
+    code, output = site.play("--limit=two")
+    assert code == 2 and "two trusts another authority than" in output and site.changed_since(before) == [], output
+
+
+def test_a_renewed_authority_accepts_the_existing_certificates(site):
+    (site.root / "ca/ca.crt").unlink()
+    code, output = site.play("--limit=one", tasks_from="authority")
+    assert code == 0 and site.verifies("one/node.crt", "ca/ca.crt"), output
+    code, output = site.play("--limit=two")
+    assert code == 0 and site.verifies("two/service.crt", "one/ca.crt"), output
