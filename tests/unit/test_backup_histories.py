@@ -4,7 +4,7 @@ import pytest
 from backup_mailbox_stand_in import Account
 from ha_mail import Problem
 
-from ha_mail_backup import history, mailboxes, restore, state
+from ha_mail_backup import doveadm, history, mailboxes, restore, state, store
 
 
 @pytest.fixture(name="account")
@@ -54,6 +54,23 @@ def test_the_search_for_deleted_mail_goes_past_a_backup_that_lacks_the_mailbox(a
     replace_backup_host_whose_first_run_fails(account)
     restore.mail(account.site.settings, restore.Wish(mailboxes.all_of_them()[0], merge=True))
     assert account.contents()["INBOX"] == ["a", "b"]
+
+
+def test_a_damaged_snapshot_is_reported_and_the_others_are_searched(account, monkeypatch):
+    def read(copy, *query):
+        found = messages(copy, *query)
+        if any(message.guid == "damaged" for message in found):
+            raise doveadm.Unreadable("the copy in the backup cannot be read")
+        return found
+
+    account.folders["INBOX"]["messages"].pop()
+    account.add("INBOX", "damaged")
+    account.back_up()
+    messages = store.Copy.messages
+    monkeypatch.setattr(store.Copy, "messages", read)
+    result = restore.mail(account.site.settings, restore.Wish(mailboxes.all_of_them()[0], merge=True))
+    assert account.contents()["INBOX"] == ["a", "damaged", "b"]
+    assert "was left out" in result["problems"][0]
 
 
 def test_a_repeated_restore_leaves_moved_and_copied_messages_as_they_are(account):

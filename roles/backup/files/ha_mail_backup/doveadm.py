@@ -64,9 +64,13 @@ def unescape(value: bytes) -> bytes:
     return value
 
 
+class Unreadable(Problem):
+    """A copy on this host is damaged."""
+
+
 def one_line(text: str) -> str:
-    """The end of what a program said."""
-    return " ".join(text.split())[-500:]
+    """The end of what a program said, without the backtrace that follows the cause."""
+    return " ".join(re.sub(r"(?m)^.*Raw backtrace: .*$", "", text).split())[-500:]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -99,7 +103,7 @@ class Local:
         """
         done = self.attempt(name, *values, options=options)
         if done.returncode:
-            raise Problem(f"the copy in the backup cannot be read: doveadm {name}: {one_line(done.stderr)}")
+            raise Unreadable(f"the copy in the backup cannot be read: doveadm {name}: {one_line(done.stderr)}")
         return [[str(value) for value in row.values()] for row in json.loads(done.stdout.strip() or "[]")]
 
     def checksums(self) -> dict[tuple[str, int], str]:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from ha_mail import Problem
 
-from ha_mail_backup import archive, history, plan, progress, replicator, store, transfer
+from ha_mail_backup import archive, doveadm, history, plan, progress, replicator, store, transfer
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version
 from ha_mail_backup.history import Identity
@@ -60,6 +60,7 @@ class Search:
         self.sources: list[Snapshot] = []  # by the numbers that the plan has
         self.new_folders: set[str] = set()
         self.notes: list[str] = []
+        self.problems: list[str] = []
         self._loaded: Version | None = None
         self._selects: tuple[int, Callable[[str], bool]] = (-1, bool)
         newest = archive.at(copies.snapshots, wish.when) if wish.when else next(reversed(copies.snapshots), None)
@@ -159,10 +160,16 @@ class Search:
                 self.plan.add_if_absent(None, message, self._target(names[0]))
         may_go_on = not self.wish.deleted_since and not self._is_repeated
         for number in self._versions():
-            copy = self.open_copy(number)
-            folders = copy.folders()
-            self._compare(number, copy, folders)
-            deleted += [(number, message) for message in self._deleted(copy, folders)]
+            try:
+                copy = self.open_copy(number)
+                folders = copy.folders()
+                self._compare(number, copy, folders)
+                deleted += [(number, message) for message in self._deleted(copy, folders)]
+            except doveadm.Unreadable as problem:
+                if self.wish.when:
+                    raise
+                self.problems.append(f"The backup of {self.sources[number]} was left out, because {problem}")
+                continue
             # A newer snapshot may have the same copy, so it is the time of the fetch that counts.
             known = self._loaded.manifest if self._loaded else None
             fetched = known.fetched if known and known.fetched else self.sources[number].time.timestamp()
@@ -178,7 +185,8 @@ class Search:
     def _explain(self) -> None:
         if not any(map(self._selector(), self.seen)):
             near = ", ".join(map(repr, plan.near_names(self.wish.folder, self.seen)))
-            raise Problem(f"found no folder {self.wish.folder!r} in the mailbox or its backups. Near names: {near}.")
+            raise Problem(" ".join([f"found no folder {self.wish.folder!r} in the mailbox or its backups.",
+                                    f"Near names: {near}.", *self.problems[:1]]))
         self.new_folders |= {step.target for step in self.plan.steps} - {folder.name for folder in self.folders}
         if self.parent and self.new_folders:
             self.new_folders.add(self.parent)

@@ -101,11 +101,12 @@ def _messages(copies: Copies, wish: Wish, only_look: bool) -> dict[str, Any]:
         "changed": int(bool(wanted.steps or search.new_folders - {folder.name for folder in search.folders})),
         "created": sorted(search.new_folders - {folder.name for folder in search.folders}),
         "notes": search.notes + copies.doubts,
+        "problems": search.problems,
     }
 
 
 def mail(settings: Settings, wish: Wish, only_look: bool = False) -> dict[str, Any]:
-    """Give deleted messages back; ``{backup, messages, undeleted, folders: {name: number}, created, notes}``.
+    """Give deleted messages back; ``{backup, messages, undeleted, folders: {name: number}, created, notes, problems}``.
 
     :param only_look: say what would come back
     :raises Problem: nothing can come back, or not all of it did
