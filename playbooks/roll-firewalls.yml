@@ -46,7 +46,7 @@
         path: "{{ __roll_saved }}"
         state: directory
         mode: '0700'
-      connection: ansible.builtin.local
+      delegate_to: localhost
       changed_when: false
       run_once: true
 
@@ -60,7 +60,7 @@
         content: "{{ __firewall_pair_member.running | join('\n') }}\n"
         dest: "{{ __roll_saved }}/{{ inventory_hostname }}.{{ __roll_began }}.before"
         mode: '0600'
-      connection: ansible.builtin.local
+      delegate_to: localhost
       diff: false
       changed_when: false
 

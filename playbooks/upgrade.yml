@@ -54,6 +54,12 @@
   vars:
     __upgrade_only: "{{ (only | default('')).split(',') | map('trim') | select | list }}"
   tasks:
+    - name: Renew the internal certificates that are due
+      ansible.builtin.include_role:
+        name: certificates
+        tasks_from: renew
+      when: __upgrade_only | length == 0 or inventory_hostname in __upgrade_only
+
     - name: Refresh the lists of packages
       ansible.builtin.apt:
         update_cache: true

@@ -336,3 +336,14 @@ def test_empty_inventory(tmp_path):
     run = site.check()
     assert run.returncode == 2
     assert "inventory: it holds no hosts at all, expected the groups loadbalancers, mailservers and databases;" in words(run)
+
+
+def test_encrypted_secrets_without_a_vault_password_touch_nothing(site):
+    site.without_firewalls()
+    site.file("group_vars/all/secrets.yml").write_text("mail_secrets_encrypted: true\n", encoding="utf-8")
+    run = site.play(ROOT / "playbooks/site.yml")
+    assert run.returncode == 2 and "mail_secrets_encrypted is true and no vault password was given" in words(run), run.stdout
+    assert not site.touched.exists() and not site.file("secrets").exists()
+    (site.directory / "password").write_text("opens it\n", encoding="utf-8")
+    run = site.check("--vault-password-file", str(site.directory / "password"))
+    assert run.returncode == 0, run.stdout

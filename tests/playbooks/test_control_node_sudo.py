@@ -75,4 +75,4 @@ def test_the_control_node_is_always_addressed_as_localhost():
             named = "localhost" in (entry.get("hosts"), entry.get("delegate_to"))
             if local and not named and not all(ACTIONS & set(task) for task in entry.get("tasks", [entry])):
                 found.add(path.name)
-    assert found <= {"roll-firewalls.yml"}, "use delegate_to: localhost instead of connection: local"
+    assert not found, "use delegate_to: localhost instead of connection: local"

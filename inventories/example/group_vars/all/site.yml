@@ -18,7 +18,7 @@ mail_internal_domain: nodes.example.org
 # What is generated once: passwords, the internal certificate authority. It is not for version control as it is. To keep it there, encrypt it, and
 # again when a run has made something new (what is encrypted already is left alone):
 #
-#   grep -rLZ '^\$ANSIBLE_VAULT;' inventories/<your site>/secrets | xargs -0r ansible-vault encrypt
+#   grep -rLZ --exclude=ca.crt '^\$ANSIBLE_VAULT;' inventories/<your site>/secrets | xargs -0r ansible-vault encrypt
 #
 # and give --vault-password-file to every run. Files and values encrypted with ansible-vault are read wherever a plain one is, but for ssh keys:
 # ssh takes an encrypted one from its agent only (`ansible-vault view KEY | ssh-add -`).

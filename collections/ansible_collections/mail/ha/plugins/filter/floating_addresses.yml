@@ -1,7 +1,7 @@
 DOCUMENTATION:
   name: floating_addresses
   short_description: Give each floating address a marker in the overlay network
-  version_added: 0.2.0
+  version_added: 0.14.0
   author: ha-mail
   description: VRRP moves the marker, and its holder has the hoster move the floating address.
   positional: network

@@ -1,7 +1,7 @@
 DOCUMENTATION:
   name: floating_vips
   short_description: Make VRRP instances of the markers of floating addresses
-  version_added: 0.2.0
+  version_added: 0.14.0
   author: ha-mail
   description: The instances are spread over the load balancers.
   positional: loadbalancers

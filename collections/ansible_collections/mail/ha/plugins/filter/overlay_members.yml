@@ -1,7 +1,7 @@
 DOCUMENTATION:
   name: overlay_members
   short_description: Describe the nodes of the overlay network
-  version_added: 0.2.0
+  version_added: 0.14.0
   author: ha-mail
   description: Nodes without a valid C(mail_address) and C(mail_public_address) are left out.
   positional: hostvars

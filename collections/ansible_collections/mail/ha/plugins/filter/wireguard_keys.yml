@@ -1,7 +1,7 @@
 DOCUMENTATION:
   name: wireguard_keys
   short_description: Derive the WireGuard key pair of a host
-  version_added: 0.2.0
+  version_added: 0.14.0
   author: ha-mail
   description: The private key is an HMAC-SHA256 of the host's name under the site's secret.
   positional: secret

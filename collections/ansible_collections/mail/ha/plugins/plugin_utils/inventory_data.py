@@ -18,6 +18,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import IGNORED
 from ansible.module_utils.common.text.converters import to_bytes
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.parsing.dataloader import DataLoader
 from ansible.release import __version__ as ansible_version
 from ansible.vars.hostvars import HostVars
@@ -94,7 +95,7 @@ def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days
             'libraries': {name: importlib.util.find_spec(name) is not None for name in _LIBRARIES},
         },
         'unreadable': reader.unreadable,
-        'closed_secret': _closed_secret(computed, values.get('mail_secrets_dir')),
+        'closed_secret': _closed_secret(computed, values.get('mail_secrets_dir')) or _cannot_encrypt(values),
         'exposed': _exposed(values.get('mail_secrets_dir'), inventory._sources),
     }
 
@@ -222,4 +223,14 @@ def _closed_secret(computed: Variables, secrets_dir: object) -> str:
                 secret_files.read(path)
         except AnsibleError as error:
             return str(error)
+    return ''
+
+
+def _cannot_encrypt(values: Variables) -> str:
+    """A sentence if new secrets are to be encrypted and the run has no vault password for that, or ''."""
+    try:
+        if boolean(values.get('mail_secrets_encrypted'), strict=False):
+            secret_files.encryption_password()
+    except AnsibleError as error:
+        return str(error)
     return ''
