@@ -7,6 +7,7 @@ entries as other products export them, values that are read otherwise than they 
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -137,10 +138,22 @@ def _exported(lists: Mapping[str, Any], result: list[Finding]) -> list[str]:
 
 
 def _check_password(place: str, account: Entry) -> list[Finding]:
-    if not re.search(r'[\r\n\0]', str(account.get('password') or '')):
-        return []
-    return [finding(f'{place}.password', 'found a text with a line end', 'a text of one line, for no mail program can send another one',
-                    'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end')]
+    """A password that no client can send, or that differs from what its user will type. No finding quotes it."""
+    password, place = str(account.get('password') or ''), f'{place}.password'
+    if re.search(r'[\r\n\0]', password):
+        return [finding(place, 'found a text with a line end', 'a text of one line, for no mail program can send another one',
+                        'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end')]
+    doubts = [
+        (account.get('password', '') is None and account.get('password_hash') is None,
+         'nothing stands behind its colon, so accounts.yml generates one', 'a password', 'write one, or remove the key'),
+        (not password.isprintable(), 'it has an invisible character, such as a no-break space or a tab',
+         'characters that its user can type', 'type it again instead of pasting it'),
+        (password != password.strip(' '), 'it begins or ends with a space',
+         'none there, because many clients drop it', 'remove the space'),
+        (not unicodedata.is_normalized('NFC', password), 'it has an accent that is stored apart from its letter',
+         'composed characters (NFC), as keyboards send them', 'type it again instead of pasting it'),
+    ]
+    return [finding(place, found, expected, remedy, severity=WARNING) for applies, found, expected, remedy in doubts if applies]
 
 
 def _check_quota(place: str, account: Entry) -> list[Finding]:

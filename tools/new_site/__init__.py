@@ -1,0 +1,1 @@
+"""The parts of tools/new-site. They need only the standard library, so that it runs before tools/environment."""

@@ -1,0 +1,60 @@
+"""The closing text: the steps from this inventory to a running site."""
+
+import os
+import shlex
+from pathlib import Path
+
+from .inventory import ROOT, SETTINGS
+from .site import BACKUP_HOST, Site
+
+
+def text(directory: Path, site: Site) -> str:
+    """Numbered steps, with the commands and options that these answers need."""
+    steps = [_review(directory, site), _log_in(site), _build(directory, site), _dns(site), _keep(directory, site)]
+    numbered = [f"{number}. " + "\n   ".join(lines) for number, lines in enumerate(steps, 1)]
+    return "\n\n".join([f"\n{directory} is written.", *numbered])
+
+
+def _review(directory: Path, site: Site) -> list[str]:
+    lines = [f"Read {directory / SETTINGS}. Accounts are in accounts.yml beside it."]
+    if site.lan:
+        return [*lines, f"The nodes will accept ssh only from {site.lan}. If this machine is elsewhere,",
+                "add its network to mail_admin_networks."]
+    return [*lines, f"The machines must not use {site.overlay_network()} already: it becomes the cluster's network.",
+            "If an interface has another address than the one you gave (1:1 NAT), set mail_bind_address in hosts.yml."]
+
+
+def _log_in(site: Site) -> list[str]:
+    return ["Log in to each machine once, to accept its host key. The login must work with an ssh key (ssh-copy-id).",
+            *(f"    ssh {site.user}@{address} true" for address in site.machines.values())]
+
+
+def _build(directory: Path, site: Site) -> list[str]:
+    vault = ["--ask-vault-pass"] if site.encrypted else []
+    sudo = ["-K"] if site.user != "root" else []
+    playbooks = Path(os.path.relpath(ROOT / "playbooks")) if ROOT.is_relative_to(Path.cwd()) else ROOT / "playbooks"
+    runs = [("check-inventory.yml", vault), ("site.yml", ["--check", *sudo, *vault]),
+            *((name, sudo + vault) for name in ("site.yml", "accounts.yml", "check-service.yml"))]
+    lines = ["Check the inventory, do a dry run, build the site, create the accounts, and send a test mail.",
+             *("    " + shlex.join(["ansible-playbook", "-i", str(directory), str(playbooks / name), *options])
+               for name, options in runs)]
+    if sudo:
+        lines.append(f"-K asks for the sudo password of {site.user}; leave it out if sudo needs none.")
+    if vault:
+        lines.append("Choose the vault password at the first run, and give the same one ever after.")
+    return lines
+
+
+def _dns(site: Site) -> list[str]:
+    addresses = " and ".join(", ".join(map(str, site.client_addresses)).rsplit(", ", 1))
+    translated = " (or those that a router translates to them)" if site.lan else ""
+    return [f"In DNS: mail.{site.domain} with the addresses {addresses}{translated},",
+            f"and an MX record of {site.domain} that points to it. site.yml ends with all records, SPF and PTR too."]
+
+
+def _keep(directory: Path, site: Site) -> list[str]:
+    state = "encrypted" if site.encrypted else "unencrypted"
+    backups = (f"{BACKUP_HOST} makes hourly backups, whose key is among these secrets" if BACKUP_HOST in site.addresses
+               else "Nothing is backed up until a host is in the group backups")
+    return [f"Keep a copy of {directory / 'secrets'}, where the build stores passwords and keys, {state}.",
+            f"Git ignores that directory. {backups}; see docs/backups.md."]

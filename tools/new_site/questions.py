@@ -1,0 +1,166 @@
+"""The questions, and the dialogue that takes their answers from arguments or from the terminal."""
+
+import copy
+import dataclasses
+import functools
+import re
+import sys
+from collections.abc import Callable, Mapping
+
+from . import values
+from .site import BACKUP_HOST, LOAD_BALANCERS, MAIL_SERVERS, SEATS, SERVICE_ADDRESSES, Site, following
+from .values import InputError
+
+FREE_ADDRESSES = len(SERVICE_ADDRESSES) + SEATS
+_SERVER_NAME = re.compile(r"(?:mail|smtp|imap|mx|www)\.(.+\..+)", re.IGNORECASE)
+
+
+@dataclasses.dataclass(frozen=True)
+class Question:
+    """``apply`` puts an answer into the site or raises InputError. Without a default, an answer is required."""
+
+    prompt: str
+    apply: Callable[[Site, str], None]
+    default: str = ""
+
+
+def _domain(site: Site, answer: str) -> None:
+    site.domain = values.domain(answer)
+    if site.domain != answer:
+        print(f"  The domain is written {site.domain}.")
+
+
+def _machines(site: Site, answer: str) -> None:
+    addresses = values.address_list(answer)
+    if len(addresses) not in (3, 5):
+        raise InputError(f"found {len(addresses)} addresses, expected three or five; "
+                         "for another number, edit hosts.yml afterwards or copy inventories/example")
+    names = MAIL_SERVERS if len(addresses) == 3 else LOAD_BALANCERS + MAIL_SERVERS
+    for name, (address, subnet) in zip(names, addresses, strict=True):
+        site.add(name, address, subnet)
+
+
+def _free(site: Site, answer: str) -> None:
+    if values.is_none(answer):
+        if LOAD_BALANCERS[0] in site.addresses:
+            raise InputError("found none, expected free addresses for five machines; at a hoster, give three machines")
+        return
+    first, subnet = values.address(answer)
+    lan = subnet or next(iter(site.subnets.values()), None) or values.network(answer)
+    try:
+        site.set_lan(lan)
+    except InputError as error:
+        raise InputError(f"{error}; give free addresses in the machines' LAN, or none if they share no LAN") from None
+    for offset, name in enumerate((*SERVICE_ADDRESSES, "seats")):
+        site.add(name, following(first, offset))
+
+
+def _user(site: Site, answer: str) -> None:
+    site.user = values.user(answer)
+
+
+def _backup(site: Site, answer: str) -> None:
+    if not values.is_none(answer):
+        site.add(BACKUP_HOST, *values.address(answer))
+
+
+def _encrypt(site: Site, answer: str) -> None:
+    site.encrypted = values.yes_or_no(answer)
+
+
+def _network(site: Site, answer: str) -> None:
+    site.set_lan(values.network(answer))
+
+
+def _address(name: str, site: Site, answer: str) -> None:
+    site.add(name, *values.address(answer))
+
+
+DOMAIN = {"domain": Question("Your mail domain, as in example.org; clients will connect to mail.example.org", _domain)}
+LAYOUT = {
+    "machines": Question("Addresses of your three machines (or of five: two load balancers, then three mail servers)",
+                         _machines),
+    "free": Question(f"If they share a LAN, the first of {FREE_ADDRESSES} consecutive free addresses in it, as in "
+                     "192.0.2.101/24.\nAt a hoster, answer none", _free),
+}
+OPTIONS = {
+    "user": Question("The user who logs in by ssh; any but root needs sudo", _user, "root"),
+    "backup": Question("Address of one more Debian 13 machine, which makes the backups", _backup, "none"),
+    "encrypt": Question("Encrypt passwords and keys with ansible-vault? Every run then needs its password",
+                        _encrypt, "no"),
+}
+# The alternative to LAYOUT, for five machines.
+EACH_ADDRESS = {
+    "network": Question("The network of the five machines, as in 192.0.2.0/24", _network),
+    **{name: Question(prompt, functools.partial(_address, name)) for name, prompt in {
+        "lb1": "Address of the first load balancer",
+        "lb2": "Address of the second load balancer",
+        "mail1": "Address of the first mail server",
+        "mail2": "Address of the second mail server",
+        "mail3": "Address of the third mail server",
+        "service1": "A free address in that network, at which clients find the service",
+        "service2": "A second one",
+        "seats": f"The first of {SEATS} consecutive free addresses, over which users are spread",
+    }.items()},
+}
+NAMES = [*DOMAIN, *LAYOUT, *OPTIONS, *EACH_ADDRESS]
+
+
+def parse_arguments(arguments: list[str]) -> dict[str, str]:
+    """``{name: answer}`` of NAME=VALUE arguments."""
+    given: dict[str, str] = {}
+    for argument in arguments:
+        name, equals, answer = argument.partition("=")
+        if name not in NAMES or not equals:
+            raise InputError(f"found '{name}', expected only {', '.join(NAMES)}; "
+                             "give each as NAME=VALUE, with commas between addresses")
+        if name in given:
+            raise InputError(f"found {name} twice, expected it once; remove one")
+        given[name] = answer.strip()
+    if given.keys() & LAYOUT and given.keys() & EACH_ADDRESS:
+        raise InputError(f"found {min(given.keys() & LAYOUT)} and {min(given.keys() & EACH_ADDRESS)}, expected either "
+                         "machines and free, or each address by its name; remove one kind")
+    return given
+
+
+def ask(given: Mapping[str, str]) -> Site:
+    """Check the answers that are given, and ask for the others."""
+    each_address = bool(given.keys() & EACH_ADDRESS)
+    questions = DOMAIN | (EACH_ADDRESS if each_address else LAYOUT) | OPTIONS
+    # A script that gives each address knows nothing of the options, and must not wait for them at a terminal.
+    if each_address or not sys.stdin.isatty():
+        given = {name: question.default for name, question in OPTIONS.items()} | dict(given)
+    missing = [name for name in questions if name not in given]
+    if missing and not sys.stdin.isatty():
+        raise InputError(f"found no terminal to ask for {', '.join(missing)}, expected them as arguments; "
+                         f"add {missing[0]}=... and so on")
+    site = Site()
+    for name, question in questions.items():
+        if name in given:
+            try:
+                question.apply(site, given[name] or question.default)
+            except InputError as error:
+                raise InputError(f"{name}: {error}") from None
+        else:
+            site = _prompt(name, question, site)
+    if _SERVER_NAME.fullmatch(given.get("domain", "")):
+        print(f"  Note: addresses will end in @{site.domain}, and clients will connect to mail.{site.domain}.")
+    return site
+
+
+def _prompt(name: str, question: Question, site: Site) -> Site:
+    """Ask until an answer is valid; a refused one leaves nothing behind."""
+    while True:
+        answer = input(f"{question.prompt}{f' [{question.default}]' if question.default else ''}: ").strip()
+        if not answer and not question.default:
+            continue
+        attempt = copy.deepcopy(site)
+        try:
+            if name == "domain" and (server := _SERVER_NAME.fullmatch(answer)):
+                raise InputError(f"'{answer}' looks like a server's name, expected the part of your addresses after "
+                                 f"the @; answer {server[1]}, or @{answer} if they really end in that")
+            question.apply(attempt, answer or question.default)
+        except InputError as error:
+            print(f"  {error}.")
+        else:
+            return attempt
