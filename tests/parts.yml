@@ -82,7 +82,8 @@ areas:
   restarts: ['*/plugins/*/unit.py', '*/plugins/*/unit_outdated_info.py']
   drift: ['*/plugins/*/drift*', '*/plugins/*/twin_state*', playbooks/check-drift.yml]
   ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, '*/plugins/*/ledger*']
-  validate_inventory: ['*/plugins/*/inventory_*', 'playbooks/*_plugins/*', tools/new-site, '*/plugins/*/check_inventory.py', playbooks/check-inventory.yml]
+  validate_inventory: ['*/plugins/*/inventory_*', 'playbooks/*_plugins/*', 'tools/new*', '*/plugins/*/check_inventory.py',
+                       playbooks/check-inventory.yml]
   reports: ['playbooks/show-*', playbooks/check-redundancy.yml, '*/plugins/*/redundancy*', '*/plugins/*/show.py',
             '*/plugins/callback/*', '*/plugins/*/backup_promises.py']
   awx: ['awx/*', playbooks/awx.yml, 'playbooks/meta/*', '*/plugins/*/awx_jobs.*']
@@ -97,7 +98,8 @@ parts:
   sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['collections/*'], idle: true}
   playbooks:
     run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_{cluster_gate,drill_refusals,compatibility}.py
-    covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*']
+    covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
+             'playbooks/templates/*', 'playbooks/tasks/show-ne*', '*/plugins/filter/probe.py', playbooks/check-service.yml]
     idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py

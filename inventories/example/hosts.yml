@@ -1,4 +1,4 @@
-# Template of a site with everything. One of five machines is made faster: `tools/new-site inventories/<your site>` asks for ten values.
+# Template of a site with everything. `tools/new-site inventories/<your site>` writes one of three or five machines.
 # Copy this directory to inventories/<your site>, change names and addresses, then
 #
 #   ansible-playbook -i inventories/<your site> playbooks/check-inventory.yml     # says what is wrong, touches no host

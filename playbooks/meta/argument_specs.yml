@@ -56,12 +56,11 @@ argument_specs:
     options:
       check_service_from:
         type: str
-        default: outside
-        description: The host that sends and reads.
+        description: The host that sends and reads; by default the first mail server, and in the lab `outside`.
       check_service_accounts:
         type: list
         elements: str
-        description: Two addresses, sender and recipient; the first two accounts of the inventory if there are none.
+        description: Sender and recipient, or one address for both; by default from mail_accounts.
   drill:
     short_description: Break one thing while mail is sent, watch, repair and judge
     options:

@@ -37,7 +37,7 @@ def at_a_terminal(path, lines, *arguments):
 
 def warnings(run):
     """What check-inventory.yml warns of. Monitoring is no subject of new-site."""
-    return [subject for subject in re.findall(r"WARNING\]: ([^:]+):", run.stdout) if subject != "group monitors"]
+    return re.findall(r"WARNING\]: ([^:]+):", run.stdout)
 
 
 def files(path):

@@ -26,6 +26,20 @@
   loop_control:
     label: "{{ item.dest }}"
 
+- name: Look for cloud-init
+  ansible.builtin.stat:
+    path: /etc/cloud/templates/hosts.debian.tmpl
+    get_checksum: false
+  register: __base_cloud_init
+
+# A hoster's manage_etc_hosts cannot be overridden on the node, and renders this file at every boot.
+- name: Keep the names in the hosts file that cloud-init writes
+  ansible.builtin.template:
+    src: hosts.j2
+    dest: /etc/cloud/templates/hosts.debian.tmpl
+    mode: '0644'
+  when: __base_cloud_init.stat.exists
+
 - name: Configure the clock
   ansible.builtin.template:
     src: "{{ item.src }}"

@@ -36,6 +36,8 @@ def check_groups(groups):
         if groups.get(name):
             continue
         close = nearest(name, [other for other in groups if other not in SERVICE_GROUPS + ('all', 'ungrouped')], 0.75)
+        if name == 'monitors' and not close:  # no role monitors yet, so a site could not act on the warning
+            continue
         without = {'monitors': 'nothing watches this site', 'backups': 'nothing of this site is backed up'}.get(name, '')
         result.append(finding(
             f'group {name}', ('it is empty' if name in groups else 'it does not exist') + (f' and so {without}' if without else ''),

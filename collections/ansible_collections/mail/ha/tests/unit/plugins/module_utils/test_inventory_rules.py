@@ -449,8 +449,8 @@ WARNINGS = [
     ('without our ansible.cfg', both(change('precedence', ['all_inventory']), change('config_file', '')),
      'ansible.cfg: none is in force, with which what group_vars/all of the inventory sets for a role is ignored, expected that of the playbooks; '
      'start from the directory in which it lies, or copy its line precedence into yours.'),
-    ('no monitor', regroup(monitors=None, backups=['ops1']),
-     'group monitors: it does not exist and so nothing watches this site, expected at least one host; add it to the hosts file with its hosts.'),
+    ('no backup host', regroup(backups=None),
+     'group backups: it does not exist and so nothing of this site is backed up, expected at least one host; add it to the hosts file with its hosts.'),
     ('host without a role', new_host('spare1', ['site_a'], mail_address='192.0.2.99'),
      'groups of spare1: it is in site_a, expected one of firewalls, loadbalancers, mailservers, databases, monitors and backups as well, '
      'for a host without a role gets the base only; add it to the group of its role, or remove it.'),
