@@ -59,7 +59,8 @@ areas:
   mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills]
   cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
-                 playbooks/check-health.yml, '*/plugins/*/commands_info.py', '*/plugins/*/*_checks.py',
+                 playbooks/check-health.yml, '*/plugins/*/commands_info.py', '*/plugins/*/access_errors.py',
+                 '*/plugins/*/*_checks.py',
                  '*/plugins/module_utils/neighbours.py',
                  '*/plugins/module_utils/dovecot.py', '*/plugins/module_utils/etcd.py',
                  '*/plugins/module_utils/haproxy.py', '*/plugins/module_utils/patroni.py',
@@ -104,7 +105,7 @@ parts:
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
     covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py]
-    reads: ['roles/*', 'playbooks/*', 'collections/*', Makefile]
+    reads: ['roles/*.yml', 'roles/*.j2', 'playbooks/*', 'collections/*.py', Makefile]
     idle: true
   firewalls-simulated:
     run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall

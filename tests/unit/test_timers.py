@@ -21,7 +21,11 @@ def test_wiring_takes_each_from_the_objectives():
     assert {name: wiring.get(name) for name in TIMERS} == {name: f"{{{{ __objectives.timers.{name} }}}}" for name in TIMERS}
 
 
-@pytest.mark.parametrize("name", TIMERS)
+def test_a_timer_that_an_earlier_version_did_not_require_has_the_default_of_the_objectives():
+    assert load(ROOT / "roles/replicator/defaults/main.yml")["replicator_sync_timeout"] == derive()["timers"]["replicator_sync_timeout"]
+
+
+@pytest.mark.parametrize("name", sorted(set(TIMERS) - {"replicator_sync_timeout"}))
 def test_the_role_has_no_value_of_its_own(name):
     role = next(path for path in (ROOT / "roles").iterdir() if name.startswith(f"{path.name}_"))
     assert load(role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"][name].get("required") is True

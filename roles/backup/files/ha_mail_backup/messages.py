@@ -56,7 +56,7 @@ class Search:
         self.folders = live.folders()
         self.plan = Plan(self.folders, live.messages(), self.deleted_folder)
         self.names = {folder.guid: folder.name for folder in self.folders}
-        self.seen = set(self.names.values())
+        self.seen = {"INBOX", *self.names.values()}  # Dovecot creates INBOX only when it is opened
         self.sources: list[Snapshot] = []  # by the numbers that the plan has
         self.new_folders: set[str] = set()
         self.notes: list[str] = []
