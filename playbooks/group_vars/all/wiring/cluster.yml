@@ -49,7 +49,8 @@ __is_mailserver: "{{ inventory_hostname in groups['mailservers'] | default([]) }
 # Timers depend on each other, so all of them are calculated here and nowhere else; playbooks/show-objectives.yml shows them.
 __objectives: "{{ mail_objectives | default({}, true) | mail.ha.objectives }}"
 # How long each failure may take here.
-__objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated) | mail.ha.objectives_of_site(groups, __overlay) }}"
+__objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated)
+  | mail.ha.objectives_of_site(groups, __overlay) }}"
 # The client services of this site, with the defaults filled in.
 __services: "{{ mail_services | mail.ha.client_services(mail_further_services | default([]), mail_services_off | default([])) }}"
 # Where served certificates are checked: at all client services of a mailserver, with the PROXY header of the balancers ...
