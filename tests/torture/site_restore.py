@@ -20,11 +20,11 @@ def _playbook(lab: Lab, name: str, **variables: object) -> None:
 
 def lose_and_restore(lab: Lab, accounts: Accounts, recovery_seconds: float) -> Iterator[str]:
     """Yields what it is about to do."""
-    time.sleep(REPLAY_MARGIN_SECONDS)
-    for node in lab.mailservers:  # the same holds for a replay that is still open
+    for node in lab.mailservers:  # an open replay would revive purged mail
         wait_until(lambda node=node: '"requests": []' in node.run(  # type: ignore[misc]
             "/usr/local/lib/ha-mail/queue-journal", "status", "--json", check=False),
             recovery_seconds * 2, f"{node.name} has finished its replays")
+    time.sleep(REPLAY_MARGIN_SECONDS)
     yield "backup.yml"
     _playbook(lab, "backup")
     yield "all mail disks are replaced by empty ones"

@@ -47,9 +47,9 @@ def message_file(done=()):
     return written("s@c.test", [(ANNA, ""), (BEN, ""), ("x@c.test", "")], [b"Subject: x"], done)
 
 
-def refilled(ours, seat="seat01", since=0, until=None):
+def refilled(ours, seat="seat01", since=0, until=None, mailbox=""):
     """The deliveries that one pass hands to Dovecot, and its result."""
-    stored, work = [], refill.Refill(ours, Request("r", seat, since, until or time.time()))
+    stored, work = [], refill.Refill(ours, Request("r", seat, since, until or time.time(), mailbox))
     result = work.run(DIRECTORY, lambda _name, _message, _recipient, target: stored.append(target.address))
     return stored, result
 
@@ -120,6 +120,14 @@ def test_what_left_while_the_service_was_down_is_lost_unless_the_log_has_it(site
     site.step()
     assert site.peer_kept.lost(site.queue) == set(site.peer_kept.names(site.queue)) == ({NAME} if lost else set())
     assert site.refills() == [expected, expected]
+
+
+def test_a_request_for_one_mailbox_leaves_the_others_of_its_seat_alone(site):
+    site.accept()
+    site.path.write_bytes(message_file([ANNA, BEN, "x@c.test"]))
+    site.path.unlink()
+    site.step()
+    assert refilled(site.ours, mailbox="a.test/ben")[0] == [BEN]
 
 
 def test_a_corrupt_queue_file_is_replayed_while_its_node_runs(site):

@@ -75,7 +75,7 @@ def confirm(settings: Settings, mailbox: Mailbox) -> None:
                           f"({answer['reason'] or 'timeout'}). Run this again when the seat is redundant.")
 
 
-def replay(settings: Settings, at: Mailbox, since: float) -> None:
-    """Have the queue journal repeat the deliveries to a seat from a time on. Dovecot drops those that it has."""
+def replay(settings: Settings, at: Mailbox, since: float, whole_seat: bool) -> None:
+    """Have the queue journal repeat deliveries to a mailbox or its seat. Dovecot drops those that it has."""
     if settings.replicator_port:
-        _call(settings, at, "replay", since=since)
+        _call(settings, at, "replay", since=since, mailbox="" if whole_seat else at.name)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import dataclasses
 import datetime
@@ -40,6 +41,8 @@ __all__ = ["Wish", "mail", "site"]
 # A failover ends a restore of a mailbox, which is then repeated.
 ATTEMPTS = 3
 MAX_LISTED = 50
+# Requests to the queue journal for one mailbox each. The replicators keep 1000 requests.
+SINGLE_REPLAYS_PER_SEAT, MAX_SINGLE_REPLAYS = 3, 500
 
 Result = TypeVar("Result")
 
@@ -138,6 +141,7 @@ class Mailboxes:
         self.with_losses, self.only_look, self.empty_seats = with_losses, only_look, empty_seats
         self.seats = fetch.Seats(self.settings)
         self._replayed: dict[str, float] = {}
+        self._requests = collections.Counter[tuple[str, float]]()
 
     def _is_new(self, task: Task) -> bool:
         with self.seats.watching(task.mailbox.seat), task.mailbox.live(self.settings) as live:
@@ -181,12 +185,17 @@ class Mailboxes:
     def _replay(self, mailbox: Mailbox, version: Version) -> None:
         """What was delivered between the backup and the loss may still be in the queue journal.
 
-        One request covers a seat. The deliveries to its accounts that are still paused are deferred.
+        A replay from before a mailbox's own backup would revive what its user had purged. So a whole seat is replayed
+        only from a time that several of its mailboxes share. Deliveries to accounts that are paused are deferred.
         """
         since = self.copies.complete_until(version)
         if since < self._replayed.get(mailbox.seat, math.inf):
-            replicator.replay(self.settings, mailbox, since)
-            self._replayed[mailbox.seat] = since
+            self._requests[mailbox.seat, since] += 1
+            whole_seat = (self._requests[mailbox.seat, since] > SINGLE_REPLAYS_PER_SEAT
+                          or self._requests.total() > MAX_SINGLE_REPLAYS)
+            replicator.replay(self.settings, mailbox, since, whole_seat)
+            if whole_seat:
+                self._replayed[mailbox.seat] = since
 
     def run(self, tasks: list[Task]) -> dict[str, Any]:
         """The smallest mailboxes first, so that most users soon have theirs."""

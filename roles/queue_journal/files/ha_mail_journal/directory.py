@@ -151,13 +151,14 @@ class Directory:
         except Exception as error:
             raise Problem(f"The directory does not answer: {' '.join(str(error).split())}") from error
 
-    def _candidates(self, message: Message, address: str) -> set[str]:
+    def candidates(self, message: Message, address: str) -> set[str]:
+        """The mailboxes that a recipient's address may have stood for."""
         account = account_of(address)
         return {message.owners[account][0]} if account in message.owners else self.history.get(account, set())
 
     def seats(self, message: Message, address: str) -> set[str]:
         """The seats that may have stored a delivery: the one at the time of arrival, and today's."""
-        found = {self.by_name[name].seat for name in self._candidates(message, address) if name in self.by_name}
+        found = {self.by_name[name].seat for name in self.candidates(message, address) if name in self.by_name}
         return found | set(message.owners.get(account_of(address), ())[1:])
 
     def target(self, message: Message, address: str) -> Target | None:
@@ -166,7 +167,7 @@ class Directory:
         :raises Undeliverable: the mailbox is gone or disabled, or it is not known whose address it was
         :raises Problem: the database may be behind
         """
-        account, names = account_of(address), self._candidates(message, address)
+        account, names = account_of(address), self.candidates(message, address)
         if account not in message.owners and account not in self.by_address \
                 and account.rpartition("@")[2] not in self.domains:
             return None

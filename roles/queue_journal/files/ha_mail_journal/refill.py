@@ -128,7 +128,8 @@ class Refill:
             delivered_at = os.fstat(file.fileno()).st_mtime if kind == "delivered" and not live_path else math.inf
             has_trailer = queue_file.has_trailer(file.fileno())
         ours = {recipient.address for recipient in envelope.recipients
-                if self.request.seat in directory.seats(envelope, recipient.address)}
+                if self.request.seat in directory.seats(envelope, recipient.address)
+                and self.request.mailbox in ("", *directory.candidates(envelope, recipient.address))}
         times = self.kept.delivery_times(queue, name) if ours else {}
         # A trailer shows that this release made the copy, which it also does for a message that was waiting.
         ours -= {address for address in ours if (address in times or not has_trailer)

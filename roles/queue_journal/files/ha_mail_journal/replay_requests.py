@@ -22,6 +22,7 @@ class Request:
     seat: str
     since: float
     until: float
+    mailbox: str = ""  # only this one of the seat's mailboxes
 
 
 def _completed(settings: Settings) -> list[str]:
@@ -37,8 +38,8 @@ def pending(settings: Settings) -> list[Request]:
     """
     try:
         with open(settings.requests, "rb") as file:
-            listed = [Request(str(entry["id"]), entry["seat"], float(entry["since"]), float(entry["until"]))
-                      for entry in json.load(file)]
+            listed = [Request(str(entry["id"]), entry["seat"], float(entry["since"]), float(entry["until"]),
+                              str(entry.get("mailbox", ""))) for entry in json.load(file)]
     except FileNotFoundError:
         return []
     except (OSError, ValueError, KeyError, TypeError) as error:

@@ -91,9 +91,9 @@ def confirm(service: Service, seat: str, mailbox: str) -> dict[str, Any]:
     return {"confirmed": True, "reason": ""}
 
 
-def replay(service: Service, seat: str, since: float) -> None:
+def replay(service: Service, seat: str, since: float, mailbox: str = "") -> None:
     """Have the queue journal repeat the deliveries that a restored mailbox lacks."""
-    service.replays.add(f"restore-{os.urandom(6).hex()}", seat, since)
+    service.replays.add(f"restore-{os.urandom(6).hex()}", seat, since, mailbox)
 
 
 OPERATIONS: dict[str, Callable[..., Any]] = {
