@@ -16,7 +16,7 @@ from hoster_lab import LAB, NODES, ROOT, on, public, run, until
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
-LAB_SECRETS = ROOT / "inventories/lab/secrets" / LAB / "ssh"
+LAB_SECRETS = ROOT / "tests/layouts/hoster/secrets" / LAB / "ssh"
 USER = "postmaster@ha.test"
 # Only options, as a user gives them.
 OPTIONS = ["-i", SITE, "--vault-password-file", VAULT, "--become-password-file", LAB_SECRETS / "sudo",

@@ -49,9 +49,9 @@ def test_only_wireguard_crosses_the_router():
 
 
 def test_a_neighbour_at_the_hoster_cannot_reach_into_the_overlay():
-    inside, before = address("mail1", "hamail0"), counted("mail1", "chain inet ha_mail_overlay vxlan")
+    inside, before = address("mail1", "hamail0"), counted("mail1", "chain inet ha_mail_overlay tunnel_only")
     on("router1", f"{SEND_FRAME} {public('mail1')}")
-    assert counted("mail1", "chain inet ha_mail_overlay vxlan") == before + 1
+    assert counted("mail1", "chain inet ha_mail_overlay tunnel_only") == before + 1
     on("router1", f"ip route add {inside} via {public('mail1')}")
     try:
         assert on("router1", f"ping -c1 -w2 {inside}", check=False).returncode
