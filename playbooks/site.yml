@@ -22,6 +22,10 @@
         tasks_from: plan
       when: __replicated and __replicator_run_roles | length > 0
 
+    - name: Retire the load balancer of a mail server that has left that group
+      ansible.builtin.import_tasks: tasks/retire-load-balancer.yml
+      when: not __is_loadbalancer
+
 # All traffic crosses this pair, so it comes first. While one of the two is dead, --skip-tags firewall_pair sets up and repairs everything else.
 - name: Set up the firewall pair, if the site has its own
   import_playbook: firewalls.yml
@@ -34,15 +38,6 @@
       ansible.builtin.include_role:
         name: validate_inventory
         tasks_from: host
-      tags: [always]
-
-    - name: Refuse to cut off a former load balancer that still holds an address
-      ansible.builtin.include_role:
-        name: haproxy
-        tasks_from: may_leave
-      vars:
-        __haproxy_moving: "{{ __vips | map(attribute='address') | list }}"
-      when: __is_mailserver and not __is_loadbalancer
       tags: [always]
   roles:
     - {role: base, tags: [base]}
@@ -110,16 +105,8 @@
         name: floating_address
         tasks_from: remove
         apply: {tags: [floating_address]}
-      when: __overlay and not (__is_loadbalancer and __floating | length > 0)
+      when: __overlay and __floating | length == 0
       tags: [floating_address]
-
-    - name: Stop HAProxy on a mail server that is no longer a load balancer
-      ansible.builtin.include_role:
-        name: haproxy
-        tasks_from: remove
-        apply: {tags: [haproxy]}
-      when: not __is_loadbalancer
-      tags: [haproxy]
 
 - name: Finish the conversion of mailservers
   hosts: mailservers

@@ -19,6 +19,7 @@ labs:
   cluster: {environment: {LAB: test}, make: lab/make-lab}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab}
+  three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
@@ -43,7 +44,8 @@ common: [ansible.cfg, requirements.txt, collections/requirements.yml, '*/ha/gala
          '*/plugins/*/origin.py', '*/plugins/*/overrides.py', '*/plugins/*/plain.py', '*/plugins/*/wiring.py']
 
 # What ends up on the nodes. A lab that is older than one of these is converged before a part that depends on the file.
-deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*']
+deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
+           'collections/*/plugins/*.py']
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
@@ -57,7 +59,8 @@ areas:
                '*/plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
   mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
-  drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills]
+  drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
+          'playbooks/tasks/run-*', '*/plugins/*/*_playbook.py']
   cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
                  playbooks/check-health.yml, '*/plugins/*/commands_info.py', '*/plugins/*/access_errors.py',
                  '*/plugins/*/*_checks.py',
@@ -100,6 +103,7 @@ parts:
   playbooks:
     run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_{cluster_gate,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
+             upgrade, certificates, '*/plugins/lookup/*', '*/plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', '*/plugins/filter/probe.py', playbooks/check-service.yml]
     idle: true
   compatibility:
@@ -149,7 +153,8 @@ parts:
     makes: true
   again:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
-    covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*']
+    covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*',
+             '*/plugins/*/*_playbook.py']
     core: true
     lab: cluster
   again-check-mode:
@@ -269,7 +274,7 @@ parts:
     lab: cluster
   role-upgrade:
     run: lab/enter molecule test --destroy=never -s upgrade
-    covers: [upgrade, restarts, maintenance_enter, maintenance_exit, '*/plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
+    covers: [upgrade, certificates, restarts, maintenance_enter, maintenance_exit, '*/plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
     alters: true
     lab: cluster
   upgrade-goes-wrong:
@@ -398,6 +403,17 @@ parts:
     covers: [firewall_pair]
     lab: pair
 
+  # ---- three machines on a LAN ----
+  three-lose:
+    run: FAULTS=mailserver-power-off lab/enter tests/drills
+    covers: [keepalived, haproxy, 'tests/layouts/three/*']
+    lab: three
+  three-grow:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_growth.py
+    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/retire-*', tests/e2e/test_growth.py]
+    alters: true
+    lab: three
+
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [overlay, host_firewall], lab: hoster}
   role-floating_address:
@@ -421,18 +437,16 @@ parts:
   # The README's path on stock machines, as a sudo user with encrypted secrets, over plain ssh.
   first-site:
     run: LAYOUT=hoster LAB=first-test lab/enter pytest -q -s -x -p no:cacheprovider tests/e2e/test_first_site.py
-    covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*', tests/e2e/test_first_site.py]
-    bare: true
-  layout-three:
-    run: tests/run-layout three
-    covers: [keepalived, haproxy, 'tests/layouts/three/*', tests/run-layout]
+    covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
+             'playbooks/upgrade*', '*/plugins/*/*upgrade*', '*/plugins/lookup/*', tests/e2e/test_first_site.py]
     bare: true
 
   # ---- sites that earlier versions have built ----
   upgrade-from-c9baed2:
     run: tests/upgrade-from c9baed2 playbooks/site.yml playbooks/upgrade.yml
     covers: &upgrade_from [upgrade, directory, dovecot, mail_store, replicator, tests/upgrade-from,
-                           tests/e2e/prepare-upgrade.yml, 'tests/e2e/*snapshot*']
+                           tests/e2e/prepare-upgrade.yml, 'tests/e2e/*snapshot*', 'playbooks/upgrade*',
+                           '*/plugins/*/*upgrade*']
     bare: true
   upgrade-from-9194cbd: {run: tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
 

@@ -1,4 +1,4 @@
-"""The lab of LAYOUT=hoster, as its tests see it."""
+"""The labs of three machines, LAYOUT=hoster and LAYOUT=three, as their tests see them."""
 
 import json
 import os

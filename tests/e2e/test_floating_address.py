@@ -41,6 +41,7 @@ def fixture_floating(tmp_path_factory):
         run("ansible-playbook", "playbooks/site.yml", TAGS)
     for node in NODES:
         assert floating not in on(node, "ip address; ss -ltn").stdout
+        assert address(node, "lo") == "127.0.0.1"
 
 
 def test_it_follows_a_failed_haproxy_and_the_seats_stay(floating):

@@ -206,11 +206,21 @@ class Run:
 
     def all(self, plan: Plan) -> None:
         """Run a plan. Parts for which there was no time have no result."""
-        idle = threading.Thread(target=self._lane, args=(plan.lane(idle=True),), daemon=True)
+        errors: list[Exception] = []
+
+        def idle_lane() -> None:
+            try:
+                self._lane(plan.lane(idle=True))
+            except Exception as error:  # otherwise its parts would count as skipped
+                errors.append(error)
+
+        idle = threading.Thread(target=idle_lane, daemon=True)
         idle.start()
         self._lane(plan.lane(idle=False))
         self.labs.remove_others("", self._remove)
         idle.join()
+        if errors:
+            raise errors[0]
 
 
 def say(text: str) -> None:

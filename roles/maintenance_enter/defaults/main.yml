@@ -1,2 +1,3 @@
 maintenance_enter_sessions: 15
 maintenance_enter_patience: 90
+maintenance_enter_floating: false

@@ -30,6 +30,10 @@ argument_specs:
         elements: str
         required: true
         description: Names of the loadbalancers.
+      maintenance_enter_floating:
+        type: bool
+        default: false
+        description: Whether the site has floating addresses. The role then waits until the hoster has moved them.
       maintenance_enter_mailservers:
         type: list
         elements: str

@@ -38,3 +38,15 @@
     cluster_gate_patience: "{{ maintenance_enter_patience }}"
     cluster_gate_show: false
   when: maintenance_enter_node in maintenance_enter_switched and not ansible_check_mode
+
+- name: Wait until the hoster routes the floating addresses to the other load balancers
+  ansible.builtin.command: /usr/local/lib/ha-mail/floating-address status
+  register: __maintenance_enter_floating
+  changed_when: false
+  until: __maintenance_enter_floating.rc == 0
+  retries: 100
+  delay: 3
+  when:
+    - maintenance_enter_floating and not ansible_check_mode
+    - inventory_hostname != maintenance_enter_node
+    - "[inventory_hostname, maintenance_enter_node] is subset(maintenance_enter_loadbalancers)"

@@ -22,6 +22,11 @@ argument_specs:
           public_address: {type: str, required: true, description: Where the other nodes reach its WireGuard.}
           tunnel_address: {type: str, required: true, description: Its address inside WireGuard.}
           mac: {type: str, required: true, description: Its hardware address in the overlay.}
+      overlay_served_addresses:
+        type: list
+        elements: str
+        default: []
+        description: Addresses outside the overlay at which this node serves clients. The role checks that the machine has them.
       overlay_secret:
         type: str
         required: true

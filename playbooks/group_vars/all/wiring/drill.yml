@@ -5,7 +5,7 @@ drill_firewalls: "{{ dict(groups['firewalls'] | default([]) | product([''])) | d
 drill_firewall_devices: >-
   {{ {'outside': __drill_outside.interface | default(__drill_outside.uplinks[0].interface),
       'inside': (mail_firewall.zones | rejectattr('internet', 'defined') | selectattr('virtual', 'defined') | first).interface}
-     if mail_firewall_platform | default('') == 'linux' else {} }}
+     if groups['firewalls'] | default([]) and mail_firewall_platform | default('') == 'linux' else {} }}
 __drill_outside: "{{ mail_firewall.zones | selectattr('internet', 'defined') | first }}"
 drill_loadbalancers: "{{ __loadbalancers }}"
 drill_mailservers: "{{ __mailservers }}"

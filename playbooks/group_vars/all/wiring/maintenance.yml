@@ -3,3 +3,4 @@ maintenance_enter_switched: "{{ (__loadbalancers + __mailservers + __databases) 
 maintenance_enter_loadbalancers: "{{ __loadbalancers | map(attribute='name') | list }}"
 maintenance_enter_mailservers: "{{ __mailservers | map(attribute='name') | list }}"
 maintenance_exit_switched: "{{ maintenance_enter_switched }}"
+maintenance_enter_floating: "{{ __floating | length > 0 }}"

@@ -1,0 +1,49 @@
+"""Three machines grow to separate load balancers while mail flows, by docs/layouts.md. Needs LAYOUT=three."""
+
+import json
+import os
+
+import pytest
+import yaml
+from hoster_lab import NODES, ROOT, on, run
+
+# Beside the layout's hosts file, so that its group_vars and secrets apply.
+GROWN = ROOT / "tests/layouts/three/grown.yml"
+BALANCERS = ("lb1", "lb2")
+
+
+def playbook(name, balancers, *arguments, **options):
+    inventory = yaml.safe_load(GROWN.with_name("hosts.yml").read_text(encoding="utf-8"))
+    groups = inventory["all"]["children"]
+    for number, node in enumerate(BALANCERS, 11):
+        groups["site_a"]["hosts"][node] = {"ansible_host": f"{{{{ lab_management_prefix }}}}.{number}",
+                                           "mail_address": f"{{{{ lab_dmz_prefix }}}}.{number}"}
+    groups["loadbalancers"]["hosts"] = {node: {} for node in balancers}
+    GROWN.write_text(yaml.safe_dump(inventory, sort_keys=False), encoding="utf-8")
+    try:
+        return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=1800, **options,
+                   env=os.environ | {"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"})
+    finally:
+        GROWN.unlink()
+
+
+@pytest.fixture(name="ledger")
+def fixture_ledger():
+    settings = {"ledger_overrides": {"rate": 1, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}}
+    run("ansible-playbook", "playbooks/ledger-start.yml", "-e", json.dumps(settings))
+    yield
+    run("ansible-playbook", "playbooks/ledger-stop.yml")
+    print(run("ansible-playbook", "playbooks/ledger-report.yml").stdout[-2500:])
+
+
+@pytest.mark.usefixtures("ledger")
+def test_growth_to_separate_load_balancers():
+    playbook("lab-up", BALANCERS + NODES)
+    skipped_step = playbook("site", BALANCERS, "--check", "--limit=mail1", "--tags=haproxy", check=False)
+    assert skipped_step.returncode and "is not in the group loadbalancers, but holds" in skipped_step.stdout
+    playbook("add-node", BALANCERS + NODES)
+    playbook("site", BALANCERS)
+    playbook("check-health", BALANCERS)
+    playbook("check-service", BALANCERS)
+    for node in NODES:
+        on(node, "! pgrep haproxy && ! grep vip1 /etc/keepalived/keepalived.conf")
