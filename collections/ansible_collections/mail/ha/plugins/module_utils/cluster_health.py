@@ -19,7 +19,9 @@ from __future__ import annotations
 
 import textwrap
 
-from ansible_collections.mail.ha.plugins.module_utils import access_errors, cluster_share, cluster_spare, dovecot, firewall_pair, haproxy, mail_store_samples, vrrp
+from ansible_collections.mail.ha.plugins.module_utils import (
+    access_errors, cluster_share, cluster_spare, dovecot, firewall_pair, haproxy, mail_store_samples, vrrp,
+)
 from ansible_collections.mail.ha.plugins.module_utils.checks import known
 
 FIREWALLS = 'firewalls'
