@@ -48,7 +48,7 @@ def test_only_nodes_use_sudo(variables, options, tmp_path):
     (tmp_path / "site/group_vars/all.yml").write_text(yaml.safe_dump(variables))
     run = subprocess.run(
         [pathlib.Path(sys.executable).with_name("ansible-playbook"), "-i", "site", *options, "play.yml"],
-        cwd=tmp_path, env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")},
+        cwd=tmp_path, env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_STRATEGY": "linear"},
         capture_output=True, text=True, timeout=600, check=False)
     assert run.returncode == 0, run.stdout + run.stderr
     assert [line.split()[-1] for line in (tmp_path / "sudo.log").read_text().splitlines()] == ["on-node", "on-node"]
