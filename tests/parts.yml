@@ -366,6 +366,10 @@ parts:
   shared-again: {run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run, covers: [mail_store], lab: shared}
   shared-lose: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k mail, covers: [mail_store], lab: shared}
   shared-disk: {run: FAULTS=disk-hung lab/enter tests/drills, covers: [mail_store, drill], lab: shared}
+  shared-restores:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restores.py -k 'somebody or gone_for_good or good_backup'
+    covers: [backup, playbooks/restore.yml]
+    lab: shared
   shared-rebuild:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k burnt
     covers: [mail_store, playbooks/rebuild-node.yml]

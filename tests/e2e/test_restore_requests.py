@@ -262,10 +262,9 @@ def test_an_account_gets_its_own_mailbox_and_never_that_of_another_owner(new_acc
     other = f"old.{first.address}"
     for _twice in range(2):
         playbook("restore", what="account", address=first.address, to=other, at=moment)
-    assert (
-        on("mail1", "doveadm", "-f", "flow", "fetch", "-u", other, "hdr.subject", "all")
-        == "hdr.subject=of the first owner\n"
-    )
+    # Over TLS, the doveadm client of Dovecot 2.4.1 now and then waits for ever.
+    fetch = f"timeout 20 doveadm -f flow fetch -u {other} hdr.subject all"
+    assert on("mail1", "sh", "-c", f"{fetch} || {fetch}") == "hdr.subject=of the first owner\n"
     second.expect({"INBOX": ["of the second owner"]})
 
 
