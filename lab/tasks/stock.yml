@@ -20,7 +20,8 @@
       echo 'nameserver {{ hostvars.outside.lab_wan_address }}' >/etc/resolv.conf
       {% else %}
       mkdir -p /etc/systemd/resolved.conf.d
-      printf '[Resolve]\nDNS={{ hostvars.outside.lab_wan_address }}\nFallbackDNS=\n' >/etc/systemd/resolved.conf.d/hoster.conf
+      printf '[Resolve]\nDNS={{ hostvars.outside.lab_wan_address }}\nFallbackDNS=\n' \
+          >/etc/systemd/resolved.conf.d/hoster.conf
       apt-get -qq install systemd-resolved libnss-resolve libnss-myhostname ifupdown- </dev/null
       ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
       systemctl restart systemd-resolved

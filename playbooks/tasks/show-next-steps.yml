@@ -21,7 +21,8 @@
       {{ groups['mailservers'] | map('extract', hostvars) | map(attribute='mail_public_address', default='')
          | select | list + groups['mailservers'] | map('extract', __next_ipv6) | select | list }}
     __next_ipv6: >-
-      {{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars) | map(attribute='mail_public_address6', default=''))) }}
+      {{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars)
+                                  | map(attribute='mail_public_address6', default=''))) }}
     __next_helo_name: "{{ hostvars[groups['mailservers'] | first].postfix_helo_name }}"
     __next_command: ansible-playbook -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }} playbooks
   when: not ansible_check_mode

@@ -29,7 +29,8 @@ def fixture_floating(tmp_path_factory):
     folder = tmp_path_factory.mktemp("floating")
     (folder / "hosts.yml").write_text(yaml.safe_dump(
         {"all": {"vars": site, "hosts": {node: {"mail_hoster_id": node[-1]} for node in NODES}}}))
-    sources = [f"--inventory={source}" for source in (folder / "hosts.yml", *os.environ["ANSIBLE_INVENTORY"].split(","))]
+    sources = [f"--inventory={source}"
+               for source in (folder / "hosts.yml", *os.environ["ANSIBLE_INVENTORY"].split(","))]
     on("router1", f"cat >/root/api.py; systemd-run --unit=api python3 /root/api.py {api} {floating} "
        + " ".join(map(public, NODES)), input=(ROOT / "tests/e2e/hoster_api.py").read_text(encoding="utf-8"))
     try:

@@ -42,7 +42,8 @@ def test_a_scan_from_outside_finds_only_the_intended_ports(node):
 
 def test_only_wireguard_crosses_the_router():
     nodes = f"{{ {', '.join(map(public, NODES))} }}"
-    with router_rules(f"ip saddr {nodes} ip daddr {nodes} udp dport 51820 accept\nip daddr {nodes} ip saddr {nodes} counter"):
+    between = f"ip saddr {nodes} ip daddr {nodes}"
+    with router_rules(f"{between} udp dport 51820 accept\n{between} counter"):
         assert is_healthy()
         assert all(greets(public(node)) for node in NODES)
         assert counted("router1", "table inet test") == 0

@@ -51,7 +51,8 @@ class Site:
 
     def ansible(self, program, *arguments):
         run = subprocess.run(
-            [pathlib.Path(sys.executable).with_name(program), *arguments, "--vault-password-file", self.root / "password"],
+            [pathlib.Path(sys.executable).with_name(program), *arguments,
+             "--vault-password-file", self.root / "password"],
             cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False)
         return run.returncode, " ".join((run.stdout + run.stderr).split())
 

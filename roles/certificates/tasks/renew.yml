@@ -1,5 +1,5 @@
-# For upgrade.yml: renews the internal certificates that are due, and changes nothing else. It needs only ssh, so it also
-# works after they have expired. The daemons reload, and the node stays in service.
+# For upgrade.yml: renews the internal certificates that are due, and changes nothing else. It needs only ssh, so it
+# also works after they have expired. The daemons reload, and the node stays in service.
 - name: Read the certificates of the node
   ansible.builtin.slurp:
     src: "{{ __certificates_dir }}/{{ item }}"
@@ -31,7 +31,8 @@
       ansible.builtin.assert:
         that: >-
           (__certificates_files['ca.crt'] | community.crypto.x509_certificate_info).public_key
-          == (lookup('mail.ha.secret', __certificates_ca_crt, make=false) | community.crypto.x509_certificate_info).public_key
+          == (lookup('mail.ha.secret', __certificates_ca_crt, make=false)
+              | community.crypto.x509_certificate_info).public_key
         fail_msg: >-
           {{ inventory_hostname }} trusts another authority than '{{ __certificates_ca_crt }}', expected the same;
           restore the site's secrets from a backup. If the authority was replaced on purpose, run site.yml.

@@ -36,12 +36,15 @@ argument_specs:
       floating_address_poll_seconds:
         type: int
         default: 60
-        description: Seconds between two questions to the hoster while the address is here. APIs limit the rate of requests.
+        description: >-
+          Seconds between two questions to the hoster while the address is here. APIs limit the rate of requests.
       floating_address_retry_seconds:
         type: int
         default: 10
-        description: Seconds until the next attempt while it is not. The pause doubles up to floating_address_poll_seconds.
+        description: >-
+          Seconds until the next attempt while it is not. The pause doubles up to floating_address_poll_seconds.
       floating_address_command_seconds:
         type: int
         default: 120
-        description: Timeout of a command in seconds. Some hosters answer only when the address has moved, after a minute.
+        description: >-
+          Timeout of a command in seconds. Some hosters answer only when the address has moved, after a minute.

@@ -26,12 +26,14 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Addresses outside the overlay at which this node serves clients. The role checks that the machine has them.
+        description: >-
+          Addresses outside the overlay at which this node serves clients. The role checks that the machine has them.
       overlay_secret:
         type: str
         required: true
         no_log: true
-        description: The secret from which the WireGuard keys are derived on the control node. A node gets only its own key.
+        description: >-
+          The secret from which the WireGuard keys are derived on the control node. A node gets only its own key.
       overlay_wireguard_port:
         type: int
         required: true
@@ -44,5 +46,5 @@ argument_specs:
         type: int
         default: 1500
         description: >-
-          Upper limit in bytes for packets between public addresses. A smaller MTU of the route is found automatically; lower
-          this where only the path in between has less.
+          Upper limit in bytes for packets between public addresses. A smaller MTU of the route is found automatically;
+          lower this where only the path in between has less.

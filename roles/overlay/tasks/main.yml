@@ -11,8 +11,9 @@
     that: __overlay_missing | length == 0
     quiet: true
     fail_msg: >-
-      No interface of {{ inventory_hostname }} has {{ __overlay_missing | join(', ') }}, expected the machine's own address.
-      Correct mail_public_address or mail_public_address6; behind NAT, set mail_bind_address to the address that the machine has.
+      No interface of {{ inventory_hostname }} has {{ __overlay_missing | join(', ') }}, expected the machine's own
+      address. Correct mail_public_address or mail_public_address6; behind NAT, set mail_bind_address to the address
+      that the machine has.
   vars:
     __overlay_missing: "{{ __overlay_served.results | rejectattr('stdout') | map(attribute='item') | list }}"
 

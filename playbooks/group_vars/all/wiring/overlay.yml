@@ -1,7 +1,8 @@
 overlay_network: "{{ mail_overlay_network | default('') }}"
 overlay_members: "{{ __overlay_members }}"
 overlay_served_addresses: >-
-  {{ (__haproxy_public | map(attribute='address') + __haproxy_public | map(attribute='address6')) | select | list if __is_loadbalancer else [] }}
+  {{ (__haproxy_public | map(attribute='address') + __haproxy_public | map(attribute='address6')) | select | list
+     if __is_loadbalancer else [] }}
 overlay_secret: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/overlay') if __overlay else '' }}"
 overlay_wireguard_port: "{{ mail_ports.wireguard }}"
 overlay_vxlan_port: "{{ mail_ports.vxlan }}"

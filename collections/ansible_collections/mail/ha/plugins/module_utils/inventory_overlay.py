@@ -25,7 +25,8 @@ def check_overlay(hosts: Hosts, groups: Mapping[str, Sequence[str]], values: Map
     """All findings about the overlay network, or about variables that have no effect without one."""
     nodes = {name: host for name, host in sorted(hosts.items()) if set(host["groups"]) & set(topology.OF_THE_CLUSTER)}
     if not values.get(NETWORK):
-        unused = [(variable, name) for name, host in nodes.items() for variable in PUBLIC_ADDRESSES if host.get(variable)]
+        unused = [(variable, name) for name, host in nodes.items()
+                  for variable in PUBLIC_ADDRESSES if host.get(variable)]
         return [finding(variable, f"it is set, but {NETWORK} is not", "both or neither",
                         f"set {NETWORK} if the machines have no common network, or remove this", host=name)
                 for variable, name in unused + [(FLOATING, "")] * bool(values.get(FLOATING))]
@@ -65,7 +66,8 @@ def _nodes(nodes: Hosts, network: ipaddress.IPv4Network) -> Findings:
         if own and parse_address(host.get("ansible_host")) == own:
             yield finding("ansible_host", f"{own} exists only after site.yml has run", "an address outside the overlay",
                           'write "{{ mail_public_address }}"', host=name)
-    versions = {address.version for host in nodes.values() if (address := parse_address(host.get("mail_public_address")))}
+    versions = {address.version for host in nodes.values()
+                if (address := parse_address(host.get("mail_public_address")))}
     if len(versions) > 1:
         yield finding("mail_public_address", "some are IPv4 and some IPv6", "one family, so that all reach each other",
                       "use IPv4 here, and IPv6 in mail_public_address6")
@@ -78,7 +80,7 @@ def _outside(variable: str, value: object, network: ipaddress.IPv4Network, host:
         yield finding(variable, f"found {show(value)}", f"{family} address without prefix length",
                       "write the address alone", host=host)
     elif address in network:
-        yield finding(variable, f"{address} is in {NETWORK}", "an overlay network that the machines use for nothing else",
+        yield finding(variable, f"{address} is in {NETWORK}", "an overlay network that is used for nothing else",
                       f"choose another {NETWORK}, with mail_address and mail_seats in it", host=host)
 
 
@@ -92,7 +94,8 @@ def _floating(nodes: Hosts, values: Mapping[str, Any], network: ipaddress.IPv4Ne
                       "set who_has and bring_here; roles/floating_address/README.md has examples")
     for name in values.get("mail_floating_secrets") or {}:
         if not re.fullmatch(r"\w[\w.-]*", str(name), re.ASCII):
-            yield finding("mail_floating_secrets", "a key is no plain file name", "letters, digits and ._-", "rename it")
+            yield finding("mail_floating_secrets", "a key is no plain file name", "letters, digits and ._-",
+                          "rename it")
     taken = {str(host.get("mail_address")): f"host {name}" for name, host in nodes.items()}
     taken |= {str(seat["address"]): f"seat {seat['name']}" for seat in values.get("mail_seats", [])}
     vrids = {int(seat["vrid"]): seat["name"] for seat in values.get("mail_seats", [])}

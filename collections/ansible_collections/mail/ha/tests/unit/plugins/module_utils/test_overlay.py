@@ -10,7 +10,8 @@ from ansible_collections.mail.ha.plugins.module_utils import inventory_overlay, 
 
 NAMES = ["mail1", "mail2", "mail3"]
 GROUPS = {"loadbalancers": NAMES, "mailservers": NAMES, "databases": NAMES}
-HOSTS = {name: {"groups": list(GROUPS), "mail_address": f"10.250.0.1{number}", "mail_public_address": f"203.0.113.{number}"}
+HOSTS = {name: {"groups": list(GROUPS), "mail_address": f"10.250.0.1{number}",
+                "mail_public_address": f"203.0.113.{number}"}
          for number, name in enumerate(NAMES, 1)}
 SITE = {"mail_overlay_network": "10.250.0.0/24", "mail_service_vips": [],
         "mail_seats": [{"name": "seat01", "address": "10.250.0.201", "vrid": 101}]}
@@ -31,7 +32,8 @@ def test_a_member_does_not_depend_on_the_others():
 
 
 def test_good_sites_pass():
-    assert messages() == messages(FLOATING, {"mail_bind_address": "172.16.0.4", "mail_public_address6": "2001:db8::2"}) == []
+    assert messages() == []
+    assert messages(FLOATING, {"mail_bind_address": "172.16.0.4", "mail_public_address6": "2001:db8::2"}) == []
 
 
 @pytest.mark.parametrize(("site", "host", "message"), [
@@ -63,7 +65,8 @@ def rows(groups, public):
 def test_the_loss_of_a_combined_machine_is_that_of_both_its_parts():
     separate, combined = rows(GROUPS | {"loadbalancers": ["lb1", "lb2"]}, False), rows(GROUPS, False)
     parts = [separate[fault, "smtp"]["worst"] for fault in ("loadbalancer-cut", "mailserver-cut")]
-    assert combined["mailserver-cut", "smtp"]["worst"] == combined["loadbalancer-cut", "smtp"]["worst"] == pytest.approx(sum(parts))
+    for fault in ("loadbalancer-cut", "mailserver-cut"):
+        assert combined[fault, "smtp"]["worst"] == pytest.approx(sum(parts))
     assert ("loadbalancer-cut", "directory_write") in combined.keys() - separate.keys()
     assert combined["dovecot-killed", "imap"] == separate["dovecot-killed", "imap"]
 
