@@ -12,7 +12,7 @@ import threading
 import time
 
 import pytest
-from hoster_lab import LAB, NODES, ROOT, on, public, run, until
+from hoster_lab import LAB, NODES, ROOT, address, on, public, run, until
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
@@ -108,6 +108,8 @@ def test_new_site():
     shutil.rmtree(FOLDER, ignore_errors=True)
     FOLDER.mkdir(parents=True, mode=0o700)
     VAULT.write_text(secrets.token_hex())
+    for node in NODES:  # the control host is only in the management network; the routes go with it
+        run("ip", "route", "replace", public(node), "via", address(node, "eth0"))
     KNOWN_HOSTS.write_text(run("ssh-keyscan", *map(public, NODES)).stdout)
     for node in NODES:
         on(node, "echo PermitRootLogin no >/etc/ssh/sshd_config.d/test.conf; systemctl reload ssh")
