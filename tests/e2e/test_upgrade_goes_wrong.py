@@ -17,6 +17,7 @@ import pytest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LAB = os.environ["LAB"]
 UPGRADE = ["ansible-playbook", "-i", "inventories/lab/hosts.yml", "playbooks/upgrade.yml", "-e"]
+HEALTH = ["ansible-playbook", "-i", "inventories/lab/hosts.yml", "playbooks/check-health.yml"]
 
 
 def on(node, command, given=None):
@@ -41,6 +42,35 @@ def upgrade(nodes, *words, code=0):
     return " ".join(done.stdout.split())
 
 
+def kill_upgrade_at(nodes, text):
+    """Start an upgrade, and kill it as soon as the playbook of a node prints this text."""
+    output = []
+    with subprocess.Popen([*UPGRADE, f"only={nodes}"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          cwd=ROOT, env={**os.environ, "PYTHONUNBUFFERED": "1"}, start_new_session=True) as run:
+        for line in run.stdout:
+            output.append(line)
+            if f"upgrade-node.yml | {text}" in line:
+                os.killpg(run.pid, signal.SIGKILL)
+                break
+    assert run.returncode == -signal.SIGKILL, f"it ended without printing {text!r}:\n{''.join(output)[-5000:]}"
+
+
+def result_of(said):
+    """What an upgrade tells the next job."""
+    return json.loads(re.search(r'"upgrade_result": ({.*?})', said)[1])
+
+
+def install_debians_version(node, package):
+    """The part role-upgrade leaves a version that no archive has any more, so nothing could go back to it."""
+    version, newer, _ = on(node, f"dpkg-query --show --showformat='${{Version}}' {package}").partition("+newer")
+    if not newer:
+        return
+    on(node, f"DEBIAN_FRONTEND=noninteractive apt-get install --allow-downgrades --yes {package}={version}")
+    deadline = time.monotonic() + 120
+    while (health := subprocess.run(HEALTH, capture_output=True, text=True, check=False, cwd=ROOT)).returncode:
+        assert time.monotonic() < deadline, health.stdout[-5000:]
+
+
 @pytest.fixture(name="archives", autouse=True)
 def fixture_archives():
     """No newer packages are left."""
@@ -50,14 +80,13 @@ def fixture_archives():
 
 
 def test_one_that_is_killed_goes_on():
-    """Killed with all its processes, three times, later each time."""
+    """Killed as ops1 gets its packages, as lb2 is drained, and between the packages and the restarts of lb2."""
     for node in ("ops1", "lb2"):
         publish(node, "libssl3t64")
     before = on("lb2", "systemctl show --property ExecMainStartTimestamp haproxy")
-    for seconds in (25, 40, 60):
-        with subprocess.Popen([*UPGRADE, "only=ops1,lb2"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, cwd=ROOT, start_new_session=True) as run:
-            time.sleep(seconds)
-            os.killpg(run.pid, signal.SIGKILL)
+    kill_upgrade_at("ops1,lb2", "TASK [upgrade : Upgrade the packages]")
+    kill_upgrade_at("ops1,lb2", "changed: [lb2]")
+    kill_upgrade_at("ops1,lb2", "TASK [upgrade : See which services run files that were replaced]")
     upgrade("ops1,lb2")
     assert on("lb2", "systemctl show --property ExecMainStartTimestamp haproxy") != before
     assert "There is nothing to upgrade." in upgrade("ops1,lb2")
@@ -72,12 +101,13 @@ def test_the_window_ends_before_all_are_done():
     window = "-".join((now + datetime.timedelta(minutes=minutes)).strftime("%H:%M") for minutes in (-1, 15))
     said = upgrade("ops1,lb2", "-e", f"window={window}")
     assert f"The window {window} ends before they would be ready, so they wait for the next run: lb2." in said
-    result = json.loads(re.search(r'"upgrade_result": ({.*?})', said)[1])
-    assert result == {"healthy": True, "upgraded": ["ops1"], "left": ["lb2"], "first_problem": ""}
-    assert "lb2" in upgrade("ops1,lb2") and "There is nothing to upgrade." in upgrade("ops1,lb2")
+    assert result_of(said) == {"healthy": True, "upgraded": ["ops1"], "left": ["lb2"], "first_problem": ""}
+    assert result_of(upgrade("ops1,lb2"))["upgraded"] == ["lb2"]
+    assert "There is nothing to upgrade." in upgrade("ops1,lb2")
 
 
 def test_a_package_that_breaks_its_daemon():
+    install_debians_version("lb2", "haproxy")
     publish("lb2", "haproxy", broken="/usr/sbin/haproxy")
     said = upgrade("lb2", code=2)
     assert "The upgrade stopped at lb2" in said and "haproxy ran on lb2 before the upgrade, expected the same now" in said
