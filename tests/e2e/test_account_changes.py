@@ -54,6 +54,21 @@ def served(user):
     return {node for node in MAILSERVERS if here(node)}
 
 
+def is_paused(user):
+    """Asked as a session would ask: with the replicated store, doveadm's own lookups ignore a pause."""
+    return "being changed" in on("mail1", "sh", "-c", f"doveadm exec imap -u {user} 2>&1", given="a logout\r\n",
+                                 check=False)
+
+
+def until(condition, seconds, message):
+    """Wait for a true result, and return it."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        assert time.monotonic() < deadline, message
+        time.sleep(1)
+    return result
+
+
 class Stay:
     """A person at work, whose sessions are looked at all the time."""
 
@@ -121,11 +136,12 @@ def fixture_account(fixture_clients):  # pylint: disable=unused-argument
 def test_another_seat():
     person = Stay()
     before = served(MOVER)
-    # The next seats belong to other nodes.
-    change({"address": MOVER, "seat": "seat02"})
-    assert "changed=0" in change({"address": MOVER, "seat": "seat02"}).rsplit("localhost", 1)[1].splitlines()[0]
+    # seat01 is on mail1 and mail3. mail2 serves seat06, and has no copy of this mailbox yet.
+    change({"address": MOVER, "seat": "seat06"})
+    after = until(lambda: served(MOVER), OUTSIDE, "he does not come back")
+    assert "changed=0" in change({"address": MOVER, "seat": "seat06"}).rsplit("localhost", 1)[1].splitlines()[0]
     assert_he_came_back(person.end())
-    assert before
+    assert before and not before & after, "another node serves him now"
 
 
 def test_another_address():
@@ -174,10 +190,9 @@ def test_a_run_that_dies_leaves_nobody_outside():
             os.killpg(run.pid, signal.SIGKILL)
             break
     run.wait()
-    deadline = time.monotonic() + 150
-    while "/srv/mail/" not in on("mail1", "doveadm", "user", "-f", "home", MOVER, check=False):
-        assert time.monotonic() < deadline, "still paused"
-        time.sleep(1)
+    until(lambda: is_paused(MOVER), 10, "the run was not killed during the pause")
+    until(lambda: not is_paused(MOVER), 150, "still paused")
+    assert "/srv/mail/" in on("mail1", "doveadm", "user", "-f", "home", MOVER)
     change({"address": MOVER, "seat": "seat03"})
     assert on("mail1", "doveadm", "auth", "lookup", "-f", "host", MOVER).strip().endswith("203")
 
