@@ -67,11 +67,13 @@ def timed(name, *words, **kwargs):
 def cut_short(name, *words, inventory):
     """The control node dies at the first change that a playbook makes."""
     half = subprocess.Popen(["ansible-playbook", *inventory, f"playbooks/{name}.yml", *words], cwd=ROOT, stdout=subprocess.PIPE, text=True, process_group=0)
+    output = []
     for line in half.stdout:
+        output.append(line)
         if "changed: " in line:
             os.killpg(half.pid, signal.SIGKILL)
             break
-    half.wait()
+    assert half.wait() == -signal.SIGKILL, f"{name}.yml ended before its first change:\n{''.join(output)[-5000:]}"
 
 
 def test_a_mailserver_that_burnt_is_rebuilt():
