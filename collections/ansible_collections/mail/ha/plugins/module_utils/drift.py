@@ -49,8 +49,11 @@ def compare(states, identities):
         if subject == _CLOCK:
             result += _clocks(hosts)
             continue
-        # A setting may carry the node's own name, too (`local 192.0.2.21`).
-        settings = {host: {_replace(name, identities[host], SELF): value for name, value in found.items()} for host, found in hosts.items()}
+        # A setting may carry the node's own name, too (`local 192.0.2.21`). A setting that other nodes have too names this
+        # node as a server: a load balancer that is also a mail server lists itself among its backends.
+        owners = collections.Counter(name for found in hosts.values() for name in found)
+        settings = {host: {name if owners[name] > 1 else _replace(name, identities[host], SELF): value
+                           for name, value in found.items()} for host, found in hosts.items()}
         for setting in sorted({name for found in settings.values() for name in found}):
             values = {host: settings[host].get(setting) for host in _concerned(subject, setting, settings, identities)}
             classes, odd = _classes(values, identities)

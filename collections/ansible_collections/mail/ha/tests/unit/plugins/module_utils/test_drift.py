@@ -59,6 +59,15 @@ def test_a_setting_may_carry_the_own_name():
     assert not drift.compare(states, IDENTITIES)
 
 
+def test_a_load_balancer_may_be_one_of_its_own_backends():
+    nodes = ('mail1', 'mail2', 'mail3')
+    states = {host: {'haproxy': {f'smtp/{server} state': 'up' for server in nodes}} for host in nodes}
+    assert not drift.compare(states, IDENTITIES)
+    states['mail2']['haproxy']['smtp/mail2 state'] = 'drained'
+    found, = drift.compare(states, IDENTITIES)
+    assert (found['setting'], found['odd']) == ('smtp/mail2 state', ['mail2'])
+
+
 def test_two_nodes_are_both_named():
     found, = compare('postfix', mail1='1', mail2='')
     assert found['odd'] == []
