@@ -172,7 +172,8 @@ def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back():
     assert first["sent"] and set(first["found"].values()) == {1}
     kept = on("mail1", "doveadm", "user", "-f", "home", MOVER).strip()
     change({"address": MOVER, "state": "absent"})
-    change({"address": MOVER})
+    # mail2 serves seat10, and has no copy of the mailbox that will come back.
+    change({"address": MOVER, "seat": "seat10"})
     assert on("mail1", "doveadm", "user", "-f", "home", MOVER).strip() != kept
     assert on("mail1", "doveadm", "search", "-u", MOVER, "ALL") == ""
     change({"address": MOVER, "mailbox": "previous"})

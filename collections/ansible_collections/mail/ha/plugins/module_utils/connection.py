@@ -216,9 +216,10 @@ def read_state(cursor, with_passwords_of=()):
     state['accounts'] = {address: {'password': password, 'quota_bytes': quota, 'seat': seat, 'enabled': enabled, 'mailbox': mailbox,
                                    **({} if keep else {'keep': False})}
                          for address, password, quota, seat, enabled, keep, mailbox in cursor.fetchall()}
-    cursor.execute('SELECT name, address, kept_until IS NOT NULL FROM mail.mailboxes WHERE returned AND kept_until IS NULL OR kept_until > now() '
-                   'ORDER BY kept_until DESC, name')
-    state['mailboxes'] = {name: {'address': address, 'kept': kept} for name, address, kept in cursor.fetchall()}
+    cursor.execute('SELECT name, address, kept_until IS NOT NULL, seat FROM mail.mailboxes '
+                   'WHERE returned AND kept_until IS NULL OR kept_until > now() ORDER BY kept_until DESC, name')
+    state['mailboxes'] = {name: {'address': address, 'kept': kept, 'seat': seat}
+                          for name, address, kept, seat in cursor.fetchall()}
     for key, table, column in (('forward', 'mail.account_forwards', 'destination'), ('send_as', 'mail.account_senders', 'sender')):
         cursor.execute(f'SELECT account, array_agg({column} ORDER BY {column} COLLATE "C") FROM {table} GROUP BY account')
         for address, values in cursor.fetchall():

@@ -137,6 +137,10 @@ def _set_account(state, entry, scheme, cost, update_password):
         try:
             mailbox = directory_moves.choose_mailbox(state, entry, old)
             new = {**new, **({'mailbox': mailbox} if mailbox else {})}
+            # Only the holders of that seat have the mail, and nothing moves it for a new account.
+            last_seat = state.get('mailboxes', {}).get(mailbox, {}).get('seat')
+            if not old and entry.get('seat') is None and last_seat in state['seats']:
+                new['seat'] = last_seat
         except ValueError as error:
             errors.append(f'account {address}: {error}')
     try:

@@ -7,7 +7,7 @@ once; the database chooses it for a new account, which has None there until then
 
 ``mailboxes`` of the state has those that are kept, the newest first, and those that were kept and are in use again::
 
-    {name: {'address': who has it or had it last, 'kept': bool}}
+    {name: {'address': who has it or had it last, 'kept': bool, 'seat': that of its last account}}
 """
 
 from __future__ import annotations
@@ -150,6 +150,7 @@ def disturbed(state: State, changes: Iterable[Mapping[str, Any]]) -> list[dict[s
     :param changes: as directory.plan returns them
     :returns: ``[{'address', 'mailbox', 'new_address', 'seat'}]``; new_address is the old one unless it is renamed, seat is None where nobody may log in
         afterwards. Renamed ones come first, in the order in which it can be done.
+        One that gets another mailbox has ``new_mailbox`` too.
     """
     after, renamed = _apply(state, changes)
     found = []
@@ -160,4 +161,6 @@ def disturbed(state: State, changes: Iterable[Mapping[str, Any]]) -> list[dict[s
         if (new != address or later['seat'] != account['seat'] or (later.get('mailbox') or mailbox) != mailbox
                 or (_seat(state, address) and not _seat(after, new))):
             found.append({'address': address, 'mailbox': mailbox, 'new_address': new, 'seat': _seat(after, new)})
+            if (later.get('mailbox') or mailbox) != mailbox:
+                found[-1]['new_mailbox'] = later['mailbox']
     return found

@@ -219,6 +219,11 @@ disturbed:
       description: Its mailbox before the change, below the root of the mail store.
       type: str
       sample: example.org/anna
+    new_mailbox:
+      description: Its mailbox after the change.
+      returned: if it gets another mailbox
+      type: str
+      sample: example.org/anna+2
     new_address:
       description: Address after the change.
       type: str

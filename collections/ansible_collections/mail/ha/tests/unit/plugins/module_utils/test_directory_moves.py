@@ -150,6 +150,18 @@ def test_the_last_mailbox_of_an_address_comes_back_once():
     assert plan([{'address': 'ben@a.test', 'mailbox': 'previous'}], state) == ([], [], [])
 
 
+def test_the_mailbox_that_comes_back_is_named_for_the_replicator():
+    _changes, _errors, disturbed = plan([{'address': 'ben@a.test', 'mailbox': 'previous'}])
+    assert disturbed[0]['new_mailbox'] == 'a.test/ben+3'
+
+
+def test_a_new_account_gets_the_seat_that_has_its_mailbox():
+    state = copy.deepcopy(CURRENT)
+    state['mailboxes']['a.test/dora']['seat'] = 'seat01'
+    entry = {'address': 'dora@a.test', 'mailbox': 'previous', 'password_hash': '{SSHA512}' + 'a' * 96}
+    assert after(plan([entry], state)[0])['dora@a.test']['seat'] == 'seat01'
+
+
 def test_any_removed_mailbox_can_be_named():
     changes, errors, disturbed = plan([{'address': 'eve@b.test', 'mailbox': 'a.test/dora', 'password_hash': '{SSHA512}' + 'a' * 96}])
     assert errors == [] and disturbed == [], 'nobody uses it'
