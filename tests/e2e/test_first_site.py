@@ -133,7 +133,7 @@ def test_build():
              if path.is_file() and path.stat().st_size and not path.read_bytes().startswith(b"$ANSIBLE_VAULT")]
     assert plain == ["ca.crt"]
     for node in NODES:
-        assert on(node, "systemctl --failed --no-legend --plain 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
+        assert on(node, "systemctl list-units --failed --no-legend 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
 
 
 def test_a_message_in_and_out():
