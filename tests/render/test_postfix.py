@@ -47,6 +47,7 @@ SITES = {
         "postfix_health_clients": ["2001:db8::31"],
         "postfix_inet_protocols": "ipv4",
     },
+    "sends over IPv4 only": {"postfix_outbound_protocols": "ipv4"},
     "mailserver without a database": {"postfix_directory_sockets": []},
     "further services": {"postfix_services": services_of_postfix(FURTHER)},
 }

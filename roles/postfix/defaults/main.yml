@@ -42,6 +42,7 @@ postfix_domain_senders: []
 
 # Outbound
 postfix_inet_protocols: all
+postfix_outbound_protocols: all
 postfix_address_preference: any
 postfix_outbound_tls: may
 

@@ -141,6 +141,12 @@ argument_specs:
         type: str
         choices: [all, ipv4, ipv6]
         description: Protocols to listen on and to send with. A change restarts Postfix, because a reload does not apply it.
+      postfix_outbound_protocols:
+        type: str
+        choices: [all, ipv4, ipv6]
+        description: >-
+          Restricts the protocols of outbound mail only. `postfix_inet_protocols: ipv4` also rejects the IPv6 clients
+          of a load balancer.
       postfix_address_preference:
         type: str
         choices: [any, ipv4, ipv6]
