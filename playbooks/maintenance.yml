@@ -78,8 +78,13 @@
     - name: Say what was done
       mail.ha.show:
         text: >-
-          {{ node }} is {{ 'out of service, and nobody uses it' if state == 'enter' else 'back in service' }}
+          {{ node }} is {{ 'back in service' if state != 'enter'
+                           else 'out of service, but its HAProxy still serves its public address: those clients '
+                                ~ 'have to reconnect to another address when it stops' if __maintenance_public
+                           else 'out of service, and nobody uses it' }}
           ({{ (now().timestamp() - hostvars['localhost'].__maintenance_began | float) | round | int }} s).
+      vars:
+        __maintenance_public: "{{ node in groups['loadbalancers'] and hostvars[node].mail_public_address is defined }}"
       when: not ansible_check_mode
 
     - name: Tell the next job how it went

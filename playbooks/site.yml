@@ -96,6 +96,11 @@
 
 - name: 6. Service VIPs and seats, last, when services answer behind them
   hosts: loadbalancers:mailservers
+  pre_tasks:
+    - name: Refuse to drop a VRRP peer that was not retired
+      ansible.builtin.import_tasks: tasks/check-former-load-balancers.yml
+      when: __is_loadbalancer and __vips | length > 0
+      tags: [keepalived]
   roles:
     - {role: keepalived, tags: [keepalived]}
     - {role: floating_address, tags: [floating_address], when: __is_loadbalancer and __floating | length > 0}

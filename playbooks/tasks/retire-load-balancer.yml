@@ -28,6 +28,33 @@
           {{ __vips | map(attribute='address')
              | intersect(ansible_facts.all_ipv4_addresses + ansible_facts.all_ipv6_addresses) }}
 
+    - name: Ask the remaining load balancers whether HAProxy runs
+      ansible.builtin.service_facts:
+      delegate_to: "{{ item }}"
+      loop: "{{ groups['loadbalancers'] }}"
+      register: __retire_successors
+
+    - name: Check that they can take over
+      ansible.builtin.assert:
+        that: item.ansible_facts.services['haproxy.service'].state | default('missing') == 'running'
+        quiet: true
+        fail_msg: >-
+          {{ inventory_hostname }} is not in the group loadbalancers, but HAProxy does not run on {{ item.item }};
+          expected it on every load balancer first. Put the node back at the end of that group, and run add-node.yml.
+      loop: "{{ __retire_successors.results }}"
+      loop_control:
+        label: "{{ item.item }}"
+
+    # keepalived's configuration has the seats too, and no tag may give one to a node that has no copy of it.
+    - name: Read the stored placement, and refuse to change holders in the same run
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: plan
+        apply: {tags: [always]}
+      vars:
+        __replicator_run_roles: [keepalived]
+      when: __replicated
+
     - name: Drop the VIPs from keepalived, and remove the daemons that served them
       ansible.builtin.include_role:
         name: "{{ __retire_step.role }}"

@@ -5,7 +5,7 @@ import os
 
 import pytest
 import yaml
-from hoster_lab import NODES, ROOT, on, run
+from hoster_lab import NODES, ROOT, on, run, until
 
 # Beside the layout's hosts file, so that its group_vars and secrets apply.
 GROWN = ROOT / "tests/layouts/three/grown.yml"
@@ -42,8 +42,10 @@ def test_growth_to_separate_load_balancers():
     skipped_step = playbook("site", BALANCERS, "--check", "--limit=mail1", "--tags=haproxy", check=False)
     assert skipped_step.returncode and "is not in the group loadbalancers, but holds" in skipped_step.stdout
     playbook("add-node", BALANCERS + NODES)
+    limited = playbook("site", BALANCERS, "--limit=lb1", "--tags=keepalived", check=False)
+    assert limited.returncode and "has left the group loadbalancers, but is unreachable or outside" in limited.stdout
     playbook("site", BALANCERS)
-    playbook("check-health", BALANCERS)
+    until(lambda: playbook("check-health", BALANCERS, check=False).returncode == 0, 120, "the cluster is healthy")
     playbook("check-service", BALANCERS)
     for node in NODES:
         on(node, "! pgrep haproxy && ! grep vip1 /etc/keepalived/keepalived.conf")

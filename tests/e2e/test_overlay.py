@@ -68,6 +68,8 @@ def test_the_check_names_a_path_that_drops_large_packets_and_a_closed_port():
     assert result.returncode == 1 and "mail2 answers small packets" in result.stdout and "mail3" not in result.stdout
     with router_rules(f"ip daddr {public('mail2')} udp dport 51820 drop"):
         assert "mail2 does not answer" in on("mail1", CHECK, check=False).stdout
+        # As in a run that is limited to one node.
+        assert "1 peers answer" in on("mail1", f"{CHECK} mail1").stdout
     until(is_healthy, 180, "the cluster is fully redundant again")
 
 

@@ -43,7 +43,7 @@
     loop_var: __keepalived_file
   register: __keepalived_files
 
-# keepalived refuses a configuration that names a missing file. At every boot the unit creates the file in the same way.
+# keepalived ignores a tracked file that is missing when it starts. At every boot the unit creates the file in the same way.
 - name: Create the weight file that keepalived follows
   ansible.builtin.command:
     cmd: /usr/local/lib/ha-mail/maintenance sync
