@@ -9,14 +9,18 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-shell test test-all lint unit health bench drill drills torture docs requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint unit health bench drill drills torture docs requirements
 
 help:           ## these lines
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
 lab:            ## nodes, cluster, accounts, and a mail carried
 	@lab/make-lab
-lab-down:       ## remove every trace of the lab
+lab-down:       ## remove the lab; a snapshot stays in .cache/snapshots
 	@lab/down
+lab-save:       ## save a snapshot of the lab's disks
+	@lab/snapshot save
+lab-restore:    ## replace the lab with its snapshot, which is quicker than building it
+	@lab/snapshot restore
 lab-shell:      ## a shell on a node: make lab-shell HOST=mail1
 	@lab/shell $(HOST)
 test:           ## the core, what a change touches, what has gone longest untested; PART="gate drift" only these, LIST=1 lists them

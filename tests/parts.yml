@@ -14,14 +14,15 @@
 #   removes   removes its lab
 #   idle      has no timing assertions, so it runs beside the others at idle priority
 
+# A lab with `snapshots` is saved after `make test-all` has built it, and later runs start from that (lab/snapshot).
 labs:
   # The one of `make lab`, and the biggest.
-  cluster: {environment: {LAB: test}, make: lab/make-lab}
+  cluster: {environment: {LAB: test}, make: lab/make-lab, snapshots: true}
   # The cluster without firewalls, where the mailservers share a store.
-  shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab}
-  three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab}
+  shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab, snapshots: true}
+  three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
-  hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab}
+  hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -409,12 +410,12 @@ parts:
 
   # ---- three machines on a LAN ----
   three-lose:
-    run: FAULTS=mailserver-power-off lab/enter tests/drills
+    run: FAULTS="mailserver-power-off loadbalancer-power-off" lab/enter tests/drills
     covers: [keepalived, haproxy, 'tests/layouts/three/*']
     lab: three
   three-grow:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_growth.py
-    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/retire-*', tests/e2e/test_growth.py]
+    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*', tests/e2e/test_growth.py]
     alters: true
     lab: three
 
@@ -440,7 +441,7 @@ parts:
     bare: true
   # The README's path on stock machines, as a sudo user with encrypted secrets, over plain ssh.
   first-site:
-    run: LAYOUT=hoster LAB=first-test lab/enter pytest -q -s -x -p no:cacheprovider tests/e2e/test_first_site.py
+    run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
              'playbooks/upgrade*', '*/plugins/*/*upgrade*', '*/plugins/lookup/*', tests/e2e/test_first_site.py]
     bare: true

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import pathlib
+import shutil
+import time
 from collections.abc import Callable
 
 from . import changes
@@ -12,6 +14,9 @@ from .parts import ROOT, Part, Suite
 # One file for each complete lab, also written by lab/make-lab. Its time is that of the last converge, and its content
 # the name of the part that has altered the lab, if any.
 MARKS = pathlib.Path("/run/ha-mail-labs")
+SNAPSHOTS = ROOT / ".cache/snapshots"
+# After this time a lab is built from bare nodes again, with Debian's current packages.
+SNAPSHOT_SECONDS = 7 * 86400
 
 
 class Labs:
@@ -19,10 +24,12 @@ class Labs:
 
     :param keep: leave labs up that are no longer needed
     :param say: prints a line of progress
+    :param save: save a snapshot of each lab that was built, for later runs
     """
 
-    def __init__(self, suite: Suite, keep: bool, say: Callable[[str], None]) -> None:
-        self.suite, self.keep, self.say = suite, keep, say
+    def __init__(self, suite: Suite, keep: bool, say: Callable[[str], None], save: bool = False) -> None:
+        self.suite, self.keep, self.say, self.save = suite, keep, say, save
+        self._just_built = ""
         self._used: set[str] = set()
         self._broken: set[str] = set()
         self._left_by_bare_part = ""
@@ -36,6 +43,10 @@ class Labs:
     def _mark_converged(self, lab: str) -> None:
         MARKS.mkdir(parents=True, exist_ok=True)
         self._mark(lab).touch()
+
+    def _has_snapshot(self, lab: str) -> bool:
+        mark = SNAPSHOTS / self._name(lab) / "mark"
+        return self.suite.labs[lab].snapshots and mark.exists() and time.time() - mark.stat().st_mtime < SNAPSHOT_SECONDS
 
     def _is_altered_for(self, part: Part) -> bool:
         """Whether the lab was altered by this part, or by one that follows it in the suite."""
@@ -89,7 +100,8 @@ class Labs:
         if lab in self._broken:
             # Through `build`, so that the part's log gives the cause in place of the output of an earlier run.
             return build("echo 'error: the lab could not be built earlier in this run'; false", lab)
-        if not self._converge(part, build):
+        self._restore(lab, build, remove)
+        if not (self._converge(part, build) and self._save(lab, build)):
             self._broken.add(lab)
             return False
         if part.alters:
@@ -99,8 +111,26 @@ class Labs:
             os.utime(self._mark(lab), ns=(converged, converged))
         return True
 
+    def _restore(self, lab: str, build: Callable[[str, str], bool], remove: Callable[[str], None]) -> None:
+        """Start a lab that is not up from its snapshot, if there is one that works."""
+        if self._mark(lab).exists() or self.suite.labs[lab].borrowed or not self._has_snapshot(lab):
+            return
+        self.say(f"restoring the lab {self._name(lab)} ...")
+        if not build("lab/snapshot restore", lab):
+            shutil.rmtree(SNAPSHOTS / self._name(lab))
+            remove(lab)
+
+    def _save(self, lab: str, build: Callable[[str, str], bool]) -> bool:
+        """Save a lab that no part has used yet; whether it is usable afterwards."""
+        unused, self._just_built = self._just_built == lab, ""
+        if not (self.save and unused and self.suite.labs[lab].snapshots) or self._has_snapshot(lab):
+            return True
+        self.say(f"saving the lab {self._name(lab)} ...")
+        return build("lab/snapshot save", lab)
+
     def _converge(self, part: Part, build: Callable[[str, str], bool]) -> bool:
         if not self._mark(part.lab).exists():
+            self._just_built = part.lab
             self.say(f"building the lab {self._name(part.lab)} ...")
         elif newer := self._newer_file(part):
             self.say(f"converging the lab {self._name(part.lab)}, which is older than {newer} ...")
@@ -116,6 +146,7 @@ class Labs:
         self._left_by_bare_part = part.lab if part.bare else ""
         if part.makes and good:
             self._broken.discard(part.lab)
+            self._just_built = part.lab
             self._mark_converged(part.lab)
         elif part.makes:
             self._broken.add(part.lab)

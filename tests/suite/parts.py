@@ -43,6 +43,7 @@ class Lab:
     environment: dict[str, str]
     make: str
     small: bool = False
+    snapshots: bool = False
     borrowed: bool = False  # the user's own, from `make lab`: never removed
 
 
@@ -86,7 +87,7 @@ def load(text: str, roles: list[str]) -> Suite:
     areas["roles"] = [pattern for role in roles for pattern in areas[role]]
     for name, patterns in data["areas"].items():
         areas.setdefault(name, []).extend(patterns)
-    labs = {name: Lab(name, lab["environment"], lab["make"], lab.get("small", False))
+    labs = {name: Lab(name, lab["environment"], lab["make"], lab.get("small", False), lab.get("snapshots", False))
             for name, lab in data["labs"].items()}
     parts = []
     for name, entry in data["parts"].items():

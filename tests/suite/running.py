@@ -18,8 +18,9 @@ from .labs import Labs
 from .parts import ROOT, Part, Suite
 
 LOGS = ROOT / ".cache/test"
-# A part times out after this many times its usual duration, but not before so many seconds.
-TIMEOUT_FACTOR, TIMEOUT_SECONDS, IDLE_TIMEOUT_SECONDS = 5, 1800, 4500
+# A part times out after this many times its usual duration, but not before so many seconds; the long timeout is for
+# idle parts and for those that were never timed.
+TIMEOUT_FACTOR, TIMEOUT_SECONDS, LONG_TIMEOUT_SECONDS = 5, 1800, 4500
 # Estimates can be wrong, so a part outside the core is stopped at this multiple of the budget.
 DEADLINE_FACTOR = 1.3
 # A part that is stopped there has hung if it ran for TIMEOUT_FACTOR times its estimate, and at least so long.
@@ -70,7 +71,7 @@ class Run:
     def __init__(self, suite: Suite, usual: dict[str, int], *, limit: float = math.inf, keep: bool = False,
                  finished: Callable[[Result], None] = lambda result: None) -> None:
         self.suite, self.usual, self.limit, self.finished = suite, usual, limit, finished
-        self.labs = Labs(suite, keep, say)
+        self.labs = Labs(suite, keep, say, save=limit == math.inf and not keep)
         self.began = time.monotonic()
         self.results: dict[str, Result] = {}
         self._lock = threading.Lock()
@@ -147,7 +148,7 @@ class Run:
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
         say(f"{part.name} ...")
         began = self.spent()
-        timeout = max(IDLE_TIMEOUT_SECONDS if part.idle else TIMEOUT_SECONDS,
+        timeout = max(LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
                       TIMEOUT_FACTOR * self.usual.get(part.name, 0))
         good = self.command(part.run, log, part.lab, part.idle, min(timeout, deadline - began))
         seconds = round(self.spent() - began)

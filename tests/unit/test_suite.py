@@ -300,6 +300,31 @@ def test_an_altered_lab_is_rebuilt_for_earlier_parts_only(tmp_path):
     assert checkout.run("--all") == "core +cluster a upgrade b -cluster +other c -other"
 
 
+def test_a_whole_run_saves_its_lab_and_later_runs_start_from_that(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB)
+    definition = yaml.safe_load((checkout.root / "tests/parts.yml").read_text())
+    definition["labs"]["cluster"]["snapshots"] = True
+    checkout.write("tests/parts.yml", yaml.safe_dump(definition, sort_keys=False))
+    mark, saved = tmp_path / "marks/cluster", checkout.root / ".cache/snapshots/cluster/mark"
+    checkout.write("lab/snapshot", f"""#!/bin/sh
+        echo $1 >>"$TRACE"
+        [ $1 = restore ] || {{ mkdir -p {saved.parent}; exec cp -p {mark} {saved}; }}
+        [ -z "$DAMAGED" ] && cp -p {saved} {mark}""").chmod(0o755)
+
+    def outdated(*arguments, **environment):
+        checkout.amend_record(b={"checksum": "outdated"})
+        return checkout.run(*arguments, **environment)
+
+    assert checkout.run() == "core +cluster a b -cluster", "a run with a time limit does not save"
+    assert outdated("--all") == "+cluster save b -cluster"
+    assert outdated() == "core restore b -cluster"
+    checkout.write("src/b", "newer than the snapshot")
+    assert checkout.run("--all") == "restore +cluster b -cluster"
+    assert outdated("--all", DAMAGED="1") == "restore -cluster +cluster save b -cluster"
+    os.utime(saved, (0, 0))
+    assert outdated("--all") == "+cluster save b -cluster"
+
+
 def test_a_lab_that_cannot_be_built_fails_its_parts(tmp_path):
     checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB)
     assert checkout.run(code=1, NO_LAB="1") == "core +cluster -cluster"
