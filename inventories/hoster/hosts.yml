@@ -15,3 +15,7 @@ all:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
+    # Optional. They are listed so that Ansible does not warn of unknown groups.
+    firewalls: {}
+    monitors: {}
+    backups: {}

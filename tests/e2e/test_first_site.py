@@ -129,6 +129,7 @@ def test_build():
     screen = playbook("site").stdout
     assert all(text in screen for text in ("ansible-vault view", "ca.crt", "accounts.yml", *map(public, NODES)))
     assert USER in playbook("accounts").stdout
+    assert "Could not match supplied host pattern, ignoring: backups" not in (FOLDER / "site.log").read_text()
     plain = [path.name for path in SITE.glob("secrets/**/*")
              if path.is_file() and path.stat().st_size and not path.read_bytes().startswith(b"$ANSIBLE_VAULT")]
     assert plain == ["ca.crt"]
@@ -150,11 +151,12 @@ def test_a_second_run_changes_nothing():
         assert changes and set(changes) == {"0"}
 
 
-def test_upgrade_with_reboots():
+def test_upgrade_with_reboots_and_certificates_that_are_due():
     before = boots()
     with firmware():
-        playbook("upgrade", "-e", "reboot=always")
+        screen = playbook("upgrade", "-e", "reboot=always", "-e", "certificates_renew_days=398").stdout
     assert not set(before) & set(boots())
+    assert all(f"Renewing on {node}" in screen for node in NODES)
     carries_mail("upgraded")
 
 

@@ -44,7 +44,7 @@ def render(site: Site) -> dict[str, str]:
         variables = f"mail_address: {own}" if site.lan else (
             f"mail_public_address: {own}, mail_address: {site.overlay_network()[_BACKUP_OVERLAY_OFFSET]}")
         files[HOSTS] = _add_after(files[HOSTS], "        mail3:", f"        {BACKUP_HOST}: {{{variables}}}")
-        files[HOSTS] += f"    backups:\n      hosts: {{{BACKUP_HOST}: {{}}}}\n"
+        files[HOSTS] = files[HOSTS].replace("backups: {}", f"backups:\n      hosts: {{{BACKUP_HOST}: {{}}}}")
     # A site may live in a repository of its own, where this checkout's .gitignore does not apply.
     return files | {".gitignore": "/secrets/\n"}
 
