@@ -56,5 +56,6 @@ def test_every_service_is_bound_on_every_address_and_hides_the_client_from_no_se
             assert f"    bind {address}:{PORTS[service]} transparent" in text
         backend = text.split(f"\nbackend {service}\n")[1].split("\nfrontend ")[0]
         assert "    default-server send-proxy-v2\n" in backend
+        assert ("slowstart" in backend) == ("balance leastconn" in backend)
         assert f"    server mail1 192.0.2.21:{PORTS['proxied_' + service]} track health_" in backend
     assert "on-marked-down" not in text

@@ -9,6 +9,7 @@ haproxy_services:
   - {name: pop3s, protocol: pop3, check: dovecot}
   - {name: sieve, protocol: sieve, check: dovecot}
 haproxy_check_rise: 2
+haproxy_slow_start: 60s
 haproxy_retries: 3
 haproxy_smtp_timeout: 11m
 haproxy_imap_timeout: 35m

@@ -112,6 +112,10 @@ argument_specs:
         type: int
         default: 2
         description: Successful checks in a row until a server counts as up again.
+      haproxy_slow_start:
+        type: str
+        default: 60s
+        description: Time over which a mail server that comes back gets a growing share of new IMAP, POP3 and Sieve sessions.
       haproxy_agent_interval:
         type: str
         required: true
