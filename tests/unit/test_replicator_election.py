@@ -3,12 +3,14 @@
 import dataclasses
 import os
 import random
+import types
 
 import pytest
-from ha_mail_replicator import election
+from ha_mail_replicator import election, membership
 from ha_mail_replicator.election import BEHIND, FAULT, READY, SENDING, SERVING, Inputs, Role, State, View
 
 HOLDERS, TICK = ("a", "b"), 0.1
+CONNECTED_SECONDS = membership.SILENCE_SECONDS + membership.HEARTBEAT_SECONDS
 PRIORITY = {"a": 254, "b": 204}
 
 
@@ -72,10 +74,12 @@ class Site:
                                                    self.now if confirms else 0)
             views = {name: view for name, view in self.heard[node].items() if self.now - view.asked_at < 1}
             others = frozenset(set(HOLDERS) - {node})
+            witnessed_at = max((view.asked_at for view in self.heard[node].values()), default=0)
             self.states[node] = election.step(before[node], Inputs(
                 node, HOLDERS, self.now, self.now, views,
                 silent=others - views.keys() if self.now - self.booted[node] > 1 else frozenset(),
-                master_since=self.master[node], connected=bool(views), keeper=node != "w",
+                master_since=self.master[node], keeper=node != "w", witnessed_at=witnessed_at,
+                connected=self.now - witnessed_at < CONNECTED_SECONDS,
                 booting=self.now - self.booted[node] < 60, stored_epoch=before[node].epoch, forced=node in self.forced,
                 in_sync=others if node in synced else frozenset(), flushed=others if node in synced else frozenset()))
 
@@ -123,6 +127,28 @@ def test_an_isolated_primary_yields_when_it_is_back():
     assert (site.states["a"].role, site.states["b"].role) == (Role.SUSPECT, Role.PRIMARY)
     site.isolated.clear()
     assert site.run(0.3) == ["b"]
+
+
+@pytest.mark.parametrize("takeover_seconds", [0.5, 0.9, 1.0, 1.1, 1.2, 1.5])
+def test_an_isolated_replica_is_not_promoted_and_displaces_no_primary(takeover_seconds):
+    site = Site()
+    epoch = site.states["a"].epoch
+    site.isolated.add("b")
+    site.run(takeover_seconds)
+    site.master["b"] = site.master["b"] or site.now
+    assert site.run(5) == ["a"]
+    site.isolated.clear()
+    assert site.run(5) == ["a"] and site.states["a"].epoch == epoch
+
+
+def test_after_a_partition_a_holder_gets_time_to_answer_before_it_counts_as_silent():
+    settings = types.SimpleNamespace(node="a", members=["b", "w"], witnesses=[], tunnels="/nonexistent")
+    nodes = membership.Membership(settings, lambda member: None)
+    now = nodes.awake_since + 30
+    assert not nodes.is_connected(now) and "b" in nodes.silent(now), "a forced promotion needs the silence"
+    nodes.members["w"].asked_at = now
+    assert nodes.is_connected(now) and "b" not in nodes.silent(now + 0.5)
+    assert "b" in nodes.silent(now + 1.1)
 
 
 def test_after_a_power_cut_of_both_the_newer_copy_serves_first():

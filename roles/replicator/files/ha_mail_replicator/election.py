@@ -93,6 +93,7 @@ class Inputs:
     master_since: float = 0
     healthy: bool = True  # keepalived runs and is not in FAULT, or the node is still booting
     connected: bool = True  # some other node answers, and this one has not just been frozen
+    witnessed_at: float = 0  # when this node asked the latest question that another one answered
     booting: bool = False
     keeper: bool = True  # a holder, or the node of an additional copy
     stored_epoch: Epoch = NO_EPOCH
@@ -157,7 +158,9 @@ def _update_filled(state: State, inputs: Inputs) -> State:
 
 def _have_answers(state: State, inputs: Inputs) -> bool:
     """Whether every other holder was asked since this role began, and answered or is known to be silent."""
-    return (inputs.connected or inputs.forced) and all(
+    # To a node that has just been cut off, the other holder is silent a moment before `connected` ends.
+    witnessed = inputs.connected and (not inputs.silent or inputs.witnessed_at >= state.role_since)
+    return (witnessed or inputs.forced) and all(
         name in inputs.silent or (name in inputs.views and inputs.views[name].asked_at >= state.role_since)
         for name in inputs.other_holders())
 

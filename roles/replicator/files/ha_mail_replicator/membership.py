@@ -64,6 +64,7 @@ class Membership:
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
         self.awake_since = time.monotonic()
         self._witnessed_at = NEVER
+        self._connected, self._reconnected_at = False, NEVER
 
     def publish(self, report: Report, urgent: bool) -> None:
         """Set what the others hear from now on."""
@@ -124,11 +125,19 @@ class Membership:
             else:
                 witnesses.append(witnesses.pop(0))
 
+    def witnessed_at(self) -> float:
+        """When this node asked the latest question that another node answered."""
+        return max([self._witnessed_at, *(member.asked_at for member in self.members.values())])
+
     def is_connected(self, now: float) -> bool:
         """Whether any other node has answered lately, and since this process last was frozen."""
-        last = max([self._witnessed_at, *(member.asked_at for member in self.members.values())])
+        last = self.witnessed_at()
         alone = not self.settings.witnesses and not self.members
-        return alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
+        connected = alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
+        if connected and not self._connected:
+            self._reconnected_at = now
+        self._connected = connected
+        return connected
 
     def heard(self, now: float) -> dict[str, Member]:
         """The nodes of which there is a recent report."""
@@ -136,5 +145,7 @@ class Membership:
 
     def silent(self, now: float) -> frozenset[str]:
         """The nodes of which nothing was heard, although this one was listening."""
+        # When a partition ends, a witness may answer before the node that has taken over meanwhile.
+        listening_since = max(self.awake_since, self._reconnected_at)
         return frozenset(name for name, member in self.members.items()
-                         if now - max(member.heard_at, self.awake_since) >= SILENCE_SECONDS)
+                         if now - max(member.heard_at, listening_since) >= SILENCE_SECONDS)
