@@ -8,13 +8,14 @@
 
 - name: Check that every mail server that leaves the load balancers is part of this run
   ansible.builtin.assert:
-    that: hostvars[item].mail_address not in __former_peers or hostvars[item].__retire_haproxy.stat is defined
+    that: not __former_addresses | intersect(__former_peers) or hostvars[item].__retire_haproxy.stat is defined
     quiet: true
     fail_msg: >-
       {{ item }} has left the group loadbalancers, but is unreachable or outside --limit; expected it in this run,
       because it would otherwise take the VIPs too. Start it, and run site.yml without --limit.
   loop: "{{ groups['mailservers'] | difference(groups['loadbalancers']) }}"
   vars:
+    __former_addresses: ["{{ hostvars[item].mail_address }}", "{{ hostvars[item].mail_address6 | default('') }}"]
     __former_pattern: 'vrrp_instance {{ __vips[0].name | regex_escape }} [{][^{]*unicast_peer [{]([^}]*)'
     __former_peers: >-
       {{ (__former_configuration.content | default('') | b64decode | regex_findall(__former_pattern) | join).split() }}

@@ -141,14 +141,27 @@ def test_an_isolated_replica_is_not_promoted_and_displaces_no_primary(takeover_s
     assert site.run(5) == ["a"] and site.states["a"].epoch == epoch
 
 
-def test_after_a_partition_a_holder_gets_time_to_answer_before_it_counts_as_silent():
+def test_a_holder_is_silent_only_for_the_time_in_which_another_node_answered():
     settings = types.SimpleNamespace(node="a", members=["b", "w"], witnesses=[], tunnels="/nonexistent")
     nodes = membership.Membership(settings, lambda member: None)
-    now = nodes.awake_since + 30
-    assert not nodes.is_connected(now) and "b" in nodes.silent(now), "a forced promotion needs the silence"
-    nodes.members["w"].asked_at = now
-    assert nodes.is_connected(now) and "b" not in nodes.silent(now + 0.5)
-    assert "b" in nodes.silent(now + 1.1)
+
+    def at(seconds, witness_answers):
+        now = nodes.awake_since + seconds
+        if witness_answers:
+            nodes.members["w"].asked_at = now
+        return nodes.is_connected(now), "b" in nodes.silent(now)
+
+    assert at(0.1, True) == (True, False)
+    assert at(1.2, False) == (True, False), "this node may be the one that is cut off"
+    assert at(1.5, False) == (False, True), "a forced promotion needs the silence"
+    assert at(30, True) == at(33, True) == (True, False), "a heartbeat may still be on its way"
+    assert at(33.4, True) == (True, True)
+
+
+def test_a_former_primary_does_not_take_the_address_back_before_it_has_heard_the_other_holder():
+    state = State(Role.SUSPECT, (1, "a"), own=True, filled=True, complete_until=100, master_since=1, role_since=101)
+    inputs = Inputs("a", HOLDERS, 130, 130, {}, master_since=1, witnessed_at=130)
+    assert election.step(state, inputs).weight == BEHIND
 
 
 def test_after_a_power_cut_of_both_the_newer_copy_serves_first():

@@ -115,7 +115,9 @@ argument_specs:
       haproxy_slow_start:
         type: str
         default: 60s
-        description: Time over which a mail server that comes back gets a growing share of new IMAP, POP3 and Sieve sessions.
+        description: >-
+          Time over which a mail server that was down gets a growing share of new IMAP, POP3 and Sieve sessions. It
+          also passes while the server is in maintenance.
       haproxy_agent_interval:
         type: str
         required: true

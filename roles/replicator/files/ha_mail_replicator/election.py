@@ -246,7 +246,7 @@ def _weight(state: State, inputs: Inputs) -> int:  # noqa: PLR0911 - one line fo
     if inputs.node not in inputs.holders:
         retiring = state.role is not Role.REPLICA and not inputs.in_sync & set(inputs.holders)
         return READY if retiring else BEHIND
-    isolated = state.role is Role.SUSPECT and not inputs.connected
+    isolated = state.role is Role.SUSPECT and not _have_answers(state, inputs)
     if isolated and inputs.wall - state.complete_until > SUSPECT_WEIGHT_SECONDS:
         return BEHIND  # when the partition ends, the address has to stay with the node that took over
     if state.role not in RECEIVING or inputs.forced:

@@ -64,7 +64,8 @@ class Membership:
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
         self.awake_since = time.monotonic()
         self._witnessed_at = NEVER
-        self._connected, self._reconnected_at = False, NEVER
+        self._disconnected_at: float | None = None
+        self._reconnecting_until = NEVER
 
     def publish(self, report: Report, urgent: bool) -> None:
         """Set what the others hear from now on."""
@@ -134,9 +135,12 @@ class Membership:
         last = self.witnessed_at()
         alone = not self.settings.witnesses and not self.members
         connected = alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
-        if connected and not self._connected:
-            self._reconnected_at = now
-        self._connected = connected
+        if not connected and self._disconnected_at is None:
+            self._disconnected_at = now
+        elif connected and self._disconnected_at is not None:
+            # After a partition a witness may answer long before the next heartbeat reaches the node that took over.
+            retry_seconds = min(now - self._disconnected_at, HEARTBEAT_TIMEOUT_SECONDS + HEARTBEAT_SECONDS)
+            self._reconnecting_until, self._disconnected_at = now + retry_seconds, None
         return connected
 
     def heard(self, now: float) -> dict[str, Member]:
@@ -145,7 +149,8 @@ class Membership:
 
     def silent(self, now: float) -> frozenset[str]:
         """The nodes of which nothing was heard, although this one was listening."""
-        # When a partition ends, a witness may answer before the node that has taken over meanwhile.
-        listening_since = max(self.awake_since, self._reconnected_at)
+        listening_since = max(self.awake_since, self._reconnecting_until)
+        # This node may have been cut off since the last answer. Once that is known, only force promotes it.
+        listening_until = self.witnessed_at() if self._disconnected_at is None else now
         return frozenset(name for name, member in self.members.items()
-                         if now - max(member.heard_at, listening_since) >= SILENCE_SECONDS)
+                         if listening_until - max(member.heard_at, listening_since) >= SILENCE_SECONDS)
