@@ -3,6 +3,7 @@
 #   -e lab_only=mail1,mail2   only these nodes
 - name: 1. Containers and networks of the lab
   hosts: localhost
+  tags: [containers] # lab/snapshot needs no more
   gather_facts: false
   vars_files: [../lab/vars.yml]
   vars:
