@@ -46,7 +46,8 @@ class Labs:
 
     def _has_snapshot(self, lab: str) -> bool:
         mark = SNAPSHOTS / self._name(lab) / "mark"
-        return self.suite.labs[lab].snapshots and mark.exists() and time.time() - mark.stat().st_mtime < SNAPSHOT_SECONDS
+        is_recent = mark.exists() and time.time() - mark.stat().st_mtime < SNAPSHOT_SECONDS
+        return self.suite.labs[lab].snapshots and is_recent
 
     def _is_altered_for(self, part: Part) -> bool:
         """Whether the lab was altered by this part, or by one that follows it in the suite."""
