@@ -63,7 +63,7 @@
       ansible.builtin.shell: |
         set -o pipefail
         postqueue -j | sed -n '/{{ __verify_recipient }}/s/.*"queue_id": "\([^"]*\)".*/\1/p' | postsuper -d -
-        postconf -X defer_transports && postfix reload
+        postconf -X defer_transports && systemctl reload postfix
       args:
         executable: /bin/bash
       changed_when: true

@@ -49,7 +49,7 @@ def fixture_stuck():
     on("mail2", "sh", "-c", "postconf defer_transports=smtp && postfix reload")
     yield
     run("podman", "start", f"{LAB}-mail2", check=False)
-    on("mail2", "sh", "-c", "postconf -X defer_transports; postfix reload || true")
+    on("mail2", "sh", "-c", "postconf -X defer_transports; systemctl reload postfix || true")
     while run("ansible-playbook", "playbooks/check-health.yml", check=False).returncode:
         time.sleep(2)
 
