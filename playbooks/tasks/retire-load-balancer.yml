@@ -31,7 +31,7 @@
     - name: Ask the remaining load balancers whether HAProxy runs
       ansible.builtin.service_facts:
       delegate_to: "{{ item }}"
-      loop: "{{ groups['loadbalancers'] }}"
+      loop: "{{ groups['loadbalancers'] | default([]) }}"
       register: __retire_successors
 
     - name: Check that they can take over
@@ -44,6 +44,15 @@
       loop: "{{ __retire_successors.results }}"
       loop_control:
         label: "{{ item.item }}"
+
+    # VRRP moves only the marker of a floating address; the hoster may still route the address itself to this node.
+    - name: Check that the hoster routes the floating addresses to them
+      ansible.builtin.command: /usr/local/lib/ha-mail/floating-address status
+      delegate_to: "{{ item }}"
+      loop: "{{ groups['loadbalancers'] | default([]) }}"
+      changed_when: false
+      check_mode: false
+      when: __floating | length > 0
 
     # keepalived's configuration has the seats too, and no tag may give one to a node that has no copy of it.
     - name: Read the stored placement, and refuse to change holders in the same run
