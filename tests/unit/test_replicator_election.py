@@ -158,6 +158,20 @@ def test_a_holder_is_silent_only_for_the_time_in_which_another_node_answered():
     assert at(33.4, True) == (True, True)
 
 
+@pytest.mark.parametrize("round_trip_seconds", [0.01, 0.55, 0.8])
+def test_a_dead_holder_becomes_silent_although_the_witness_is_slow(round_trip_seconds):
+    settings = types.SimpleNamespace(node="a", members=["b", "w"], witnesses=[], tunnels="/nonexistent")
+    nodes = membership.Membership(settings, lambda member: None)
+    asked_at, silent = nodes.awake_since, set()
+    for tick in range(100):
+        now = nodes.awake_since + tick / 20
+        if now >= asked_at + round_trip_seconds:
+            nodes.members["w"].asked_at, asked_at = asked_at, now + membership.HEARTBEAT_SECONDS
+        if nodes.is_connected(now):
+            silent |= nodes.silent(now)
+    assert "b" in silent
+
+
 def test_a_former_primary_does_not_take_the_address_back_before_it_has_heard_the_other_holder():
     state = State(Role.SUSPECT, (1, "a"), own=True, filled=True, complete_until=100, master_since=1, role_since=101)
     inputs = Inputs("a", HOLDERS, 130, 130, {}, master_since=1, witnessed_at=130)

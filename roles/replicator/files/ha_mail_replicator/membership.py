@@ -140,7 +140,10 @@ class Membership:
         elif connected and self._disconnected_at is not None:
             # After a partition a witness may answer long before the next heartbeat reaches the node that took over.
             retry_seconds = min(now - self._disconnected_at, HEARTBEAT_TIMEOUT_SECONDS + HEARTBEAT_SECONDS)
-            self._reconnecting_until, self._disconnected_at = now + retry_seconds, None
+            # A late answer is no partition. On a slow link every answer is late, and no node would ever be silent.
+            if last >= self._disconnected_at:
+                self._reconnecting_until = now + retry_seconds
+            self._disconnected_at = None
         return connected
 
     def heard(self, now: float) -> dict[str, Member]:
