@@ -167,6 +167,16 @@ def test_disabled():
     assert "AUTHENTICATIONFAILED" in seen["refused"][-1][1]
 
 
+def test_the_mail_of_a_disabled_account_moves_with_its_seat():
+    sent = Stay(seconds=20).end()["sent"]
+    # seat01 is on mail1 and mail3, and mail2 serves seat06.
+    change({"address": MOVER, "seat": "seat06", "enabled": False})
+    home = on("mail1", "doveadm", "user", "-f", "home", MOVER).strip()
+    stored = {node: len(on(node, "find", f"{home}/mail/mailboxes/INBOX", "-name", "u.*", check=False).splitlines())
+              for node in MAILSERVERS}
+    assert stored["mail2"] and sorted(stored.values()) == [0, len(sent), len(sent)]
+
+
 def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back():
     first = Stay(seconds=20).end()
     assert first["sent"] and set(first["found"].values()) == {1}

@@ -150,7 +150,7 @@ def disturbed(state: State, changes: Iterable[Mapping[str, Any]]) -> list[dict[s
     :param changes: as directory.plan returns them
     :returns: ``[{'address', 'mailbox', 'new_address', 'seat'}]``; new_address is the old one unless it is renamed, seat is None where nobody may log in
         afterwards. Renamed ones come first, in the order in which it can be done.
-        One that gets another mailbox has ``new_mailbox`` too.
+        One that gets another mailbox has ``new_mailbox`` too, and a disabled one whose mail moves ``storage_seat``.
     """
     after, renamed = _apply(state, changes)
     found = []
@@ -163,4 +163,7 @@ def disturbed(state: State, changes: Iterable[Mapping[str, Any]]) -> list[dict[s
             found.append({'address': address, 'mailbox': mailbox, 'new_address': new, 'seat': _seat(after, new)})
             if (later.get('mailbox') or mailbox) != mailbox:
                 found[-1]['new_mailbox'] = later['mailbox']
+            moves = later['seat'] != account['seat'] or 'new_mailbox' in found[-1]
+            if moves and later['seat'] and not found[-1]['seat']:
+                found[-1]['storage_seat'] = later['seat']
     return found

@@ -224,6 +224,11 @@ disturbed:
       returned: if it gets another mailbox
       type: str
       sample: example.org/anna+2
+    storage_seat:
+      description: The seat whose holders store its mailbox after the change.
+      returned: if it gets another seat or mailbox, and is disabled afterwards
+      type: str
+      sample: seat02
     new_address:
       description: Address after the change.
       type: str

@@ -155,6 +155,14 @@ def test_the_mailbox_that_comes_back_is_named_for_the_replicator():
     assert disturbed[0]['new_mailbox'] == 'a.test/ben+3'
 
 
+@pytest.mark.parametrize('was_enabled', [True, False])
+def test_the_mail_of_a_disabled_account_moves_with_its_seat(was_enabled):
+    state = copy.deepcopy(CURRENT)
+    state['accounts']['ben@a.test'].update(seat='seat01', enabled=was_enabled)
+    _changes, _errors, disturbed = plan([{'address': 'ben@a.test', 'seat': 'seat02', 'enabled': False}], state)
+    assert (disturbed[0]['seat'], disturbed[0]['storage_seat']) == (None, 'seat02')
+
+
 def test_a_new_account_gets_the_seat_that_has_its_mailbox():
     state = copy.deepcopy(CURRENT)
     state['mailboxes']['a.test/dora']['seat'] = 'seat01'
