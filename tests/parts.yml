@@ -44,9 +44,9 @@ common: [ansible.cfg, requirements.txt, collections/requirements.yml, '*/ha/gala
          '*/plugins/*/sizing.py', '*/plugins/*/addresses.py', '*/plugins/*/asking.py', '*/plugins/*/connection.py',
          '*/plugins/*/origin.py', '*/plugins/*/overrides.py', '*/plugins/*/plain.py', '*/plugins/*/wiring.py']
 
-# What ends up on the nodes. A lab that is older than one of these is converged before a part that depends on the file.
+# What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
-           'collections/*/plugins/*.py']
+           'collections/*/ha/plugins/*.py', playbooks/lab-up.yml]
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
@@ -411,7 +411,7 @@ parts:
   # ---- three machines on a LAN ----
   three-lose:
     run: FAULTS="mailserver-power-off loadbalancer-power-off" lab/enter tests/drills
-    covers: [keepalived, haproxy, 'tests/layouts/three/*']
+    covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
   three-grow:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_growth.py
@@ -427,11 +427,11 @@ parts:
     lab: hoster
   hoster-lose:
     run: FAULTS="mailserver-power-off mailserver-cut" lab/enter tests/drills
-    covers: [overlay, keepalived, drill]
+    covers: [overlay, keepalived, replicator, queue_journal, drill]
     lab: hoster
   hoster-torture:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
-    covers: [overlay, 'tests/torture/*']
+    covers: [overlay, replicator, queue_journal, 'tests/torture/*']
     lab: hoster
 
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----

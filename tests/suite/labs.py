@@ -57,11 +57,16 @@ class Labs:
         return self._mark(part.lab).read_text(encoding="utf-8") in {other.name for other in later}
 
     def _newer_file(self, part: Part) -> str:
-        """A deployed file that the part depends on and that has changed since the lab was converged, if any."""
+        """A deployed file that has changed since the lab was converged, if any.
+
+        In the user's own lab only the part's files count, so that repeating one part stays quick.
+        """
         converged = self._mark(part.lab).stat().st_mtime
         deployed = [name for name in changes.files(ROOT) if changes.matches(name, self.suite.deployed)]
-        return next((name for name in changes.relevant(self.suite, part, deployed)
-                     if (ROOT / name).lstat().st_mtime > converged), "")
+        if self.suite.labs[part.lab].borrowed:
+            deployed = changes.relevant(self.suite, part, deployed)
+        return next((name for name in sorted(deployed) if (ROOT / name).lstat().st_mtime > converged
+                     and not changes.matches(name, self.suite.documentation)), "")
 
     def needs_build(self, part: Part) -> bool:
         """Whether a lab has to be built before this part can start."""

@@ -318,6 +318,9 @@ def test_a_whole_run_saves_its_lab_and_later_runs_start_from_that(tmp_path):
     assert checkout.run() == "core +cluster a b -cluster", "a run with a time limit does not save"
     assert outdated("--all") == "+cluster save b -cluster"
     assert outdated() == "core restore b -cluster"
+    checkout.write("src/a", "newer than the snapshot, and not covered by b")
+    checkout.run("--all")
+    assert outdated("--all") == "restore +cluster b -cluster"
     checkout.write("src/b", "newer than the snapshot")
     assert checkout.run("--all") == "restore +cluster b -cluster"
     assert outdated("--all", DAMAGED="1") == "restore -cluster +cluster save b -cluster"
