@@ -288,21 +288,17 @@
 - name: Check that deliveries continue after the auth process was restarted
   hosts: mailservers
   gather_facts: false
-  vars:
-    __verify_deliver:
-      - python3
-      - -c
-      - |
-        import smtplib, sys
-        for number in range(5):
-            with smtplib.LMTP("/run/dovecot/lmtp-postfix", timeout=20) as peer:
-                peer.sendmail("", sys.argv[1], f"Subject: auth {number}\r\n\r\nverify\r\n")
-      - "{{ mail_accounts[0].address }}"
   tasks:
-    - name: Deliver mail, so that LMTP processes are running
-      ansible.builtin.command:
-        argv: "{{ __verify_deliver }}"
+    - name: Deliver a burst of mail, so that many LMTP processes are running
+      ansible.builtin.script:
+        cmd: deliver.py {{ mail_accounts[0].address }} burst
+        executable: python3
       changed_when: true
+
+    - name: Count them
+      ansible.builtin.command: pgrep --count --exact lmtp
+      register: __verify_lmtp
+      changed_when: false
 
     - name: Kill auth
       ansible.builtin.command: pkill -KILL -x auth
@@ -316,15 +312,14 @@
       retries: 10
       delay: 1
 
-    # The first question of each process finds the old connection broken: try again later.
+    # Each process, here and at the seat, defers one message when it finds its old connection broken.
     - name: Deliver again
-      ansible.builtin.command:
-        argv: "{{ __verify_deliver }}"
-      register: __verify_again
+      ansible.builtin.script:
+        cmd: deliver.py {{ mail_accounts[0].address }} {{ __verify_counts | map('int') | sum }}
+        executable: python3
+      vars:
+        __verify_counts: "{{ ansible_play_hosts | map('extract', hostvars, ['__verify_lmtp', 'stdout']) }}"
       changed_when: true
-      until: __verify_again.rc == 0
-      retries: 8
-      delay: 1
 
     # Postfix would wait a minute before it tries again, and what follows counts on the first try.
     - name: End the delivery processes that still look for the killed auth process
