@@ -38,6 +38,7 @@
     __directory_node: "{{ __accounts_nodes | first }}"
     __directory_writer: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}", password: "{{ directory_writer_password }}"}
     __directory_domains: "{{ mail_domains | default([]) | mail.ha.only_keys('name', 'catch_all', 'enabled', 'state') }}"
+    __directory_replicated: "{{ __replicated }}"
     __directory_aliases: "{{ mail_aliases | default([]) }}"
   tasks:
     - name: Check the lists of domains, accounts and aliases

@@ -6,6 +6,7 @@
     accounts: "{{ __directory_accounts }}"
     aliases: "{{ __directory_aliases }}"
     keep_mailbox: "{{ directory_removed_mailbox_days }}"
+    replicated: "{{ __directory_replicated | default(false) }}"
     pause: "{{ __directory_pause }}"
   delegate_to: "{{ __directory_node }}"
   register: __directory_written

@@ -231,13 +231,14 @@ def read_state(cursor, with_passwords_of=()):
     return state
 
 
-def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, **settings):
+def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, replicated=False, **settings):
     """Read the state, plan, and apply the changes in one transaction.
 
     :param options: connection options
     :param wanted: see :func:`directory.plan`, as are the settings
     :param pause: with a text, changes that disturb accounts are made only while these are paused under that name
     :param keep_mailbox: days for which removed mailboxes are kept; None for the database's own default
+    :param replicated: whether only the holders of a seat have its mailboxes
     :returns: ``(changes, errors, disturbed, written)``: as of :func:`directory.plan` and :func:`directory_moves.disturbed`, and whether the
         changes were made
     """
@@ -248,6 +249,8 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, **setti
         names = [entry[key] for entry in wanted.get('accounts') or [] for key in ('address', 'renamed_from') if isinstance(entry.get(key), str)]
         state = read_state(cursor, names)
         changes, errors = directory.plan(state, wanted, **settings)
+        if replicated:
+            errors += directory_moves.misplaced(state, changes)
         disturbed = [] if errors else directory_moves.disturbed(state, changes)
         written = bool(changes) and not errors and not check_mode and not (disturbed and pause == '')
         if written:

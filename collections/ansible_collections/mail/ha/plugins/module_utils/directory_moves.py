@@ -118,6 +118,18 @@ def choose_mailbox(state: State, entry: Mapping[str, Any], old: Mapping[str, Any
     return kept[0]
 
 
+def misplaced(state: State, changes: Iterable[Mapping[str, Any]]) -> list[str]:
+    """An error for each new account that gets a kept mailbox at another seat: nothing would move its mail there."""
+    errors = []
+    for change in changes:
+        if change['kind'] == 'account' and change['before'] is None and (account := change['after']):
+            seat = state.get('mailboxes', {}).get(account.get('mailbox'), {}).get('seat')
+            if seat in state['seats'] and seat != account['seat']:
+                errors.append(f"account {change['name']}: found seat {account['seat']}, expected {seat}, which has the "
+                              f"mailbox {account['mailbox']}. Create the account without `seat`, then change its seat")
+    return errors
+
+
 # ---- whose sessions end --------------------------------------------------------------------------------------------------
 
 def _apply(state: State, changes: Iterable[Mapping[str, Any]]) -> tuple[State, dict[str, str]]:

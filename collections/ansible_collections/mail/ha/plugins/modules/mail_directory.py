@@ -118,6 +118,11 @@ options:
       - With an empty text nothing is changed if there are such changes.
       - Without this option all is changed at once, and sessions are left alone.
     type: str
+  replicated:
+    description:
+      - Whether the mail store is replicated. A new account can then get a removed mailbox only at that mailbox's seat.
+    type: bool
+    default: false
   keep_mailbox:
     description: Days for which the mailbox of a removed account is kept. It can be given back until then.
     type: int
@@ -288,6 +293,7 @@ def main():
                 'state': state,
             }},
             'pause': {'type': 'str'},
+            'replicated': {'type': 'bool', 'default': False},
             'keep_mailbox': {'type': 'int', 'default': 30},
             **connection.PASSWORD_ARGUMENTS,
         },
@@ -298,7 +304,7 @@ def main():
     if repeated:
         module.fail_json(msg='. '.join(repeated))
     connection.run(module, directory.with_defaults(wanted), pause=module.params['pause'], keep_mailbox=module.params['keep_mailbox'],
-                   **connection.password_settings(module.params))
+                   replicated=module.params['replicated'], **connection.password_settings(module.params))
 
 
 if __name__ == '__main__':

@@ -168,6 +168,9 @@ def test_a_new_account_gets_the_seat_that_has_its_mailbox():
     state['mailboxes']['a.test/dora']['seat'] = 'seat01'
     entry = {'address': 'dora@a.test', 'mailbox': 'previous', 'password_hash': '{SSHA512}' + 'a' * 96}
     assert after(plan([entry], state)[0])['dora@a.test']['seat'] == 'seat01'
+    assert directory_moves.misplaced(state, plan([entry], state)[0]) == []
+    [error] = directory_moves.misplaced(state, plan([{**entry, 'seat': 'seat02'}], state)[0])
+    assert 'found seat seat02, expected seat01' in error
 
 
 def test_any_removed_mailbox_can_be_named():
