@@ -38,6 +38,13 @@
       mail.ha.show:
         text: "{{ inventory_hostname }}: {{ __firewalls_found.work or 'there is nothing to upgrade' }}"
 
+    - name: Warn of outdated package lists
+      mail.ha.show:
+        text: >-
+          WARNING: {{ inventory_hostname }} could not refresh its package lists, so upgrades may be missing. Check that
+          it reaches its archives. {{ __firewalls_found.refresh_errors | first }}
+      when: __firewalls_found.refresh_errors | length > 0
+
 - name: 2. Let no other run take a node out of service
   hosts: localhost
   connection: local

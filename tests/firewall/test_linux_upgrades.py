@@ -33,6 +33,13 @@ def test_what_there_is_to_upgrade():
     assert [package["name"] for package in Linux(firewall()).upgrades(True)["packages"]] == ["libssl3t64"]
 
 
+def test_lists_that_could_not_be_fetched_are_reported():
+    error = "Failed to fetch http://archive.test/dists/trixie/InRelease  Temporary failure resolving 'archive.test'"
+    shell = Shell({" update": (f"W: {error}\nW: Some index files failed to download.", 0), "": ("", 0)})
+    assert Linux(shell).upgrades(False)["refresh_errors"] == [error]
+    assert Linux(firewall()).upgrades(False)["refresh_errors"] == []
+
+
 def test_versions_before_are_noted_down_before_anything_is_replaced():
     shell = firewall()
     Linux(shell).upgrade([{"name": "a", "old": "1", "new": "2"}, {"name": "b", "old": None, "new": "1"}])

@@ -199,8 +199,8 @@ class Linux(Dialect):
     # ---- Debian's packages
 
     def upgrades(self, security):
-        firewall_linux_upgrades.refresh(self.run)
-        return firewall_linux_upgrades.found(self.run, security)
+        refresh_errors = firewall_linux_upgrades.refresh(self.run)
+        return dict(firewall_linux_upgrades.found(self.run, security), refresh_errors=refresh_errors)
 
     def upgrade(self, packages):
         firewall_linux_upgrades.install(self.run, packages)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 import typing as t
 
@@ -16,7 +17,7 @@ from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import Di
 Run = t.Callable[..., str]
 # Seconds until lists and packages have come, or are set up.
 INSTALL = 600
-APT = 'sudo -n env DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300'
+APT = 'sudo -n env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300'
 # What the way back of roles/upgrade/README.md reads.
 BEFORE = '/etc/ha-mail/packages-before-upgrade'
 # A line for each process that runs what was replaced: its name, and its control groups.
@@ -40,9 +41,10 @@ def found(run: Run, security: bool) -> dict[str, t.Any]:
             'reboot': reasons}
 
 
-def refresh(run: Run) -> None:
-    """Read the lists of the archives anew."""
-    run(f'{APT} update', deadline=INSTALL)
+def refresh(run: Run) -> list[str]:
+    """Refresh the package lists; return apt's warnings about those it could not fetch, for which it exits with 0."""
+    output = run(f'{APT} update', deadline=INSTALL)
+    return re.findall(r'Failed to fetch .*', output)
 
 
 def install(run: Run, packages: list[dict[str, t.Any]]) -> None:

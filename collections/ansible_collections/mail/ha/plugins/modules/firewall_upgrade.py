@@ -67,6 +67,12 @@ kept_back:
   type: list
   elements: str
   sample: []
+refresh_errors:
+  description: Package lists that apt could not fetch. If there are any, upgrades may be missing from RV(packages).
+  returned: success
+  type: list
+  elements: str
+  sample: []
 restart:
   description: Services that ran replaced files before this task.
   returned: success
