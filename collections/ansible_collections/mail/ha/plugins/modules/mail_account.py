@@ -67,6 +67,12 @@ options:
     type: str
     default: present
     choices: [present, absent]
+  replicated:
+    description:
+      - Whether the mail store is replicated. A new account can then get a removed mailbox only at that mailbox's seat.
+    type: bool
+    default: false
+    version_added: 0.14.0
   keep_mailbox:
     description: Days for which the mailbox of a removed account is kept. It can be given back until then.
     type: int
@@ -185,6 +191,7 @@ def main():
             'mailbox': {'type': 'str'},
             'enabled': {'type': 'bool'},
             'state': {'type': 'str', 'default': 'present', 'choices': ['present', 'absent']},
+            'replicated': {'type': 'bool', 'default': False},
             'keep_mailbox': {'type': 'int', 'default': 30},
             **connection.PASSWORD_ARGUMENTS,
         },
@@ -192,7 +199,8 @@ def main():
         supports_check_mode=True,
     )
     entry = {key: module.params[key] for key in addresses.ACCOUNT_KEYS}
-    connection.run(module, {'accounts': [entry]}, keep_mailbox=module.params['keep_mailbox'], **connection.password_settings(module.params))
+    connection.run(module, {'accounts': [entry]}, keep_mailbox=module.params['keep_mailbox'],
+                   replicated=module.params['replicated'], **connection.password_settings(module.params))
 
 
 if __name__ == '__main__':

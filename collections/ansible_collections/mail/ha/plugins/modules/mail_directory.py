@@ -123,6 +123,7 @@ options:
       - Whether the mail store is replicated. A new account can then get a removed mailbox only at that mailbox's seat.
     type: bool
     default: false
+    version_added: 0.14.0
   keep_mailbox:
     description: Days for which the mailbox of a removed account is kept. It can be given back until then.
     type: int
