@@ -410,7 +410,9 @@ parts:
 
   # ---- three machines on a LAN ----
   three-lose:
-    run: FAULTS="mailserver-power-off loadbalancer-power-off" lab/enter tests/drills
+    run: >-
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
+      FAULTS="mailserver-power-off loadbalancer-power-off" lab/enter tests/drills
     covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
   three-grow:
@@ -426,7 +428,9 @@ parts:
     covers: [floating_address, overlay, keepalived]
     lab: hoster
   hoster-lose:
-    run: FAULTS="mailserver-power-off mailserver-cut" lab/enter tests/drills
+    run: >-
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
+      FAULTS="mailserver-power-off mailserver-cut" lab/enter tests/drills
     covers: [overlay, keepalived, replicator, queue_journal, drill]
     lab: hoster
   hoster-torture:
