@@ -101,6 +101,19 @@
       ansible.builtin.import_tasks: tasks/check-former-load-balancers.yml
       when: __is_loadbalancer and __vips | length > 0
       tags: [keepalived]
+
+    # A mail server that has failed above keeps its old peers, so a seat would have two holders.
+    - name: Check that all mail servers get the new holders of their seats
+      ansible.builtin.assert:
+        that: __site_dropped | length == 0
+        fail_msg: >-
+          {{ __site_dropped | join(', ') }} failed earlier in this run, expected all mail servers while seats get other
+          holders. keepalived was not changed. Fix that failure, then run site.yml.
+        quiet: true
+      vars:
+        __site_dropped: "{{ __seat_mailservers | difference(ansible_play_hosts) }}"
+      when: __replicator_plan.moves | default({}) | length > 0
+      tags: [keepalived]
   roles:
     - {role: keepalived, tags: [keepalived]}
     - {role: floating_address, tags: [floating_address], when: __is_loadbalancer and __floating | length > 0}

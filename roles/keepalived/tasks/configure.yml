@@ -60,16 +60,6 @@
   register: __keepalived_configuration
   notify: Reload keepalived
 
-- name: Start the daemon
-  ansible.builtin.systemd_service:
-    name: keepalived.service
-    state: started
-    enabled: true
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  register: __keepalived_started
-  # In check mode on a bare node the package is not installed, so there is no daemon to start.
-  when: not ansible_check_mode or __keepalived_configuration is not changed
-
 # Finds changes that the daemon has not read: those of a run that was killed before its handlers, and those made by hand.
 - name: Find changes that the running keepalived has not read
   mail.ha.unit_outdated_info:
@@ -79,3 +69,16 @@
   register: __keepalived_outdated
   changed_when: __keepalived_outdated.files | length > 0
   notify: Reload keepalived
+
+# Until its peers know it, a new host hears no adverts, and takes addresses that they still hold.
+- name: Reload the running daemons before new ones start
+  ansible.builtin.meta: flush_handlers
+
+- name: Start the daemon
+  ansible.builtin.systemd_service:
+    name: keepalived.service
+    state: started
+    enabled: true
+    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
+  # In check mode on a bare node the package is not installed, so there is no daemon to start.
+  when: not ansible_check_mode or __keepalived_configuration is not changed
