@@ -77,3 +77,14 @@ def test_each_instance_speaks_the_family_of_its_address():
     four, six = rendered(**DUAL_STACK).split("vrrp_instance ")[1:]
     assert re.search(r"unicast_src_ip 192.0.2.11\s+unicast_peer \{\s+192.0.2.12\s+192.0.2.13\s+\}\s+virtual_ipaddress \{\s+192.0.2.102/32\s", four)
     assert re.search(r"unicast_src_ip 2001:db8::11\s+unicast_peer \{\s+2001:db8::12\s+\}\s+virtual_ipaddress \{\s+2001:db8::102/128\s", six)
+
+
+@pytest.mark.parametrize("count", [2, 3, 5])
+def test_a_load_balancer_without_backends_ranks_below_every_working_one(count):
+    peers = [{"name": f"lb{n}", "address": f"192.0.2.1{n}"} for n in range(1, count + 1)]
+    names = [peer["name"] for peer in peers]
+    text = rendered(keepalived_peers=peers,
+                    keepalived_instances=[VIP1 | {"holders": names}, VIP2 | {"holders": names[::-1]}])
+    first, last = map(int, re.findall(r"^    priority (\d+)", text, re.M))
+    stopped, without_backends = map(int, re.findall(r"weight -(\d+)", text))
+    assert first - stopped < first - without_backends < last
