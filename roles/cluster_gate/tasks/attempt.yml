@@ -10,6 +10,14 @@
     __cluster_gate_again: "{{ not __cluster_gate_open and now(utc=true).timestamp() < __cluster_gate_until | float }}"
   run_once: true
 
+- name: Say what the gate is waiting for
+  mail.ha.show:
+    text: >-
+      Waiting up to {{ [0, __cluster_gate_until | float - now(utc=true).timestamp()] | max | int }} s more.
+      {{ __cluster_gate_refusal | truncate(400) }}
+  run_once: true
+  when: __cluster_gate_again
+
 # The checks are work for every node, and may keep it from getting well. A pause needs no connection: the first node may be the one that is gone.
 - name: Leave the nodes some time
   ansible.builtin.pause:
