@@ -14,10 +14,11 @@ from ha_mail import Problem
 from ha_mail.mailboxes import NAME
 
 from ha_mail_backup import doveadm, store
+from ha_mail_backup.directory import quoted
 from ha_mail_backup.settings import Settings
 
 LIST = """SELECT address, mailbox, coalesce(seat_host, ''), coalesce(seat_name, ''), quota_bytes, active, removed,
-                 paused, restoring FROM mail.mailboxes_by_id ORDER BY mailbox"""
+                 paused, restoring, moved FROM mail.mailboxes_by_id ORDER BY mailbox"""
 EXPIRED = "SELECT name FROM mail.removed_mailboxes WHERE kept_until < now() - interval '1 hour'"
 # A replica may not know the latest changes.
 READERS = ("service=directory target_session_attrs=primary", "service=directory")
@@ -40,6 +41,7 @@ class Mailbox:
     removed: bool = False
     paused: bool = False
     restoring: bool = False
+    moved: bool = False  # by migrate-store.yml, to the replicated store
 
     @property
     def user(self) -> str:
@@ -79,6 +81,17 @@ def all_of_them() -> list[Mailbox]:
         for address, name, seat, seat_name, quota, *flags in ask(LIST)
         if NAME.fullmatch(name)
     ]
+
+
+def confirm_place(mailbox: Mailbox) -> None:
+    """During a store migration doveadm can write to a paused mailbox, whose copy is then abandoned.
+
+    :raises Problem: it is being moved, or has moved since it was listed
+    """
+    query = f"SELECT paused AND NOT restoring, moved FROM mail.mailboxes_by_id WHERE mailbox = {quoted(mailbox.name)}"
+    if any(paused == "t" or (moved == "t") != mailbox.moved for paused, moved in ask(query)):
+        raise Problem("migrate-store.yml or accounts.yml has paused or moved the mailbox meanwhile, so restored mail "
+                      "may be missing. Run the restore again when that playbook has ended.")
 
 
 def expired() -> list[str]:

@@ -65,19 +65,24 @@ def reading(settings: Settings) -> Iterator[Copies]:
 
 
 def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result]) -> Result:
+    def confirmed() -> Result:
+        result = work()
+        mailboxes.confirm_place(mailbox)
+        return result
+
     with (
         state.lock(seats.settings, mailbox.name, busy="another restore of this mailbox is running; wait for its end."),
         seats.watching(mailbox.seat),
     ):
         for attempt in range(1, ATTEMPTS):
             try:
-                return work()
+                return confirmed()
             except doveadm.Unreachable as error:
                 if not seats.wait_for(mailbox.seat):
                     raise
                 progress.say(f"{mailbox.address}: {error} Trying again.")
                 time.sleep(attempt)
-        return work()
+        return confirmed()
 
 
 def _messages(copies: Copies, wish: Wish, only_look: bool) -> dict[str, Any]:
