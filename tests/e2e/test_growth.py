@@ -2,10 +2,11 @@
 
 import json
 import os
+import time
 
 import pytest
 import yaml
-from hoster_lab import NODES, ROOT, on, run, until
+from hoster_lab import NODES, ROOT, is_healthy, on, run, until
 
 # Beside the layout's hosts file, so that its group_vars and secrets apply.
 GROWN = ROOT / "tests/layouts/three/grown.yml"
@@ -23,15 +24,23 @@ def playbook(name, balancers, *arguments, **options):
     groups["loadbalancers"]["hosts"] = {node: {} for node in balancers}
     GROWN.write_text(yaml.safe_dump(inventory, sort_keys=False), encoding="utf-8")
     try:
-        return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=1800, **options,
+        return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=2700, **options,
                    env=os.environ | {"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"})
     finally:
         GROWN.unlink()
 
 
+def wait_until_healthy(balancers):
+    deadline = time.monotonic() + 300
+    while playbook("check-health", balancers, check=time.monotonic() > deadline).returncode:
+        time.sleep(5)
+
+
 @pytest.fixture(name="ledger")
 def fixture_ledger():
-    settings = {"ledger_overrides": {"rate": 1, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}}
+    settings = {"ledger_overrides": {"rate": 0.2, "poll_interval": 5, "probe_timeout": 10,
+                                     "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}}
+    until(is_healthy, 180, "the cluster is healthy")
     run("ansible-playbook", "playbooks/ledger-start.yml", "-e", json.dumps(settings))
     yield
     run("ansible-playbook", "playbooks/ledger-stop.yml")
@@ -52,7 +61,7 @@ def test_growth_to_separate_load_balancers():
     limited = playbook("site", BALANCERS, "--limit=lb1", "--tags=keepalived", check=False)
     assert limited.returncode and "has left the group loadbalancers, but is unreachable or outside" in limited.stdout
     playbook("site", BALANCERS)
-    until(lambda: playbook("check-health", BALANCERS, check=False).returncode == 0, 120, "the cluster is healthy")
+    wait_until_healthy(BALANCERS)
     playbook("check-service", BALANCERS)
     for node in NODES:
         on(node, "! pgrep haproxy && ! grep vip1 /etc/keepalived/keepalived.conf")

@@ -7,7 +7,8 @@ import json
 import os
 
 import pytest
-from test_nodes_come_and_go import LAB, ledger, playbook, run, timed
+from hoster_lab import on, until
+from test_nodes_come_and_go import LAB, ledger, playbook, run, timed, wait_until_healthy
 from test_second_copies import TUNNEL, stopped
 
 MAILSERVERS = ("mail1", "mail2", "mail3")
@@ -21,6 +22,15 @@ def home(node):
     return run("podman", "exec", f"{LAB}-{node}", "doveadm", "user", "-f", "home", DAVE).strip()
 
 
+def mailbox():
+    """Its id, which has a suffix if an earlier test has recreated the account."""
+    return "/".join(home("mail1").split("/")[-2:])
+
+
+def has_open_replays(node):
+    return json.loads(on(node, "/usr/local/lib/ha-mail/queue-journal status --json", check=False).stdout)["requests"]
+
+
 def contents(nodes):
     """What he has sent, with numbers and flags, on each of these nodes. The ledger writes to his inbox. Recent is what nobody has seen there yet."""
     question = ["doveadm", "-o", "doveadm_port=0", "-f", "flow", "fetch", "-u", DAVE, "uid guid flags size.physical", "mailbox", "Sent"]
@@ -29,25 +39,26 @@ def contents(nodes):
 
 def holders():
     """The mailservers that have a copy of his mailbox on their disks."""
-    return [node for node in MAILSERVERS if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", "ls -d /srv/mailboxes/beta.test/dave || true")]
+    return [node for node in MAILSERVERS if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"ls -d /srv/mailboxes/{mailbox()} || true")]
 
 
 @pytest.mark.skipif(os.environ.get("LAYOUT") != "shared", reason="nothing is shared there")
 def test_a_site_changes_its_strategy_while_mail_flows():
     assert "expected a directory on the mailservers' own disks" in playbook("migrate-store", code=2)
     for number in range(5):
-        run("podman", "exec", f"{LAB}-mail1", "sh", "-c", f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm save -u {DAVE} -m Sent")
-    run("podman", "exec", f"{LAB}-mail1", "doveadm", "flags", "add", "-u", DAVE, "\\Seen \\Flagged", "mailbox", "Sent", "header", "subject", "3")
+        run("podman", "exec", f"{LAB}-mail1", "sh", "-c", f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm -o doveadm_port=0 save -u {DAVE} -m Sent")
+    run("podman", "exec", f"{LAB}-mail1", "doveadm", "-o", "doveadm_port=0",
+        "flags", "add", "-u", DAVE, "\\Seen \\Flagged", "mailbox", "Sent", "header", "subject", "3")
     before = contents(["mail1"])[0]
     assert len(before) >= 5 and any("Flagged" in line for line in before)
 
     with ledger("migrate"):
         timed("site", *MOVING)
-        assert "FULL STRENGTH" in playbook("check-health", *MOVING)
+        assert "FULL STRENGTH" in wait_until_healthy(*MOVING)
         assert "expected addresses of accounts" in playbook("migrate-store", *MOVING, "-e", "accounts=nobody@beta.test", code=2)
 
         timed("migrate-store", *MOVING, "-e", f"accounts={DAVE}")
-        assert {home(node) for node in MAILSERVERS} == {"/srv/mailboxes/beta.test/dave"}
+        assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}
         assert len(holders()) == 2 and contents(holders()) == [before, before]
         assert "mailboxes lie elsewhere" in playbook("site", "--tags", "mail_store", *MOVED, code=2)
 
@@ -55,14 +66,15 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         assert "expected all mailservers" in playbook(*back, "--limit", "localhost,mail1,mail2", code=2)
         with stopped(TUNNEL, holders()[0]):
             assert "does not answer" in playbook(*back, code=2)
-        assert {home(node) for node in MAILSERVERS} == {"/srv/mailboxes/beta.test/dave"}
+        assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}
+        until(lambda: not any(map(has_open_replays, MAILSERVERS)), 120, "the queue journal has no open replay")
         timed(*back)
-        assert {home(node) for node in MAILSERVERS} == {"/srv/mail/beta.test/dave"}
+        assert {home(node) for node in MAILSERVERS} == {f"/srv/mail/{mailbox()}"}
         assert contents(MAILSERVERS) == [before] * 3
 
         assert "All mailboxes are on two mailservers each" in timed("migrate-store", *MOVING)
         assert "0 go there now" in playbook("migrate-store", *MOVING, "--check")
         timed("site", *MOVED)
-        assert "FULL STRENGTH" in playbook("check-health", *MOVED)
+        assert "FULL STRENGTH" in wait_until_healthy(*MOVED)
     assert contents(holders()) == [before, before]
     assert run("podman", "exec", f"{LAB}-mail1", "sh", "-c", "pgrep -l gluster || echo none").strip() == "none"

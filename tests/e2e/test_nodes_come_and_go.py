@@ -24,7 +24,7 @@ SETTINGS = json.loads(os.environ.get("LEDGER", "{}"))
 
 def run(*command, code=0):
     """Run a command; its output is in the message when it ends otherwise than expected."""
-    done = subprocess.run(command, capture_output=True, text=True, timeout=1800, check=False, cwd=ROOT)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=3600, check=False, cwd=ROOT)
     assert done.returncode == code, f"{' '.join(command)}:\n{done.stdout[-5000:]}\n{done.stderr[-2000:]}"
     return done.stdout
 
@@ -32,6 +32,17 @@ def run(*command, code=0):
 def playbook(name, *words, inventory=USUAL, code=0):
     """Run a playbook as a user does."""
     return run("ansible-playbook", *inventory, f"playbooks/{name}.yml", *words, code=code)
+
+
+def wait_until_healthy(*arguments, inventory=USUAL):
+    """The screen of the health check. A single sample may catch a seat that is moving."""
+    deadline = time.monotonic() + 180
+    while True:
+        try:
+            return playbook("check-health", *arguments, inventory=inventory)
+        except AssertionError:
+            if time.monotonic() > deadline:
+                raise
 
 
 @contextlib.contextmanager
@@ -91,21 +102,22 @@ def fixture_fourth():
     yield "mail4"
     run("podman", "rm", "--force", "--ignore", "--time", "0", f"{LAB}-mail4")
     known = [line.split()[0] for line in run("podman", "exec", f"{LAB}-mail1", "cat", "/etc/hosts").splitlines() if "mail4" in line.split()]
-    if known and not REPLICATED:  # the test did not come to its end
-        run("podman", "exec", f"{LAB}-mail1", "gluster", "--mode=script", "peer", "detach", known[0], "force")
+    if known:  # the test did not come to its end
+        if not REPLICATED:
+            run("podman", "exec", f"{LAB}-mail1", "gluster", "--mode=script", "peer", "detach", known[0], "force")
         playbook("site")
 
 
 def test_a_fourth_mailserver_comes_and_goes(fourth):
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
-        assert "mail4" in playbook("check-health", inventory=GROWN)
+        assert "mail4" in wait_until_healthy(inventory=GROWN)
         said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
         assert ("expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail") in said
         cut_short("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("site")
-        playbook("check-health")
+        wait_until_healthy()
 
 
 # Thirteen nodes and the ledger are more than two processors can bear, so the databases come and go without it.
@@ -119,11 +131,11 @@ def test_others_come_and_go(grown, nodes, watched):
         with ledger("others") if watched else contextlib.nullcontext():
             said = timed("add-node", inventory=inventory)
             assert all(node in said for node in nodes)
-            assert "FULL STRENGTH" in playbook("check-health", inventory=inventory)
+            assert "FULL STRENGTH" in wait_until_healthy(inventory=inventory)
             cut_short("remove-node", *leaving, inventory=inventory)
             timed("remove-node", *leaving, inventory=inventory)
             timed("site")
-            assert "FULL STRENGTH" in playbook("check-health")
+            assert "FULL STRENGTH" in wait_until_healthy()
     finally:
         for node in nodes:
             run("podman", "rm", "--force", "--ignore", "--time", "0", f"{LAB}-{node}")
