@@ -27,6 +27,8 @@ def deliver_in_a_row(address: str, deferrals: int) -> None:
             return
         except smtplib.SMTPRecipientsRefused as error:
             code, answer = error.recipients[address]
+        except smtplib.SMTPResponseException as error:
+            code, answer = error.smtp_code, str(error).encode()
         if not str(code).startswith("4"):
             break
         time.sleep(0.3)
