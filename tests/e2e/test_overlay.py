@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import time
 
 import pytest
 from hoster_lab import NODES, address, greets, is_healthy, on, public, until
@@ -80,3 +81,13 @@ def test_wireguard_comes_back_after_a_crash_and_a_restart_moves_no_seat():
     transitions = on("mail2", "cat /run/ha-mail/vrrp/*").stdout
     on("mail2", f"systemctl restart ha-mail-overlay; sleep 3; {CHECK}")
     assert on("mail2", "cat /run/ha-mail/vrrp/*").stdout == transitions
+
+
+def test_a_bulk_transfer_from_postgresql_keeps_to_the_rate_limit():
+    began = time.monotonic()
+    received = on("mail1", """export PGSERVICEFILE=/etc/ha-mail/pg_service.conf PGOPTIONS=-cstatement_timeout=0
+                               psql -XAt 'service=mail-any host=mail2.nodes.ha.test' \
+                               -c "SELECT repeat('x', 1000) FROM generate_series(1, 25000)" | wc -c""").stdout
+    assert int(received) == 25000 * 1001
+    # 10 s at 20 Mbit/s.
+    assert time.monotonic() - began > 8

@@ -48,3 +48,11 @@ argument_specs:
         description: >-
           Upper limit in bytes for packets between public addresses. A smaller MTU of the route is found automatically;
           lower this where only the path in between has less.
+      overlay_database_port:
+        type: int
+        default: 5432
+        description: TCP port of PostgreSQL.
+      overlay_database_mbit:
+        type: int
+        default: 0
+        description: Limit in Mbit/s for what PostgreSQL sends to each other node; 0 for none.

@@ -1,3 +1,9 @@
+- name: Check the rate limit
+  ansible.builtin.assert:
+    that: 0 <= overlay_database_mbit | int <= 100000
+    fail_msg: "overlay_database_mbit: found {{ overlay_database_mbit }}, expected 1 to 100000, or 0 for no limit."
+    quiet: true
+
 - name: Make the directory
   ansible.builtin.file:
     path: /etc/ha-mail/overlay
@@ -33,6 +39,8 @@
     __overlay_settings:
       own: "{{ overlay_members | selectattr('name', 'equalto', inventory_hostname) | first }}"
       peers: "{{ overlay_members | rejectattr('name', 'equalto', inventory_hostname) }}"
+      database_mbit: "{{ overlay_database_mbit | int }}"
+      database_port: "{{ overlay_database_port | int }}"
       path_mtu: "{{ overlay_path_mtu | int }}"
       vxlan_port: "{{ overlay_vxlan_port | int }}"
       wireguard_port: "{{ overlay_wireguard_port | int }}"

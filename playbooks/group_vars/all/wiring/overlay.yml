@@ -15,3 +15,4 @@ __overlay_registers:
         argv: "{{ ['/usr/local/lib/ha-mail/overlay', 'check'] if __overlay else ['true'] }}"
         remedy: See roles/overlay/README.md.
     drift: {packages: [wireguard*]}
+overlay_database_port: "{{ mail_ports.postgresql }}"

@@ -10,3 +10,5 @@ mail_service_vips: []
 mail_firewall: {zones: []}
 mail_nameservers: []
 mail_admin_networks: [0.0.0.0/0]
+# wireguard-go needs a whole CPU for about 100 Mbit/s, and all nodes share two.
+overlay_database_mbit: 20
