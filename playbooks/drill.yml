@@ -25,7 +25,7 @@
           ansible.builtin.set_stats:
             data:
               drill_result:
-                fault: "{{ drill_fault }}"
+                fault: "{{ __drill_found.fault | default(__drill_current) | default(drill_fault) }}"
                 healthy: "{{ __drill_found.ok | default(false) }}"
                 lost: "{{ __drill_found.lost | default(none) }}"
                 duplicated: "{{ __drill_found.duplicated | default(none) }}"

@@ -412,7 +412,7 @@ parts:
   three-lose:
     run: >-
       LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
-      FAULTS="mailserver-power-off loadbalancer-power-off" lab/enter tests/drills
+      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
     covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
   three-grow:
@@ -430,7 +430,7 @@ parts:
   hoster-lose:
     run: >-
       LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
-      FAULTS="mailserver-power-off mailserver-cut" lab/enter tests/drills
+      FAULTS=mailserver-power-off+mailserver-cut lab/enter tests/drills
     covers: [overlay, keepalived, replicator, queue_journal, drill]
     lab: hoster
   hoster-torture:

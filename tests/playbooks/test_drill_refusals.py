@@ -182,3 +182,13 @@ def test_a_cluster_that_cannot_be_asked_is_not_broken_further(site):
     assert '"ok": false' in history and '"fault": "haproxy-frozen"' in history
     assert not (site.directory / "drills/lock").exists()
     assert time.monotonic() - started < 100
+
+
+@pytest.mark.parametrize("more, sentence", [
+    ("haproxy-frosen", "drill_more_faults: found 'haproxy-frosen'"),
+    ("haproxy-killed,haproxy-frozen", "haproxy-frozen is named twice"),
+    ("disk-full", "disk-full prepares its node"),
+    ("mailserver-cut", "mailserver-cut needs the ledger settings"),
+])
+def test_faults_that_cannot_share_a_ledger(site, more, sentence):
+    refused(drill(site, "-e", f"drill_more_faults={more}"), site, sentence)

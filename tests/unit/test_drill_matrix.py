@@ -126,5 +126,6 @@ def test_a_drill_is_carried_out_as_planned(drills, tmp_path, monkeypatch, said):
     found = drills.drill_one("disk-full", PLAN | {"heal": 25, "allowance": 2.5, "ledger": {"rate": 1}, "inventory": "inventories/mysite/hosts.yml"})
     assert found == (result("disk-full") if said else None)
     asked = {name: value for name, value in called["extravars"].items() if name != "drill_runner_events"}
-    assert asked == {"drill_fault": "disk-full", "drill_runs": 2, "drill_heal": 25, "drill_allowance": 2.5, "drill_ledger": {"rate": 1}}
+    assert asked == {"drill_fault": "disk-full", "drill_runs": 2, "drill_heal": 25, "drill_allowance": 2.5, "drill_ledger": {"rate": 1},
+                     "drill_more_faults": []}
     assert called["inventory"] == [str(ROOT / "inventories/mysite/hosts.yml")]

@@ -16,3 +16,4 @@ drill_directory_port: 5432
 drill_directory_ca_file: /etc/ha-mail/tls/ca.crt
 drill_runner_events: ''
 drill_own_addresses: {}
+drill_more_faults: []

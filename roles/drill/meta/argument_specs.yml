@@ -9,6 +9,11 @@ argument_specs:
         type: str
         required: true
         description: Name of the fault, a file in vars/faults.
+      drill_more_faults:
+        type: list
+        elements: str
+        default: []
+        description: Faults that follow under the same ledger, each with its own verdict.
       drill_target:
         type: str
         description: >-

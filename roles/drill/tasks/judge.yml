@@ -35,39 +35,15 @@
     dest: "{{ __drill_evidence }}/"
     mode: '0644'
 
-- name: Compare measured, predicted and allowed times
-  mail.ha.drill_verdict_info:
-    fault: "{{ drill_fault }}"
-    failures: "{{ drill_failures }}"
-    directory: "{{ __drill_evidence }}"
-    runs: "{{ __drill_done }}"
-    allowance: "{{ drill_allowance }}"
-    sessions_live: "{{ __drill_sessions_live }}"
-    closed: "{{ __drill_closed | combine(__drill_closed_shared if 'store-brick-killed' in drill_failures | map(attribute='fault') else {}) }}"
-  register: __drill_verdict
-
-- name: Save the verdict
-  ansible.builtin.copy:
-    content: "{{ item.content }}"
-    dest: "{{ __drill_evidence }}/{{ item.name }}"
-    mode: '0644'
-  loop:
-    - {name: verdict.json, content: "{{ __drill_verdict_kept | to_nice_json(sort_keys=false) }}\n"}
-    - {name: verdict.md, content: "{{ __drill_verdict_words | join('\n') }}\n"}
+- name: Judge each fault
+  ansible.builtin.include_tasks: verdict.yml
+  loop: "{{ __drill_sequence }}"
   loop_control:
-    label: "{{ item.name }}"
-  vars:
-    __drill_verdict_kept: >-
-      {{ __drill_verdict | dict2items | selectattr('key', 'in', ['ok', 'rows', 'steps', 'lost', 'duplicated', 'sentences']) | items2dict }}
+    loop_var: __drill_fault
 
-- name: Add the verdict to the history
-  ansible.builtin.include_tasks: remember.yml
-  vars:
-    __drill_outcome: "{{ __drill_verdict }}"
-
-- name: Show the verdict
-  mail.ha.show:
-    text: "{{ __drill_verdict_words + ['Evidence: ' ~ __drill_evidence ~ ', where report.html shows the time line'] }}"
+- name: Let the first bad verdict stand for the drill
+  ansible.builtin.set_fact:
+    __drill_verdict: "{{ __drill_verdicts | sort(attribute='ok') | first }}"
 
 - name: Check the verdict
   ansible.builtin.assert:

@@ -2,6 +2,8 @@
 - name: Name this drill
   ansible.builtin.set_fact:
     __drill_name: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}-{{ drill_fault }}"
+    __drill_hit: []
+    __drill_verdicts: []
     __drill_process: "{{ lookup('ansible.builtin.pipe', \"sed -n 's/^PPid:[[:space:]]*//p' /proc/$PPID/status\") }}"
 
 - name: Take the lock

@@ -2,6 +2,14 @@
 # repairs itself.
 - name: Check that this drill is possible
   ansible.builtin.include_tasks: refuse.yml
+  loop: "{{ __drill_sequence }}"
+  loop_control:
+    loop_var: __drill_fault
+
+- name: Return to the first fault
+  ansible.builtin.import_tasks: read.yml
+  vars:
+    __drill_fault: "{{ drill_fault }}"
 
 - name: Take the lock
   ansible.builtin.include_tasks: lock.yml
@@ -23,6 +31,8 @@
 
     - name: Break the cluster while mail flows
       ansible.builtin.include_tasks: run.yml
+      vars:
+        __drill_fault: "{{ drill_fault }}"
 
     - name: Judge what was measured
       ansible.builtin.include_tasks: judge.yml
@@ -30,9 +40,9 @@
     - name: Add the failure to the history
       ansible.builtin.include_tasks: remember.yml
       vars:
+        __drill_fault: "{{ __drill_current }}"
         __drill_outcome: {ok: false, rows: [], lost: 0, duplicated: 0, sentences: ["{{ __drill_failure }}"]}
-      # If judging failed it is defined too, but has no rows.
-      when: __drill_verdict.rows is not defined
+      when: __drill_verdicts | length < __drill_sequence | length
 
     - name: Fail with the reason
       ansible.builtin.fail:

@@ -12,6 +12,9 @@
     __drill_moment: before run {{ __drill_run_number }}
   when: __drill_run_number > 1
 
+- name: Read the fault of this run
+  ansible.builtin.import_tasks: read.yml
+
 - name: Choose the node for this run
   ansible.builtin.include_tasks: target.yml
   when: __drill_run_number > 1 and __drill_prepare | length == 0
@@ -50,10 +53,11 @@
         __drill_names: "{{ __drill_targets | map(attribute='name') | list }}"
         __drill_this:
           {begun: "{{ __drill_begun | float }}", mended: "{{ __drill_ended | float }}", watched: "{{ now().timestamp() }}", targets: "{{ __drill_names }}",
+           fault: "{{ __drill_fault }}",
            excused: "{{ __drill_names | map('extract', drill_own_addresses) | select('defined') | flatten if __drill_takes_address else [] }}"}
-        __drill_takes_address: "{{ drill_failures | selectattr('fault', 'equalto', drill_fault) | selectattr('other_addresses', 'defined') | length > 0 }}"
+        __drill_takes_address: "{{ drill_failures | selectattr('fault', 'equalto', __drill_fault) | selectattr('other_addresses', 'defined') | length > 0 }}"
         __drill_told:
-          - {time: "{{ __drill_begun | float }}", kind: fault, text: "{{ drill_fault }} on {{ __drill_names | join(', ') }}"}
+          - {time: "{{ __drill_begun | float }}", kind: fault, text: "{{ __drill_fault }} on {{ __drill_names | join(', ') }}"}
           - {time: "{{ __drill_ended | float }}", kind: heal, text: repaired}
   always:
     - name: Stop writing to the directory

@@ -7,8 +7,10 @@
 
 - name: Check the name of the fault
   ansible.builtin.assert:
-    that: drill_fault in __drill_faults
-    fail_msg: "drill_fault: found '{{ drill_fault }}', expected one of {{ __drill_faults | join(', ') }}; name one of them."
+    that: __drill_fault in __drill_faults
+    fail_msg: >-
+      {{ 'drill_fault' if __drill_fault == drill_fault else 'drill_more_faults' }}: found '{{ __drill_fault }}',
+      expected one of {{ __drill_faults | join(', ') }}; name one of them.
     quiet: true
 
 - name: Check the number of runs
@@ -36,33 +38,57 @@
     quiet: true
 
 - name: Read the fault's file
-  ansible.builtin.include_vars: faults/{{ drill_fault }}.yml
+  ansible.builtin.import_tasks: read.yml
+
+- name: Check that the fault can share a ledger
+  when: __drill_sequence | length > 1
+  block:
+    - name: Check that it is named once and needs no preparation
+      ansible.builtin.assert:
+        that: __drill_sequence.count(__drill_fault) == 1 and __drill_prepare | length == 0
+        fail_msg: >-
+          {{ __drill_fault }} {{ 'prepares its node before the ledger starts; drill it alone.' if __drill_prepare
+                                 else 'is named twice, expected once; repeat it with drill_runs.' }}
+        quiet: true
+
+    - name: Save the ledger settings of the first fault
+      ansible.builtin.set_fact:
+        __drill_shared_ledger: "{{ __drill_ledger_settings }}"
+      when: __drill_fault == drill_fault
+
+    - name: Check that it needs the same ledger settings
+      ansible.builtin.assert:
+        that: __drill_ledger_settings == __drill_shared_ledger
+        fail_msg: >-
+          {{ __drill_fault }} needs the ledger settings {{ __drill_ledger_settings }}, expected those of
+          {{ drill_fault }}, {{ __drill_shared_ledger }}; drill it alone, or set drill_ledger for both.
+        quiet: true
 
 - name: Check that the site has a host for this fault
   ansible.builtin.assert:
     that: __drill_candidates | length > 0
-    fail_msg: "{{ drill_fault }} breaks a {{ __drill_where }}, but the inventory has none; name another fault."
+    fail_msg: "{{ __drill_fault }} breaks a {{ __drill_where }}, but the inventory has none; name another fault."
     quiet: true
 
 - name: Check that the site's mail store has what this fault breaks
   ansible.builtin.assert:
-    that: drill_fault in drill_failures | map(attribute='fault')
-    fail_msg: "{{ drill_fault }} breaks a store that all mailservers share, and here each mailbox lies on two of them; name disk-hung or disk-full."
+    that: __drill_fault in drill_failures | map(attribute='fault')
+    fail_msg: "{{ __drill_fault }} breaks a store that all mailservers share, and here each mailbox lies on two of them; name disk-hung or disk-full."
     quiet: true
-  when: drill_fault is match('store-')
+  when: __drill_fault is match('store-')
 
 - name: Check that the site copies accepted mail, if that is what breaks
   ansible.builtin.assert:
-    that: drill_fault in drill_failures | map(attribute='fault')
-    fail_msg: "{{ drill_fault }} breaks the service that copies accepted mail, and this site has none (queue of mail_objectives.rpo); name postfix-frozen."
+    that: __drill_fault in drill_failures | map(attribute='fault')
+    fail_msg: "{{ __drill_fault }} breaks the service that copies accepted mail, and this site has none (queue of mail_objectives.rpo); name postfix-frozen."
     quiet: true
-  when: drill_fault is match('queue-journal-')
+  when: __drill_fault is match('queue-journal-')
 
 - name: Check that the firewalls run Linux
   ansible.builtin.assert:
     that: drill_firewall_devices | length == 2
     fail_msg: >-
-      {{ drill_fault }} needs Linux firewalls, and this site has others; name a fault that takes their power, firewall-killed for example, or
+      {{ __drill_fault }} needs Linux firewalls, and this site has others; name a fault that takes their power, firewall-killed for example, or
       firewall-switchover.
     quiet: true
   when: __drill_means == 'member'
@@ -84,13 +110,13 @@
     that: drill_target in __drill_candidates | map(attribute='name')
     fail_msg: >-
       drill_target: found '{{ drill_target }}', expected one of {{ __drill_candidates | map(attribute='name') | join(', ') }} for
-      {{ drill_fault }}; name one of them.
+      {{ __drill_fault }}; name one of them.
     quiet: true
   when: drill_target | length > 0
 
 - name: Check the commands that switch the power
   ansible.builtin.assert:
     that: __drill_candidates | map(attribute='name') | map('extract', drill_power_commands) | rejectattr(__drill_break, 'defined') | length == 0
-    fail_msg: "{{ drill_fault }} needs mail_power_commands with the keys {{ __drill_break }} and {{ __drill_mend }}; set them in the inventory."
+    fail_msg: "{{ __drill_fault }} needs mail_power_commands with the keys {{ __drill_break }} and {{ __drill_mend }}; set them in the inventory."
     quiet: true
   when: __drill_means == 'power'

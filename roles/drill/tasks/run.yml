@@ -38,10 +38,13 @@
 
     - name: Break and repair, as often as asked
       ansible.builtin.include_tasks: once.yml
-      loop: "{{ range(1, drill_runs | int + 1) | list }}"
+      loop: "{{ range(1, __drill_all_runs | int + 1) | list }}"
       loop_control:
         loop_var: __drill_run_number
-        label: run {{ __drill_run_number }} of {{ drill_runs }}
+        label: run {{ __drill_run_number }} of {{ __drill_all_runs }}
+      vars:
+        __drill_all_runs: "{{ drill_runs | int * __drill_sequence | length }}"
+        __drill_fault: "{{ __drill_sequence[(__drill_run_number - 1) // drill_runs | int] }}"
   always:
     - name: Clean up
       block:
@@ -59,7 +62,7 @@
 
         - name: Remove the drill's files from the nodes
           ansible.builtin.include_tasks: node/forget.yml
-          when: __drill_means == 'node' and __drill_targets is defined
+          when: __drill_hit | length > 0
 
 # The ledger sends nothing any more, so mail that is still queued was put off. It has to arrive before the mailboxes are counted.
 - name: Check that the cluster is at full strength again with empty queues

@@ -22,9 +22,8 @@
 
 - name: Choose the hosts
   ansible.builtin.set_fact:
-    __drill_targets: "{{ (__drill_first + __drill_candidates | reject('in', __drill_first) | list)[: __drill_count | int] }}"
+    __drill_targets: "{{ (__drill_first + __drill_candidates | reject('in', __drill_first) | list)[: __drill_nodes | int] }}"
   vars:
-    __drill_count: "{{ __drill_nodes | default(1) }}"
     __drill_holder: "{{ __drill_holders.results | selectattr('stdout', 'truthy') | map(attribute='item') | first
       | default(drill_loadbalancers[0].name) }}"
     __drill_leader: "{{ __drill_members.stdout | from_json | selectattr('Role', 'equalto', 'Leader') | map(attribute='Member') | first }}"
@@ -37,12 +36,12 @@
 - name: Show what is going to happen
   mail.ha.show:
     text: >-
-      {{ drill_fault }} on {{ __drill_targets | map(attribute='name') | join(', ') }} for {{ __drill_seconds }} s; predicted:
+      {{ __drill_fault }} on {{ __drill_targets | map(attribute='name') | join(', ') }} for {{ __drill_seconds }} s; predicted:
       {{ __drill_words | join(', ') or 'nothing (the objectives do not have this fault)' }}
   vars:
     __drill_words: >-
       {%- set words = [] -%}
-      {%- for failure in drill_failures if failure.fault == drill_fault -%}
+      {%- for failure in drill_failures if failure.fault == __drill_fault -%}
       {%- set _ = words.append(failure.service ~ ' ' ~ (failure.worst ~ ' s' if failure.worst is not none else 'until it is repaired')) -%}
       {%- endfor -%}
       {{ words }}

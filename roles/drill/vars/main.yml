@@ -1,36 +1,19 @@
 # Runs a playbook as a process of its own.
 __drill_run_playbook: "{{ playbook_dir }}/tasks/run-playbook.yml"
 __drill_faults: "{{ query('ansible.builtin.fileglob', role_path ~ '/vars/faults/*.yml') | map('basename') | map('splitext') | map('first') | sort }}"
-# The file of a fault sets __drill_where, __drill_break and __drill_mend (see the README), and may set these:
-# __drill_nodes: number of nodes that are hit, 1 by default
-# __drill_least: seconds that the fault needs at least to take effect
-# __drill_ledger: settings of the ledger for this fault (ledger_overrides), for budgets that need more frequent probes
-# __drill_packages, __drill_prepare: what the node needs before mail is watched; __drill_restore undoes the latter
-# __drill_sessions_live: whether open sessions have to survive
-# __drill_closed: services that have to refuse, with the seconds after the fault from which on, until it is repaired
-# __drill_closed_shared: the same, where the mailservers share a store
-__drill_least: 0
-__drill_ledger: {}
+__drill_sequence: "{{ [drill_fault] + (drill_more_faults | regex_findall('[^, ]+') if drill_more_faults is string else drill_more_faults) }}"
+__drill_own_runs: "{{ __drill_done | default([]) | selectattr('fault', 'equalto', __drill_fault) }}"
 # For a budget of 1 s. One probe a second cannot show whether it was kept, so each of the two addresses gets one every 0.7 s. A login costs as much as a
 # message, so there are fewer messages.
 __drill_for_a_second: {rate: 1, probe_interval: {submission: 0.35, imap: 0.35}}
-__drill_sessions_live: false
-__drill_closed: {}
-__drill_closed_shared: {}
-__drill_packages: []
-__drill_prepare: ""
-__drill_restore: ""
 __drill_means: >-
   {{ 'power' if __drill_break in ['kill', 'off', 'pause'] else 'switchover' if __drill_break == 'switchover'
      else 'member' if __drill_where == 'firewall' else 'node' }}
 __drill_candidates: >-
   {{ {'firewall': drill_firewalls, 'loadbalancer': drill_loadbalancers, 'mailserver': drill_mailservers, 'database': drill_databases}[__drill_where] }}
 # Values of -e NAME=VALUE are strings, hence the conversions.
-__drill_seconds: "{{ drill_hold | int if drill_hold | int > 0 else [drill_failures | mail.ha.drill_hold(drill_fault), __drill_least] | max }}"
+__drill_seconds: "{{ drill_hold | int if drill_hold | int > 0 else [drill_failures | mail.ha.drill_hold(__drill_fault), __drill_least] | max }}"
 __drill_heal: "{{ drill_heal | int if drill_heal | int > 0 else 60 if __drill_break in ['kill', 'off'] else 45 }}"
-# All nodes that were hit in this or an earlier run.
-__drill_hit: >-
-  {{ (__drill_done | default([]) | map(attribute='targets') | flatten + __drill_targets | map(attribute='name') | list) | unique }}
 # Seconds after which the fault repairs itself.
 __drill_bound: "{{ __drill_seconds | int + drill_margin | int }}"
 # Longest duration of the whole drill in seconds, with all checks for full strength.
@@ -43,6 +26,7 @@ __drill_evidence: "{{ drill_evidence_dir }}/{{ __drill_name }}"
 __drill_ledger_words:
   ledger_name: "{{ __drill_name }}"
   ledger_from: "{{ drill_prober }}"
-  ledger_overrides: "{{ __drill_ledger | combine(drill_ledger, recursive=true) }}"
+  ledger_overrides: "{{ __drill_ledger_settings }}"
+__drill_ledger_settings: "{{ __drill_ledger | combine(drill_ledger, recursive=true) }}"
 __drill_ledger_state: "{{ __drill_services.ansible_facts.services['ha-mail-ledger.service'].state | default('missing') }}"
-__drill_verdict_words: "{{ __drill_verdict.table + [''] + __drill_verdict.steps | map(attribute='text') | list + __drill_verdict.sentences }}"
+__drill_verdict_words: "{{ __drill_judged.table + [''] + __drill_judged.steps | map(attribute='text') | list + __drill_judged.sentences }}"

@@ -13,7 +13,7 @@
 
 - name: Save the times of fault and repair
   ansible.builtin.set_fact:
-    __drill_begun: "{{ __drill_read[0] }}"
-    __drill_ended: "{{ __drill_read[1] }}"
+    __drill_begun: "{{ __drill_member_times[0] }}"
+    __drill_ended: "{{ __drill_member_times[1] }}"
   vars:
-    __drill_read: "{{ lookup('ansible.builtin.file', __drill_evidence ~ '/times').splitlines() }}"
+    __drill_member_times: "{{ lookup('ansible.builtin.file', __drill_evidence ~ '/times').splitlines() }}"

@@ -16,7 +16,7 @@
 - name: Check that nothing is left
   ansible.builtin.assert:
     that: item.stdout_lines | length == 0
-    fail_msg: "{{ drill_fault }} has left behind on {{ item.item }}: {{ item.stdout_lines | join(', ') }}; remove it there."
+    fail_msg: "{{ __drill_sequence | join(' or ') }} has left behind on {{ item.item }}: {{ item.stdout_lines | join(', ') }}; remove it there."
     quiet: true
   loop: "{{ __drill_left.results }}"
   loop_control:

@@ -37,7 +37,7 @@
   ansible.builtin.assert:
     that: __drill_read.stdout_lines | length == 2
     fail_msg: >-
-      {{ __drill_targets[0].name }} has not noted when {{ drill_fault }} began, or when it was repaired; see
+      {{ __drill_targets[0].name }} has not noted when {{ __drill_fault }} began, or when it was repaired; see
       `journalctl -u ha-mail-drill-break -u ha-mail-drill-mend` there.
     quiet: true
 

@@ -1,4 +1,8 @@
 # Puts the fault's script on one node, __drill_node, and prepares the node if the fault needs it.
+- name: Note the node for the cleanup
+  ansible.builtin.set_fact:
+    __drill_hit: "{{ (__drill_hit + [__drill_node.name]) | unique }}"
+
 - name: Remove the files of an earlier drill
   ansible.builtin.file:
     path: /run/ha-mail-drill

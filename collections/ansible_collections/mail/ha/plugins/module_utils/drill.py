@@ -181,7 +181,7 @@ def steps(events, measured, usual, runs):
     return found
 
 
-def judge(fault, failures, records, writes, report, runs, *, events=(), allowance=0.0, sessions_live=False, closed=None):
+def judge(fault, failures, records, writes, report, runs, *, events=(), allowance=0.0, sessions_live=False, closed=None, baseline_until=None):
     """The verdict on a drill.
 
     A gap is what lies between two successes, so it also holds the rhythm of the probes: what was usual before the fault is allowed
@@ -194,15 +194,17 @@ def judge(fault, failures, records, writes, report, runs, *, events=(), allowanc
     :param allowance: seconds on top of every budget, for a machine that has other things to do; what is kept with it is no proof
     :param sessions_live: whether sessions that are there when it breaks have to live on
     :param closed: ``{service: seconds}`` of services that have to refuse from so long after the fault until it is mended
+    :param baseline_until: when the first fault under this ledger began, if that was another one
     :returns: dict with ``ok``, ``rows``, ``steps`` (see the module), ``lost``, ``duplicated``, ``sentences`` (what is wrong, else one that
         says that nothing is)
     """
     begun = min(run['begun'] for run in runs)
-    settled = min((record['t'] for record in records if record.get('e') == 'sending'), default=begun)
-    usual = longest_gaps([record for record in records if record.get('t', 0) <= begun], [], settled, begun)
-    before = [time for time in writes if time <= begun]
+    baseline_until = min(begun, baseline_until or begun)
+    settled = min((record['t'] for record in records if record.get('e') == 'sending'), default=baseline_until)
+    usual = longest_gaps([record for record in records if record.get('t', 0) <= baseline_until], [], settled, baseline_until)
+    before = [time for time in writes if time <= baseline_until]
     if before:  # the writer is started later than the ledger
-        usual.update(longest_gaps([], before, min(before), begun))
+        usual.update(longest_gaps([], before, min(before), baseline_until))
     # Between runs nobody writes, so the next run's writes end no gap of this one.
     measured = [longest_gaps([record for record in records if record.get('vip') not in run.get('excused', ())],
                              [time for time in writes if time <= run['watched']], run['begun'], run['watched']) for run in runs]

@@ -60,6 +60,12 @@ options:
     type: dict
     default: {}
     version_added: 0.8.0
+  baseline_until:
+    description:
+      - When the first fault under this ledger began, in seconds since the epoch; by default that of O(runs).
+      - RV(rows[].usual) is measured before it.
+    type: float
+    version_added: 0.14.0
 author:
   - ha-mail (@ha-mail)
 attributes:
@@ -265,6 +271,7 @@ def main():
             'allowance': {'type': 'float', 'default': 0},
             'sessions_live': {'type': 'bool', 'default': False},
             'closed': {'type': 'dict', 'default': {}},
+            'baseline_until': {'type': 'float'},
         },
         supports_check_mode=True,
     )
@@ -275,7 +282,7 @@ def main():
     except (EvidenceError, ValueError) as error:
         module.fail_json(msg=str(error))
     verdict = drill.judge(params['fault'], params['failures'], records, writes, report, runs, events=events, allowance=params['allowance'],
-                          sessions_live=params['sessions_live'], closed=closed)
+                          sessions_live=params['sessions_live'], closed=closed, baseline_until=params['baseline_until'])
     module.exit_json(changed=False, table=drill.table([{'fault': params['fault'], 'runs': len(runs), **verdict}]), **verdict)
 
 

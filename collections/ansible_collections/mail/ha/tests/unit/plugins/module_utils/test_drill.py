@@ -358,3 +358,10 @@ def test_sessions_have_to_live_on_where_the_fault_says_so():
 
 def test_that_sessions_live_on_is_not_proved_without_any():
     assert guarded()['sentences'][0].startswith('No IMAP session was there when it broke')
+
+
+@pytest.mark.parametrize('own_gap, ok', [([], True), ([('imap', 'vip1', 10, 17)], False)])
+def test_an_earlier_fault_neither_fails_nor_excuses_a_later_one(own_gap, ok):
+    records = ledger([('imap', 'vip1', 3, 7), *own_gap])
+    verdict = drill.judge('mailserver-cut', FAILURES, records, writes(), report(), RUNS, baseline_until=3.0)
+    assert verdict['ok'] == ok and row(verdict, 'imap')['usual'] == 0.5
