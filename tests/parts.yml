@@ -468,3 +468,5 @@ environment:
   LEDGER: '{"rate": 1, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}'
   ALLOWANCE: '5'
   HEAL: '25'
+  # The verdicts of an interrupted part may be about other code.
+  RESUME: '0'

@@ -129,3 +129,16 @@ def test_a_drill_is_carried_out_as_planned(drills, tmp_path, monkeypatch, said):
     assert asked == {"drill_fault": "disk-full", "drill_runs": 2, "drill_heal": 25, "drill_allowance": 2.5, "drill_ledger": {"rate": 1},
                      "drill_more_faults": []}
     assert called["inventory"] == [str(ROOT / "inventories/mysite/hosts.yml")]
+
+
+def test_without_resume_no_earlier_verdict_counts(drills, path):
+    drills.Matrix(path, PLAN).add(result("clock-off"))
+    assert drills.Matrix(path, PLAN, resume=False).left() == PLAN["faults"]
+
+
+def test_faults_under_one_ledger_are_done_when_each_has_a_verdict(drills, path):
+    matrix = drills.Matrix(path, PLAN | {"faults": ["clock-off+haproxy-frozen"]})
+    matrix.add(result("clock-off"))
+    assert matrix.left() == ["clock-off+haproxy-frozen"]
+    matrix.add(result("haproxy-frozen"))
+    assert matrix.left() == []
