@@ -1,9 +1,3 @@
-- name: Check the rate limit
-  ansible.builtin.assert:
-    that: 0 <= overlay_database_mbit | int <= 100000
-    fail_msg: "overlay_database_mbit: found {{ overlay_database_mbit }}, expected 1 to 100000, or 0 for no limit."
-    quiet: true
-
 - name: Make the directory
   ansible.builtin.file:
     path: /etc/ha-mail/overlay

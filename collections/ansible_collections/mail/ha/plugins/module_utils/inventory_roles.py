@@ -18,6 +18,7 @@ Finding = dict[str, Any]
 
 # ``{variable: (least value, its unit)}``
 LEAST = {
+    'overlay_database_mbit': (0, 'Mbit/s'),
     'postfix_message_size_limit': (1048576, 'bytes, for ordinary mail is larger than less'),
     'postfix_directory_timeout': (2, 's'),
     'postfix_retry_first': (3, 's'),
