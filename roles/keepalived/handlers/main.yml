@@ -3,5 +3,4 @@
   ansible.builtin.systemd_service:
     name: keepalived.service
     state: reloaded
-    daemon_reload: true
   when: not ansible_check_mode and __keepalived_outdated.read_at is not none
