@@ -64,10 +64,11 @@ def reading(settings: Settings) -> Iterator[Copies]:
         yield copies
 
 
-def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result]) -> Result:
+def _attempts(seats: fetch.Seats, mailbox: Mailbox, work: Callable[[], Result], only_look: bool) -> Result:
     def confirmed() -> Result:
         result = work()
-        mailboxes.confirm_place(mailbox)
+        if not only_look:
+            mailboxes.confirm_place(mailbox)
         return result
 
     with (
@@ -121,7 +122,7 @@ def mail(settings: Settings, wish: Wish, only_look: bool = False) -> dict[str, A
     """
     try:
         with reading(settings) as copies:
-            return _attempts(fetch.Seats(settings), wish.mailbox, lambda: _messages(copies, wish, only_look))
+            return _attempts(fetch.Seats(settings), wish.mailbox, lambda: _messages(copies, wish, only_look), only_look)
     except Problem as problem:
         raise Problem(f"{wish.mailbox.address}: {problem}") from None
 
@@ -180,7 +181,7 @@ class Mailboxes:
                                    lambda version: self._replay(mailbox, version))
 
         try:
-            return _attempts(self.seats, mailbox, attempt) if task.exists else attempt()
+            return _attempts(self.seats, mailbox, attempt, self.only_look) if task.exists else attempt()
         finally:
             if pause and history.last_restore(self.settings, mailbox.name).get("stage") == whole.SENDING:
                 pause.abandon(mailbox)
