@@ -411,7 +411,7 @@ parts:
   # ---- three machines on a LAN ----
   three-lose:
     run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
       FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
     covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
@@ -429,7 +429,7 @@ parts:
     lab: hoster
   hoster-lose:
     run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 3, "imap": 1.5}}'
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
       FAULTS=mailserver-power-off+mailserver-cut lab/enter tests/drills
     covers: [overlay, keepalived, replicator, queue_journal, drill]
     lab: hoster
