@@ -45,7 +45,7 @@
   block:
     - name: Check that it is named once and needs no preparation
       ansible.builtin.assert:
-        that: __drill_sequence.count(__drill_fault) == 1 and __drill_prepare | length == 0
+        that: __drill_sequence | select('equalto', __drill_fault) | length == 1 and __drill_prepare | length == 0
         fail_msg: >-
           {{ __drill_fault }} {{ 'prepares its node before the ledger starts; drill it alone.' if __drill_prepare
                                  else 'is named twice, expected once; repeat it with drill_runs.' }}
