@@ -108,7 +108,7 @@
         that: __site_dropped | length == 0
         fail_msg: >-
           {{ __site_dropped | join(', ') }} failed earlier in this run, expected all mail servers while seats get other
-          holders. Their keepalived was not changed. Fix that failure, then run site.yml.
+          holders. keepalived was not changed on any mail server. Fix that failure, then run site.yml.
         quiet: true
       vars:
         __site_dropped: "{{ __seat_mailservers | difference(ansible_play_hosts) }}"

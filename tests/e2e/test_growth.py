@@ -2,7 +2,6 @@
 
 import json
 import os
-import time
 
 import pytest
 import yaml
@@ -30,15 +29,9 @@ def playbook(name, balancers, *arguments, **options):
         GROWN.unlink()
 
 
-def wait_until_healthy(balancers):
-    deadline = time.monotonic() + 300
-    while playbook("check-health", balancers, check=time.monotonic() > deadline).returncode:
-        time.sleep(5)
-
-
 @pytest.fixture(name="ledger")
 def fixture_ledger():
-    settings = {"ledger_overrides": {"rate": 0.2, "poll_interval": 5, "probe_timeout": 10,
+    settings = {"ledger_overrides": {"rate": 0.2, "poll_interval": 5,
                                      "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}}
     until(is_healthy, 180, "the cluster is healthy")
     run("ansible-playbook", "playbooks/ledger-start.yml", "-e", json.dumps(settings))
@@ -61,7 +54,7 @@ def test_growth_to_separate_load_balancers():
     limited = playbook("site", BALANCERS, "--limit=lb1", "--tags=keepalived", check=False)
     assert limited.returncode and "has left the group loadbalancers, but is unreachable or outside" in limited.stdout
     playbook("site", BALANCERS)
-    wait_until_healthy(BALANCERS)
+    until(lambda: playbook("check-health", BALANCERS, check=False).returncode == 0, 120, "the cluster is healthy")
     playbook("check-service", BALANCERS)
     for node in NODES:
         on(node, "! pgrep haproxy && ! grep vip1 /etc/keepalived/keepalived.conf")

@@ -3,6 +3,7 @@
 Runs on the control host of a lab of the layout `shared` that is up, with accounts, under the loss ledger, and leaves its nodes with the other strategy.
 """
 
+import functools
 import json
 import os
 
@@ -22,8 +23,9 @@ def home(node):
     return run("podman", "exec", f"{LAB}-{node}", "doveadm", "user", "-f", "home", DAVE).strip()
 
 
+@functools.cache
 def mailbox():
-    """Its id, which has a suffix if an earlier test has recreated the account."""
+    """Its id before the migration, which has a suffix if an earlier test has recreated the account."""
     return "/".join(home("mail1").split("/")[-2:])
 
 
@@ -49,6 +51,7 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         run("podman", "exec", f"{LAB}-mail1", "sh", "-c", f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm -o doveadm_port=0 save -u {DAVE} -m Sent")
     run("podman", "exec", f"{LAB}-mail1", "doveadm", "-o", "doveadm_port=0",
         "flags", "add", "-u", DAVE, "\\Seen \\Flagged", "mailbox", "Sent", "header", "subject", "3")
+    assert mailbox().startswith("beta.test/dave")
     before = contents(["mail1"])[0]
     assert len(before) >= 5 and any("Flagged" in line for line in before)
 

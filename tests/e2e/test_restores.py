@@ -78,8 +78,7 @@ def test_messages_that_somebody_deleted():
     assert "1 messages would come back" in said and not seen(ANNA, "mailbox", "Restored*")
     began = time.monotonic()
     _result, said = restore(**found, subject="one")
-    print(f"\nrestore.yml of one message: {time.monotonic() - began:.0f} s")
-    assert "1 messages came back" in said
+    assert time.monotonic() - began < 30 and "1 messages came back" in said
     assert [subject for folder, subject in seen(ANNA) if folder.startswith("Restored ") and folder.endswith("/Test/Offers")] == ["one"]
     on("mail1", "doveadm", "expunge", "-u", ANNA, "mailbox", "Restored*", "subject", "one")
     # Where it was, without doubles: what was moved stays where it is, what is new stays.

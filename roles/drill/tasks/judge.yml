@@ -41,7 +41,7 @@
   loop_control:
     loop_var: __drill_fault
 
-- name: Let the first bad verdict stand for the drill
+- name: Use the first failed verdict, if any, as the drill's result
   ansible.builtin.set_fact:
     __drill_verdict: "{{ __drill_verdicts | sort(attribute='ok') | first }}"
 
