@@ -51,8 +51,6 @@ ASSERTS = {
     ("certificates", "Check that the authority's key can be read"): "we make that file, and the check reads it; another text in its place is left to the role",
     ("cluster_gate", "Check the name of the node that this is about"): ONE_RUN,
     ("drill", "Check that the ledger has mailboxes to send to"): "a drill asks for it",
-    ("drill", "Check that the site copies accepted mail, if that is what breaks"): "a drill asks for it",
-    ("drill", "Check that the site's mail store has what this fault breaks"): "a drill asks for it",
     ("drill", "Check that the site allows drills"): "a drill asks for it",
     ("drill", "Check the number of runs"): [({"drill_runs": 0}, "drill_runs: found 0, expected 1 runs, or more")],
     ("drill", "Check that no time is negative"): [({"drill_hold": -1}, "drill_hold: found -1, expected 0 s, or more")],
