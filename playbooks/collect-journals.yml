@@ -1,4 +1,5 @@
-# Fetches what the nodes logged about failures between two times: moved addresses, servers marked down and up again, new leaders.
+# Fetches what the nodes logged about failures between two times: failed checks, moved addresses, servers marked
+# down and up again, new leaders.
 #   -e collect_since=SECONDS -e collect_until=SECONDS    since the epoch
 #   -e collect_to=DIR                                    directory on the control node for the files journal-HOST
 - name: Collect journals
@@ -8,7 +9,8 @@
     - name: Read the journal
       ansible.builtin.command:
         argv: [journalctl, --output=short-unix, --no-pager, --quiet, "--since=@{{ collect_since }}", "--until=@{{ collect_until }}",
-               --identifier=vrrp-notify, --identifier=haproxy, --identifier=patroni, --identifier=systemd]
+               --identifier=vrrp-notify, --identifier=haproxy, --identifier=patroni, --identifier=systemd,
+               --identifier=Keepalived_vrrp, --identifier=dovecot-health]
       register: __collect_journal
       changed_when: false
       ignore_unreachable: true
