@@ -297,15 +297,19 @@ parts:
     lab: cluster
   fourth-mailserver:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
-    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', tests/e2e/test_nodes_come_and_go.py,
-             inventories/lab/files/*]
+    covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
+                             tests/e2e/test_nodes_come_and_go.py, inventories/lab/files/*]
     alters: true
     lab: cluster
-  # A loadbalancer, and two databases; leaving is interrupted once.
-  others-come-and-go:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k others
-    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', tests/e2e/test_nodes_come_and_go.py,
-             inventories/lab/files/*]
+  # Two parts, because together they may exceed the timeout on slow cores.
+  third-loadbalancer:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k third-loadbalancer
+    covers: *add_and_remove
+    alters: true
+    lab: cluster
+  five-databases:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k five-databases
+    covers: *add_and_remove
     alters: true
     lab: cluster
   operations-manual:
