@@ -9,6 +9,7 @@
 #   instead   unless one of these is due, which then takes its place in the core
 #   together  parts that it depends on, or that clean up after it: they always run with it, in this file's order
 #   alters    leaves its lab changed; the lab is rebuilt before this part, or one above it, uses it again
+#             (after a failure, before any part)
 #   makes     builds its lab, from nothing or from what a bare part just left
 #   bare      creates nodes itself, so labs are removed first
 #   removes   removes its lab

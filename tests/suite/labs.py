@@ -14,6 +14,8 @@ from .parts import ROOT, Part, Suite
 # One file for each complete lab, also written by lab/make-lab. Its time is that of the last converge, and its content
 # the name of the part that has altered the lab, if any.
 MARKS = pathlib.Path("/run/ha-mail-labs")
+# The content of that file until the altering part has passed. No other part may use such a lab.
+UNFINISHED = "(unfinished)"
 SNAPSHOTS = ROOT / ".cache/snapshots"
 # After this time a lab is built from bare nodes again, with Debian's current packages.
 SNAPSHOT_SECONDS = 7 * 86400
@@ -44,17 +46,22 @@ class Labs:
         MARKS.mkdir(parents=True, exist_ok=True)
         self._mark(lab).touch()
 
+    def _mark_altered(self, lab: str, content: str) -> None:
+        converged = self._mark(lab).stat().st_mtime_ns
+        self._mark(lab).write_text(content, encoding="utf-8")
+        os.utime(self._mark(lab), ns=(converged, converged))
+
     def _has_snapshot(self, lab: str) -> bool:
         mark = SNAPSHOTS / self._name(lab) / "mark"
         is_recent = mark.exists() and time.time() - mark.stat().st_mtime < SNAPSHOT_SECONDS
         return self.suite.labs[lab].snapshots and is_recent
 
     def _is_altered_for(self, part: Part) -> bool:
-        """Whether the lab was altered by this part, or by one that follows it in the suite."""
+        """Whether the lab was altered by this part, by one that follows it in the suite, or by one that failed."""
         if self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
             return False
         later = self.suite.parts[self.suite.parts.index(part):]
-        return self._mark(part.lab).read_text(encoding="utf-8") in {other.name for other in later}
+        return self._mark(part.lab).read_text(encoding="utf-8") in {UNFINISHED, *(other.name for other in later)}
 
     def _newer_file(self, part: Part) -> str:
         """A deployed file that has changed since the lab was converged, if any.
@@ -112,9 +119,7 @@ class Labs:
             return False
         if part.alters:
             # Before the part starts, because it may be killed.
-            converged = self._mark(lab).stat().st_mtime_ns
-            self._mark(lab).write_text(part.name, encoding="utf-8")
-            os.utime(self._mark(lab), ns=(converged, converged))
+            self._mark_altered(lab, UNFINISHED)
         return True
 
     def _restore(self, lab: str, build: Callable[[str, str], bool], remove: Callable[[str], None]) -> None:
@@ -156,3 +161,5 @@ class Labs:
             self._mark_converged(part.lab)
         elif part.makes:
             self._broken.add(part.lab)
+        elif part.alters and good and self._mark(part.lab).exists():
+            self._mark_altered(part.lab, part.name)
