@@ -20,6 +20,8 @@ USUAL = [word for source in os.environ.get("ANSIBLE_INVENTORY", "inventories/lab
 REPLICATED = os.environ.get("LAYOUT") != "shared"
 GROWN = [*USUAL, "-i", f"{os.path.dirname(USUAL[-1])}/files/fourth-mailserver.yml"]
 SETTINGS = json.loads(os.environ.get("LEDGER", "{}"))
+# Generous, because Ansible takes the CPUs from the nodes.
+GAP_SECONDS = 30
 
 
 def run(*command, code=0):
@@ -59,6 +61,10 @@ def ledger(name):
     report = json.loads((ROOT / f".cache/ledger/{name}/report.json").read_text(encoding="utf-8"))
     print(f"\n{name}: {report['messages']['sent']} messages, {json.dumps(report['verdict'])}")
     assert report["verdict"]["ok"] and report["messages"]["sent"] > 30
+    # The verdict is about lost and doubled mail only.
+    assert report["messages"]["accepted"] == report["messages"]["sent"]
+    gaps = {probe: row["longest_gap"]["seconds"] for probe, row in report["probes"].items()}
+    assert max(gaps.values()) < GAP_SECONDS, gaps
 
 
 def empty_machine(node, inventory=USUAL):
@@ -134,6 +140,8 @@ def test_others_come_and_go(grown, nodes, watched):
             assert "FULL STRENGTH" in wait_until_healthy(inventory=inventory)
             cut_short("remove-node", *leaving, inventory=inventory)
             timed("remove-node", *leaving, inventory=inventory)
+            if grown == "five-databases":  # as after an interruption at the last step
+                assert "has left the cluster" in playbook("remove-node", *leaving, inventory=inventory)
             timed("site")
             assert "FULL STRENGTH" in wait_until_healthy()
     finally:

@@ -1,22 +1,28 @@
 # This member leaves the cluster for good. The others need a quorum without it.
-- name: Ask this member for its number
+# The others are asked, because a member that does not answer may still have a vote.
+- name: List the members
   ansible.builtin.command:
-    argv: [etcdctl, endpoint, status, --write-out, json]
-  environment: "{{ __etcd_client_environment }}"
+    argv: [etcdctl, member, list, --write-out, json]
+  environment: &others "{{ __etcd_client_environment | combine({'ETCDCTL_ENDPOINTS': __etcd_others_urls}) }}"
   changed_when: false
-  register: __etcd_rank
-  failed_when: false # it left in an earlier run
+  register: __etcd_before_leaving
+  retries: 15
+  delay: 2
+  until: __etcd_before_leaving is succeeded
 
 - name: Leave the cluster
   ansible.builtin.command:
-    argv: [etcdctl, member, remove, "{{ __etcd_id }}"]
-  environment: "{{ __etcd_client_environment | combine({'ETCDCTL_ENDPOINTS': __etcd_others_urls}) }}"
+    argv: [etcdctl, member, remove, "{{ '%x' % (item.ID | int) }}"]
+  environment: *others
+  loop: "{{ (__etcd_before_leaving.stdout | from_json).members | selectattr('peerURLs', 'contains', __etcd_peer_url) }}"
+  throttle: 1 # Raft accepts one membership change at a time
   changed_when: true
   register: __etcd_left
+  # An attempt whose answer was lost may have removed the member.
+  failed_when: __etcd_left.rc != 0 and 'member not found' not in __etcd_left.stderr
   retries: 10
   delay: 2
   until: __etcd_left is succeeded
-  when: __etcd_rank.rc == 0
 
 - name: Stop etcd
   ansible.builtin.systemd_service:

@@ -16,7 +16,7 @@ __etcd_client_environment:
   ETCDCTL_CACERT: "{{ __etcd_tls_dir }}/ca.crt"
   ETCDCTL_CERT: "{{ __etcd_tls_dir }}/node.crt"
   ETCDCTL_KEY: "{{ __etcd_tls_dir }}/node.key"
-# What this member says of itself (promote.yml, leave.yml).
+# What this member says of itself (promote.yml).
 __etcd_status: "{{ (__etcd_rank.stdout | from_json | first).Status if __etcd_rank.rc == 0 else {} }}"
 __etcd_id: "{{ '%x' % (__etcd_status.header.member_id | default(0) | int) }}"
 # From the answers of the other members (birth.yml): is one of them known to have worked?
