@@ -74,6 +74,7 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         timed(*back)
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mail/{mailbox()}"}
         assert contents(MAILSERVERS) == [before] * 3
+        assert "FULL STRENGTH" in wait_until_healthy(*MOVING)
 
         assert "All mailboxes are on two mailservers each" in timed("migrate-store", *MOVING)
         assert "0 go there now" in playbook("migrate-store", *MOVING, "--check")

@@ -13,6 +13,7 @@ import pytest
 from ha_mail import Problem
 from ha_mail_replicator import seats, settings, stores
 from ha_mail_replicator.directory import Place, Placement
+from ha_mail_replicator.sessions import Sessions
 
 ANNA = "example.org/anna"
 
@@ -89,7 +90,8 @@ def fixture_program(tmp_path, monkeypatch, load):
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
     program = load("roles/replicator/files/migrate-mailboxes")
     said = settings.Settings("mail1", {"seat01": ["mail1", "mail2"], "seat02": ["mail2", "mail1"], "seat03": ["mail2", "mail3"]}, 0, 2, [],
-                             mark=str(tmp_path / "own/.copy"), shared=str(tmp_path / "shared"), vrrp=str(tmp_path))
+                             mark=str(tmp_path / "own/.copy"), shared=str(tmp_path / "shared"), vrrp=str(tmp_path),
+                             run=str(tmp_path / "run"))
     known = [Place(f"example.org/{name}", f"{name}@example.org", seat, moved, True)
              for name, seat, moved in [("anna", "seat01", False), ("ben", "seat02", False), ("cora", "seat03", False), ("dave", "seat01", True),
                                        ("eve", "seat02", True)]]
@@ -111,6 +113,14 @@ def test_each_holder_fetches_what_it_is_to_have(program, tmp_path):
     program("copy", "own")
     program("finish", "own")
     assert sorted(path.name for path in (tmp_path / "own/example.org").iterdir()) == ["anna", "ben", "dave", "eve"], "cora is on two others"
+
+
+def test_a_mailbox_that_moves_a_second_time_is_prepared_again(program, tmp_path):
+    sessions = Sessions(str(tmp_path / "run"))
+    for name in (ANNA, "example.org/dave"):
+        sessions.set_opened(name, "seat01", "1")
+    program("finish", "own")
+    assert (sessions.opened(ANNA), sessions.opened("example.org/dave")) == (("", ""), ("seat01", "1"))
 
 
 def test_who_serves_a_mailbox_brings_it_back(program, tmp_path):

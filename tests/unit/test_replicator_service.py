@@ -1,6 +1,7 @@
 """Three services in one process, connected by their sockets. The test plays keepalived and Dovecot's hook."""
 
 import contextlib
+import dataclasses
 import os
 import poplib
 import shutil
@@ -12,7 +13,7 @@ import urllib.request
 
 import pytest
 from ha_mail import Problem
-from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status
+from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail_replicator.election import Role
 from ha_mail_replicator.service import Service
 from ha_mail_replicator.settings import Settings
@@ -134,6 +135,16 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
     link.queue.add(moved, "s2", compare=True)
     link._run(link.queue.take({"s2"}, 0))
     assert link.is_in_sync("s1")
+
+
+def test_a_closed_copy_is_not_synced_once_its_mailbox_is_back_on_the_shared_store(site):
+    service = site.services["a"]
+    site.settle()
+    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    stores.close(service.settings.root, NAME)
+    assert not service._is_on_shared_store(NAME), "the directory still has it here"
+    del site.placement[NAME]
+    assert service.sync(NAME, "s1", "b", compare=True) is False
 
 
 def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():

@@ -14,7 +14,7 @@ from typing import Any
 
 from ha_mail import Problem, files
 
-from ha_mail_replicator import backup_api, disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, wire
+from ha_mail_replicator import backup_api, disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, stores, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
 from ha_mail_replicator.link import Link
@@ -148,9 +148,14 @@ class Service:
             self.placement.refresh(0.2)
         return self.placement.seats.get(mailbox, seat) != seat
 
+    def _is_on_shared_store(self, mailbox: str) -> bool:
+        """Whether migrate-store.yml has moved a mailbox back. It closes the copy before the cached list shows that."""
+        return (bool(self.settings.shared) and stores.is_closed(f"{self.settings.root}/{mailbox}")
+                and self.placement.refresh(0) and mailbox not in self.placement.seats)
+
     def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> bool:
-        """Bring one copy of a mailbox up to date; False if the mailbox belongs to another seat."""
-        if self.has_moved(mailbox, seat):
+        """Bring one copy of a mailbox up to date; False if the mailbox belongs to another seat or store."""
+        if self.has_moved(mailbox, seat) or self._is_on_shared_store(mailbox):
             return False
         if not os.path.isdir(f"{self.settings.root}/{mailbox}") and self.links[peer].member.client.call(
                 "tokens", {"mailboxes": [mailbox], "seat": seat})[0] == [ABSENT]:

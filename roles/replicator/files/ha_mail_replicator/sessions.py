@@ -75,6 +75,10 @@ class Sessions:
         """Let sessions in without asking the service."""
         disk.write(self._opened_path(mailbox), f"{seat} {term}\n".encode(), durable=False)
 
+    def forget_opened(self, mailbox: str) -> None:
+        """Make new sessions ask the service."""
+        disk.remove(self._opened_path(mailbox))
+
     def _opened_path(self, mailbox: str) -> str:
         return f"{self.run}/opened/{mailbox.replace('/', ':')}"
 
@@ -91,7 +95,7 @@ class Sessions:
 
     def end_mailbox(self, mailbox: str) -> None:
         """End the sessions of a mailbox, and make new ones ask the service."""
-        disk.remove(self._opened_path(mailbox))
+        self.forget_opened(mailbox)
         if not end([session for session in self.running() if session.mailbox == mailbox], 5):
             raise TimeoutError(f"sessions of {mailbox} do not end")
 

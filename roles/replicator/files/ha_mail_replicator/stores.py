@@ -136,3 +136,8 @@ def close(store: str, mailbox: str) -> None:
     """Let nobody into the old copy: a Dovecot that has not heard of the move puts mail off instead of storing it where nobody looks."""
     with contextlib.suppress(FileNotFoundError):
         os.chmod(place(store, mailbox), 0)
+
+
+def is_closed(home: str) -> bool:
+    """Whether `close` was applied to the mailbox in this directory."""
+    return _exists(home) and not os.stat(home).st_mode & 0o777
