@@ -84,14 +84,8 @@
         remove_node_leaving: "{{ __remove_nodes }}" # noqa: var-naming[no-role-prefix] # the wiring reads it
       when: __replicated and groups['mailservers'] | intersect(__remove_nodes) | length > 0
 
-    # An earlier run may have stopped two databases. The gate would refuse each because the other does not answer.
-    - name: Read whether Patroni is already stopped and disabled
-      ansible.builtin.command: # noqa: command-instead-of-module
-        argv: [systemctl, show, patroni.service, --property=ActiveState, --property=UnitFileState, --value]
-      register: __remove_patroni
-      changed_when: false
-      check_mode: false
-      when: inventory_hostname in __remove_nodes and not group_names | intersect(['mailservers', 'loadbalancers'])
+    - name: Find the databases that an interrupted run has taken out of service
+      ansible.builtin.import_tasks: tasks/resume-database-removal.yml
 
     - name: Take one after the other out of service
       ansible.builtin.include_role:
@@ -101,7 +95,7 @@
       loop: "{{ __remove_nodes }}"
       loop_control:
         loop_var: __remove_node
-      when: hostvars[__remove_node].__remove_patroni.stdout_lines | default([]) | sort != ['disabled', 'inactive']
+      when: __remove_node not in __remove_drained
 
 # Where each mailbox lies on two mailservers. The one that leaves keeps what it has on its disk, but nobody reads it any more.
 - name: 3. Stop holding addresses of mailboxes

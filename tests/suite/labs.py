@@ -58,7 +58,7 @@ class Labs:
 
     def _is_altered_for(self, part: Part) -> bool:
         """Whether the lab was altered by this part, by one that follows it in the suite, or by one that failed."""
-        if self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
+        if part.removes or self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
             return False
         later = self.suite.parts[self.suite.parts.index(part):]
         return self._mark(part.lab).read_text(encoding="utf-8") in {UNFINISHED, *(other.name for other in later)}

@@ -10,6 +10,7 @@ import tempfile
 import time
 import urllib.error
 import urllib.request
+from unittest import mock
 
 import pytest
 from ha_mail import Problem
@@ -137,14 +138,19 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
     assert link.is_in_sync("s1")
 
 
-def test_a_closed_copy_is_not_synced_once_its_mailbox_is_back_on_the_shared_store(site):
+@pytest.mark.parametrize("closed_on", ["a", "b"])
+def test_syncs_of_a_mailbox_end_once_it_is_back_on_the_shared_store(site, monkeypatch, closed_on):
     service = site.services["a"]
+    link = service.links["b"]
     site.settle()
     service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
-    stores.close(service.settings.root, NAME)
-    assert not service._is_on_shared_store(NAME), "the directory still has it here"
+    stores.close(site.services[closed_on].settings.root, NAME)
+    # The tests run as root, which the mode of a closed copy does not stop.
+    monkeypatch.setattr(site.services[closed_on].store, "use", mock.Mock(side_effect=PermissionError))
+    service.enqueue(NAME, "s1", compare=True)
+    until(lambda: NAME in link.bad)
     del site.placement[NAME]
-    assert service.sync(NAME, "s1", "b", compare=True) is False
+    until(lambda: not link.queue.jobs() and not link.bad)
 
 
 def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():

@@ -14,7 +14,12 @@
   ansible.builtin.command:
     argv: [etcdctl, member, remove, "{{ '%x' % (item.ID | int) }}"]
   environment: *others
-  loop: "{{ (__etcd_before_leaving.stdout | from_json).members | selectattr('peerURLs', 'contains', __etcd_peer_url) }}"
+  # A member that never started has no name, and the URL of one may date from an earlier inventory.
+  loop: >-
+    {{ __etcd_listed | selectattr('peerURLs', 'contains', __etcd_peer_url) | list
+       or __etcd_listed | selectattr('name', 'defined') | selectattr('name', 'equalto', __etcd_self.name) }}
+  vars:
+    __etcd_listed: "{{ (__etcd_before_leaving.stdout | from_json).members }}"
   throttle: 1 # Raft accepts one membership change at a time
   changed_when: true
   register: __etcd_left

@@ -148,14 +148,17 @@ class Service:
             self.placement.refresh(0.2)
         return self.placement.seats.get(mailbox, seat) != seat
 
-    def _is_on_shared_store(self, mailbox: str) -> bool:
+    def _is_on_shared_store(self, mailbox: str, peer: str) -> bool:
         """Whether migrate-store.yml has moved a mailbox back. It closes the copy before the cached list shows that."""
-        return (bool(self.settings.shared) and stores.is_closed(f"{self.settings.root}/{mailbox}")
-                and self.placement.refresh(0) and mailbox not in self.placement.seats)
+        if not self.settings.shared:
+            return False
+        # An interrupted run may have closed only the peer's copy.
+        suspect = mailbox in self.links[peer].bad or stores.is_closed(f"{self.settings.root}/{mailbox}")
+        return suspect and self.placement.refresh(0) and mailbox not in self.placement.seats
 
     def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> bool:
         """Bring one copy of a mailbox up to date; False if the mailbox belongs to another seat or store."""
-        if self.has_moved(mailbox, seat) or self._is_on_shared_store(mailbox):
+        if self.has_moved(mailbox, seat) or self._is_on_shared_store(mailbox, peer):
             return False
         if not os.path.isdir(f"{self.settings.root}/{mailbox}") and self.links[peer].member.client.call(
                 "tokens", {"mailboxes": [mailbox], "seat": seat})[0] == [ABSENT]:

@@ -1,0 +1,46 @@
+# Sets __remove_drained for remove-node.yml: the dedicated databases that need no gate any more.
+# Once a run has stopped one of two databases, the gate would refuse the other because that one does not answer.
+- name: Read the state of the databases that leave
+  when:
+    - inventory_hostname in __remove_nodes
+    - group_names | intersect(['databases', 'mailservers', 'loadbalancers']) == ['databases']
+  block:
+    - name: Read whether Patroni is disabled
+      ansible.builtin.command: systemctl show patroni.service --property=UnitFileState --value
+      register: __remove_patroni
+      changed_when: false
+      check_mode: false
+
+    - name: Read the maintenance switch
+      mail.ha.node_maintenance:
+        state: drain
+      register: __remove_switch
+      changed_when: false
+      check_mode: true
+      diff: false
+
+- name: Note the databases that are drained, if one is disabled
+  ansible.builtin.set_fact:
+    __remove_drained: >-
+      {% set found = __remove_nodes | map('extract', hostvars) | selectattr('__remove_switch.old', 'defined') -%}
+      {{ found | selectattr('__remove_switch.old.state', 'eq', 'drain') | map(attribute='inventory_hostname') | list
+         if 'disabled' in found | map(attribute='__remove_patroni.stdout') else [] }}
+
+- name: Check the databases that stay
+  when: __remove_drained | length > 0 and inventory_hostname in __remove_staying
+  vars:
+    __remove_staying: "{{ groups['databases'] | reject('in', __remove_nodes) | list }}"
+  block:
+    - name: Ask Patroni for the leader
+      mail.ha.patroni_info:
+        url: "{{ cluster_gate_patroni_url }}"
+        members: "{{ __remove_staying }}"
+      register: __remove_cluster
+
+    - name: Check that the leader is a database that stays
+      ansible.builtin.assert:
+        that: __remove_cluster.leader | default(none) in __remove_staying
+        fail_msg: >-
+          Found {{ __remove_cluster.leader | default('no database', true) }} as the leader, expected one of
+          {{ __remove_staying | join(', ') }}. A leaving node may have the only current data. Run check-health.yml.
+        quiet: true
