@@ -5,7 +5,7 @@
     - inventory_hostname in __remove_nodes
     - group_names | intersect(['databases', 'mailservers', 'loadbalancers']) == ['databases']
   block:
-    - name: Read whether Patroni is disabled
+    - name: Read whether Patroni is disabled # noqa: command-instead-of-module
       ansible.builtin.command: systemctl show patroni.service --property=UnitFileState --value
       register: __remove_patroni
       changed_when: false

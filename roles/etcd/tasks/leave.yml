@@ -12,7 +12,7 @@
 
 - name: Leave the cluster
   ansible.builtin.command:
-    argv: [etcdctl, member, remove, "{{ '%x' % (item.ID | int) }}"]
+    argv: [etcdctl, member, remove, "{{ '%x' | format(item.ID | int) }}"]
   environment: *others
   # A member that never started has no name, and the URL of one may date from an earlier inventory.
   loop: >-
