@@ -423,7 +423,8 @@ parts:
     lab: three
   three-grow:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_growth.py
-    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*', tests/e2e/test_growth.py]
+    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*', tests/e2e/test_growth.py,
+             tests/e2e/test_nodes_come_and_go.py]
     alters: true
     lab: three
 

@@ -1,5 +1,5 @@
-# Sets __remove_drained for remove-node.yml: the dedicated databases that need no gate any more.
-# Once a run has stopped one of two databases, the gate would refuse the other because that one does not answer.
+# Sets __remove_drained for remove-node.yml: the dedicated databases that are already out of service.
+# They skip the health check of maintenance_enter, which refuses one database while the other is stopped.
 - name: Read the state of the databases that leave
   when:
     - inventory_hostname in __remove_nodes

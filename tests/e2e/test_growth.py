@@ -6,12 +6,11 @@ import os
 import pytest
 import yaml
 from hoster_lab import NODES, ROOT, is_healthy, on, run, until
+from test_nodes_come_and_go import assert_available
 
 # Beside the layout's hosts file, so that its group_vars and secrets apply.
 GROWN = ROOT / "tests/layouts/three/grown.yml"
 BALANCERS = ("lb1", "lb2")
-# Generous, because Ansible takes the CPUs from the nodes. A VIP without a load balancer would be closed for minutes.
-GAP_SECONDS = 30
 
 
 def playbook(name, balancers, *arguments, **options):
@@ -38,11 +37,8 @@ def fixture_ledger():
     yield
     run("ansible-playbook", "playbooks/ledger-stop.yml")
     print(run("ansible-playbook", "playbooks/ledger-report.yml").stdout[-2500:])
-    # The ledger's verdict is about lost and doubled mail only.
     report = json.loads((ROOT / ".cache/ledger/ledger/report.json").read_text(encoding="utf-8"))
-    assert report["messages"]["accepted"] == report["messages"]["sent"] > 30
-    gaps = {probe: row["longest_gap"]["seconds"] for probe, row in report["probes"].items()}
-    assert max(gaps.values()) < GAP_SECONDS, gaps
+    assert_available(report)
 
 
 @pytest.mark.usefixtures("ledger")

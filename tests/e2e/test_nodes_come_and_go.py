@@ -47,6 +47,13 @@ def wait_until_healthy(*arguments, inventory=USUAL):
                 raise
 
 
+def assert_available(report):
+    """The ledger's verdict is about lost and doubled mail only, so it would pass an outage."""
+    assert report["messages"]["accepted"] == report["messages"]["sent"] > 30
+    gaps = {probe: row["longest_gap"]["seconds"] for probe, row in report["probes"].items()}
+    assert max(gaps.values()) < GAP_SECONDS, gaps
+
+
 @contextlib.contextmanager
 def ledger(name):
     """Everything in here happens while mail flows; then the report, which has to find nothing lost and nothing doubled."""
@@ -60,11 +67,8 @@ def ledger(name):
     playbook("ledger-report", *words)
     report = json.loads((ROOT / f".cache/ledger/{name}/report.json").read_text(encoding="utf-8"))
     print(f"\n{name}: {report['messages']['sent']} messages, {json.dumps(report['verdict'])}")
-    assert report["verdict"]["ok"] and report["messages"]["sent"] > 30
-    # The verdict is about lost and doubled mail only.
-    assert report["messages"]["accepted"] == report["messages"]["sent"]
-    gaps = {probe: row["longest_gap"]["seconds"] for probe, row in report["probes"].items()}
-    assert max(gaps.values()) < GAP_SECONDS, gaps
+    assert report["verdict"]["ok"]
+    assert_available(report)
 
 
 def empty_machine(node, inventory=USUAL):

@@ -138,6 +138,16 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
     assert link.is_in_sync("s1")
 
 
+def test_a_closed_copy_on_the_primary_ends_its_syncs_before_one_fails(site):
+    service = site.services["a"]
+    site.settle()
+    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    del site.placement[NAME]
+    assert service.sync(NAME, "s1", "b", compare=True), "the directory alone may be out of date"
+    stores.close(service.settings.root, NAME)
+    assert not service.sync(NAME, "s1", "b", compare=True)
+
+
 @pytest.mark.parametrize("closed_on", ["a", "b"])
 def test_syncs_of_a_mailbox_end_once_it_is_back_on_the_shared_store(site, monkeypatch, closed_on):
     service = site.services["a"]
