@@ -5,6 +5,6 @@ exclude_paths:
   - .venv/
   - .cache/
   - .ansible/
-  - collections/ansible_collections/mail/ha/tests/output/
+  - collections/ansible_collections/
   - inventories/lab/secrets/
   - tests/layouts/split/secrets/

@@ -29,7 +29,8 @@ GROUP_VARS = ROOT / "playbooks/group_vars/all"
 LONGEST_DEFAULT = 100
 
 sys.path.append(str(ROOT / "collections"))
-from ansible_collections.mail.ha.plugins.module_utils import firewall_platforms, objectives  # noqa: E402  pylint: disable=wrong-import-position
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import platforms as firewall_platforms  # noqa: E402  pylint: disable=wrong-import-position
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import objectives  # noqa: E402  pylint: disable=wrong-import-position
 
 
 def load(path: Path) -> dict:

@@ -57,7 +57,7 @@
         dest: "{{ __ledger_program }}/{{ 'ledger/' if '/ledger/' in item else '' }}"
         mode: '0644'
       loop: "{{ query('ansible.builtin.fileglob', '../ledger/*.py')
-                + [playbook_dir ~ '/../collections/ansible_collections/mail/ha/plugins/module_utils/mail_clients.py'] }}"
+                + [playbook_dir ~ '/../plugins/module_utils/_health/mail_clients.py'] }}"
       loop_control:
         label: "{{ item | basename }}"
 

@@ -18,14 +18,14 @@
         mode: '0644'
       loop:
         - ../tests/e2e/outside/
-        - ../collections/ansible_collections/mail/ha/plugins/module_utils/mail_clients.py
-        - ../collections/ansible_collections/mail/ha/plugins/module_utils/served_certificate.py
+        - ../plugins/module_utils/_health/mail_clients.py
+        - ../plugins/module_utils/_health/served_certificate.py
         - "{{ certificates_authority_dir }}/ca.crt"
 
     - name: Correct the import in the copied module
       ansible.builtin.replace:
         path: /root/e2e/served_certificate.py
-        regexp: ansible_collections\.mail\.ha\.plugins\.module_utils\.
+        regexp: ansible_collections\.mail\.ha\.plugins\.module_utils\._health\.
         replace: ''
 
     - name: Write the settings of the tests

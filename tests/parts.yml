@@ -31,87 +31,89 @@ labs:
 
 # Every tracked file is in one of these three lists or is covered by a part; tests/unit/test_suite.py checks that.
 # Only parts that name these under `reads` depend on them.
-documentation: ['*.md', '*/plugins/filter/*.yml', '*/plugins/test/*.yml']
+documentation: ['*.md', 'plugins/filter/*.yml', 'plugins/test/*.yml']
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, .config/requirements.in, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', '*/tests/unit/*']
+                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*']
 # Every part depends on these.
-common: [ansible.cfg, requirements.txt, collections/requirements.yml, '*/ha/galaxy.yml', '*/ha/meta/*', tools/run,
+common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', tools/run,
          tools/environment, .config/molecule/config.yml, playbooks/group_vars/all/localhost.yml,
          playbooks/group_vars/all/services.yml, playbooks/group_vars/all/settable.yml, 'playbooks/host_vars/*',
-         playbooks/group_vars/all/wiring/cluster.yml, '*/plugins/doc_fragments/*', '*/plugins/*/topology.py',
-         '*/plugins/*/objectives*', '*/plugins/*/client_services.py', '*/plugins/*/small_site.py',
-         '*/plugins/*/sizing.py', '*/plugins/*/addresses.py', '*/plugins/*/asking.py', '*/plugins/*/connection.py',
-         '*/plugins/*/origin.py', '*/plugins/*/overrides.py', '*/plugins/*/plain.py', '*/plugins/*/wiring.py']
+         playbooks/group_vars/all/wiring/cluster.yml, 'plugins/doc_fragments/*', 'plugins/*/topology.py',
+         'plugins/*/objectives*', 'plugins/*/client_services.py', 'plugins/*/small_site.py',
+         'plugins/*/sizing.py', 'plugins/*/addresses.py', 'plugins/*/asking.py', 'plugins/*/connection.py',
+         'plugins/*/origin.py', 'plugins/*/overrides.py', 'plugins/*/plain.py', 'plugins/*/wiring.py',
+         'plugins/*/__init__.py']
 
 # What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
-           'collections/*/ha/plugins/*.py', playbooks/lab-up.yml]
+           'plugins/*.py', playbooks/lab-up.yml]
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
   # What check mode can get wrong. Templates and programs are tried by the core, which runs the same tasks without it.
   tasks: ['roles/*/tasks/*', 'roles/*/handlers/*', 'roles/*/vars/*', 'roles/*/defaults/*', 'roles/*/meta/*']
-  firewall_pair: ['*/plugins/*/firewall*', '*/plugins/*/netmiko.py', 'playbooks/*firewall*', 'tests/layouts/pair/*', 'tests/firewall/*',
-                  'tests/e2e/*firewall*', '*/plugins/*/smtp_session_info.py']
-  directory: ['*/plugins/*/mail_account.py', '*/plugins/*/mail_alias.py', '*/plugins/*/mail_domain.py', '*/plugins/*/mail_directory*',
-              '*/plugins/*/directory*', '*/plugins/*/schema.py', '*/plugins/*/passwords.py', '*/plugins/*/dovecot_password*', playbooks/accounts.yml]
-  replicator: ['*/plugins/*/mail_copies.py', '*/plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', '*/plugins/*/*placement*',
-               '*/plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
+  firewall_pair: ['plugins/*/firewall*', 'plugins/*/_firewall/*',
+                  'plugins/*/netmiko.py', 'playbooks/*firewall*', 'tests/layouts/pair/*', 'tests/firewall/*',
+                  'tests/e2e/*firewall*', 'plugins/*/smtp_session_info.py']
+  directory: ['plugins/*/mail_account.py', 'plugins/*/mail_alias.py', 'plugins/*/mail_domain.py', 'plugins/*/mail_directory*',
+              'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml]
+  replicator: ['plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
+               'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
-  mail_store: ['*/plugins/*/gluster*', '*/plugins/*/mail_store*', 'tests/layouts/shared/*']
-  drill: ['*/plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
-          'playbooks/tasks/run-*', '*/plugins/*/*_playbook.py']
-  cluster_gate: ['*/plugins/module_utils/checks/*', '*/plugins/*/cluster_*', '*/plugins/*/node_report_info.py', '*/plugins/*/registers.py',
-                 playbooks/check-health.yml, '*/plugins/*/commands_info.py', '*/plugins/*/access_errors.py',
-                 '*/plugins/*/*_checks.py',
-                 '*/plugins/module_utils/neighbours.py',
-                 '*/plugins/module_utils/dovecot.py', '*/plugins/module_utils/etcd.py',
-                 '*/plugins/module_utils/haproxy.py', '*/plugins/module_utils/patroni.py',
-                 '*/plugins/module_utils/postfix_queue.py', '*/plugins/module_utils/vrrp.py',
-                 '*/plugins/module_utils/maintenance.py', '*/plugins/module_utils/served_certificate.py']
-  haproxy: ['*/plugins/*/haproxy.py', '*/plugins/*/haproxy_limits.py', '*/plugins/*/haproxy_info.py',
-            '*/plugins/*/haproxy_server.py']
-  keepalived: ['*/plugins/*/vrrp*']
-  overlay: ['*/plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
+  mail_store: ['plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
+  drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
+          'playbooks/tasks/run-*', 'plugins/*/*_playbook.py']
+  cluster_gate: ['plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
+                 playbooks/check-health.yml, 'plugins/*/commands_info.py', 'plugins/*/access_errors.py',
+                 'plugins/*/*_checks.py',
+                 'plugins/module_utils/_health/neighbours.py',
+                 'plugins/module_utils/_health/dovecot.py', 'plugins/module_utils/_health/etcd.py',
+                 'plugins/module_utils/_health/haproxy.py', 'plugins/module_utils/_health/patroni.py',
+                 'plugins/module_utils/_health/postfix_queue.py', 'plugins/module_utils/_health/vrrp.py',
+                 'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
+  haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
+            'plugins/*/haproxy_server.py']
+  keepalived: ['plugins/*/vrrp*']
+  overlay: ['plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
   floating_address: [tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
-  etcd: ['*/plugins/*/etcd*']
-  postgresql: ['*/plugins/*/patroni*']
-  dovecot: ['*/plugins/*/dovecot.py', '*/plugins/*/dovecot_info.py']
-  certificates: ['*/plugins/*/certificate*', '*/plugins/*/served_certificate.py']
-  maintenance_enter: &maintenance ['*/plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
+  etcd: ['plugins/*/etcd*']
+  postgresql: ['plugins/*/patroni*']
+  dovecot: ['plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
+  certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py']
+  maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
   maintenance_exit: *maintenance
-  upgrade: &child_playbooks ['playbooks/tasks/run-*', '*/plugins/*/*_playbook.py', '*/plugins/*/password_pipe.py']
+  upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
   # Decides for every role whether its daemon needs a restart.
-  restarts: ['*/plugins/*/unit.py', '*/plugins/*/unit_outdated_info.py']
-  drift: ['*/plugins/*/drift*', '*/plugins/*/twin_state*', playbooks/check-drift.yml]
-  ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, '*/plugins/*/ledger*']
-  validate_inventory: ['*/plugins/*/inventory_*', 'playbooks/*_plugins/*', 'tools/new*', '*/plugins/*/check_inventory.py',
+  restarts: ['plugins/*/unit.py', 'plugins/*/unit_outdated_info.py']
+  drift: ['plugins/*/drift*', 'plugins/*/twin_state*', playbooks/check-drift.yml]
+  ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, 'plugins/*/ledger*']
+  validate_inventory: ['plugins/*/_inventory/*', 'playbooks/*_plugins/*', 'tools/new*', 'plugins/*/check_inventory.py',
                        playbooks/check-inventory.yml]
-  reports: ['playbooks/show-*', playbooks/check-redundancy.yml, '*/plugins/*/redundancy*', '*/plugins/*/show.py',
-            '*/plugins/callback/*', '*/plugins/*/backup_promises.py']
-  awx: ['awx/*', playbooks/awx.yml, 'playbooks/meta/*', '*/plugins/*/awx_jobs.*']
+  reports: ['playbooks/show-*', playbooks/check-redundancy.yml, 'plugins/*/redundancy*', 'plugins/*/show.py',
+            'plugins/callback/*', 'plugins/*/backup_promises.py']
+  awx: ['awx/*', playbooks/awx.yml, 'playbooks/meta/*', 'plugins/*/awx_jobs.*']
   lab: ['lab/*', 'playbooks/lab-*', tests/interrupted, 'molecule/default/*']
   service: [playbooks/check-service.yml, playbooks/check-certificates.yml, playbooks/test-service.yml, playbooks/test-cluster.yml, 'tests/e2e/outside/*',
-            'molecule/cluster/*', '*/plugins/*/mail_clients.py', '*/plugins/*/mail_round_trip.py',
-            '*/plugins/*/probe.py', 'playbooks/tasks/show-*', 'playbooks/templates/*']
+            'molecule/cluster/*', 'plugins/*/mail_clients.py', 'plugins/*/mail_round_trip.py',
+            'plugins/*/probe.py', 'playbooks/tasks/show-*', 'playbooks/templates/*']
 
 parts:
   # ---- beside everything else ----
   lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true, idle: true}
-  sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['collections/*'], idle: true}
+  sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['plugins/*'], idle: true}
   playbooks:
     run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_{cluster_gate,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
-             upgrade, certificates, '*/plugins/lookup/*', '*/plugins/*/secret_files.py',
-             'playbooks/templates/*', 'playbooks/tasks/show-ne*', '*/plugins/filter/probe.py', playbooks/check-service.yml]
+             upgrade, certificates, 'plugins/lookup/*', 'plugins/*/secret_files.py',
+             'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
     covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py]
-    reads: ['roles/*.yml', 'roles/*.j2', 'playbooks/*', 'collections/*.py', Makefile]
+    reads: ['roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
     idle: true
   firewalls-simulated:
     run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall
@@ -121,7 +123,7 @@ parts:
 
   # ---- from bare nodes to a mail carried ----
   unit:
-    run: lab/enter tests/run-unit tests/unit collections/ansible_collections/mail/ha/tests/unit
+    run: lab/enter tests/run-unit tests/unit
     covers: [tests/run-unit]
     reads: ['*']
     core: true
@@ -156,7 +158,7 @@ parts:
   again:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*',
-             '*/plugins/*/*_playbook.py']
+             'plugins/*/*_playbook.py']
     core: true
     lab: cluster
   again-check-mode:
@@ -240,7 +242,7 @@ parts:
   drill-disk: {run: FAULTS=disk-hung lab/enter tests/drills, covers: [mail_store, drill, ledger], lab: cluster}
   role-maintenance_enter:
     run: lab/enter molecule test --destroy=never -s maintenance_enter
-    covers: [maintenance_enter, playbooks/maintenance.yml, '*/plugins/*/haproxy_sessions.py']
+    covers: [maintenance_enter, playbooks/maintenance.yml, 'plugins/*/haproxy_sessions.py']
     together: [role-maintenance_exit]
     lab: cluster
   # The node that the scenario before took out.
@@ -276,7 +278,7 @@ parts:
     lab: cluster
   role-upgrade:
     run: lab/enter molecule test --destroy=never -s upgrade
-    covers: [upgrade, certificates, restarts, maintenance_enter, maintenance_exit, '*/plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
+    covers: [upgrade, certificates, restarts, maintenance_enter, maintenance_exit, 'plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
     alters: true
     lab: cluster
   upgrade-goes-wrong:
@@ -323,17 +325,17 @@ parts:
   # An IMAP client stays open during each change of an account.
   account-changes:
     run: STAY=80 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_account_changes.py
-    covers: [directory, tests/e2e/test_account_changes.py, '*/plugins/*/mail_pause.py', '*/plugins/*/pausing.py', '*/plugins/filter/password*']
+    covers: [directory, tests/e2e/test_account_changes.py, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
     lab: cluster
   trace:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_trace_message.py
-    covers: [tests/e2e/test_trace_message.py, playbooks/trace-message.yml, playbooks/show-queues.yml, '*/plugins/*/mail_log*', '*/plugins/*/mail_search.py',
-             '*/plugins/*/mail_journal.py', '*/plugins/*/mail_story*', '*/plugins/*/mail_trace*',
-             '*/plugins/*/given_text.py', '*/plugins/*/postfix_queue*', '*/plugins/*/queues_text.py']
+    covers: [tests/e2e/test_trace_message.py, playbooks/trace-message.yml, playbooks/show-queues.yml, 'plugins/*/mail_log*', 'plugins/*/mail_search.py',
+             'plugins/*/mail_journal.py', 'plugins/*/mail_story*', 'plugins/*/mail_trace*',
+             'plugins/*/given_text.py', 'plugins/*/postfix_queue*', 'plugins/*/queues_text.py']
     lab: cluster
   encrypted-secrets:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_encrypted_secrets.py
-    covers: [certificates, '*/plugins/lookup/*', '*/plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
+    covers: [certificates, 'plugins/lookup/*', 'plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
     lab: cluster
   store-cases:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_store_cases.py
@@ -391,7 +393,7 @@ parts:
   migrate-store:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_migrate_store.py
     covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/replicator/files/*', 'roles/mail_store/tasks/*',
-             tests/e2e/test_migrate_store.py, '*/plugins/*/mail_mailbox_place.py']
+             tests/e2e/test_migrate_store.py, 'plugins/*/mail_mailbox_place.py']
     alters: true
     lab: shared
 
@@ -454,7 +456,7 @@ parts:
   first-site:
     run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
-             'playbooks/upgrade*', '*/plugins/*/*upgrade*', '*/plugins/lookup/*', tests/e2e/test_first_site.py]
+             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py]
     bare: true
 
   # ---- sites that earlier versions have built ----
@@ -462,7 +464,7 @@ parts:
     run: tests/upgrade-from c9baed2 playbooks/site.yml playbooks/upgrade.yml
     covers: &upgrade_from [upgrade, directory, dovecot, mail_store, replicator, tests/upgrade-from,
                            tests/e2e/prepare-upgrade.yml, 'tests/e2e/*snapshot*', 'playbooks/upgrade*',
-                           '*/plugins/*/*upgrade*']
+                           'plugins/*/*upgrade*']
     bare: true
   upgrade-from-9194cbd: {run: tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
 

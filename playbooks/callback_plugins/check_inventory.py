@@ -13,7 +13,7 @@ from ansible.plugins.callback import CallbackBase
 from ansible.vars.hostvars import HostVars
 
 from ansible_collections.mail.ha.plugins.callback.screen import REPORTS
-from ansible_collections.mail.ha.plugins.plugin_utils import inventory_check
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory import check as inventory_check
 
 PLAYBOOKS = pathlib.Path(__file__).resolve().parents[1]
 CHECK = "check-inventory.yml"

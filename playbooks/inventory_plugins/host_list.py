@@ -52,6 +52,6 @@ def start_anew() -> None:
 if not found():
     start_anew()
 
-from ansible_collections.mail.ha.plugins.plugin_utils import inventory_named  # noqa: E402  only now it is found
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory import named as inventory_named  # noqa: E402  only now it is found
 
 inventory_named.begin(ROOT)

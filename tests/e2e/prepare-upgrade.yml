@@ -39,7 +39,7 @@
       loop:
         - outside/mail_user.py
         - outside/mailbox_snapshot.py
-        - ../../collections/ansible_collections/mail/ha/plugins/module_utils/mail_clients.py
+        - ../../plugins/module_utils/_health/mail_clients.py
         - "{{ mail_secrets_dir }}/ca/ca.crt"
 
     # Written once, so that the client still uses the old passwords and the old CA after the upgrade.

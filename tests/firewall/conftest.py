@@ -10,8 +10,8 @@ import sys
 import pytest
 
 sys.path.append(str(pathlib.Path(__file__).parent))
-from ansible_collections.mail.ha.plugins.module_utils import firewall_policy  # noqa: E402  pylint: disable=wrong-import-position
-from ansible_collections.mail.ha.plugins.plugin_utils.firewall_session import Session  # noqa: E402  pylint: disable=wrong-import-position
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import policy as firewall_policy  # noqa: E402  pylint: disable=wrong-import-position
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.session import Session  # noqa: E402  pylint: disable=wrong-import-position
 from simulator import server  # noqa: E402  pylint: disable=wrong-import-position
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -58,7 +58,7 @@ class Pair:
 
     def __init__(self, platform, folder):
         self.platform = platform
-        self.dialect = importlib.import_module(f"ansible_collections.mail.ha.plugins.module_utils.firewall_{platform}").DIALECT
+        self.dialect = importlib.import_module(f"ansible_collections.mail.ha.plugins.plugin_utils._firewall.{platform}").DIALECT
         self.devices = importlib.import_module(f"simulator.{platform}").pair()
         self.known_hosts = folder / "known_hosts"
         self.sessions = []

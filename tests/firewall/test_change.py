@@ -1,4 +1,4 @@
-"""A change that cannot lock anybody out (module_utils/firewall_change.py, the three modules), on one simulated pair."""
+"""A change that cannot lock anybody out (plugin_utils/_firewall/change.py, the three modules), on one simulated pair."""
 
 import json
 import pathlib
@@ -9,9 +9,9 @@ import pytest
 import yaml
 
 from ansible_collections.mail.ha.plugins.action.firewall_config import ensure
-from ansible_collections.mail.ha.plugins.module_utils import firewall_platforms
-from ansible_collections.mail.ha.plugins.module_utils.firewall_change import Change, ChangeError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import platforms as firewall_platforms
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change, ChangeError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError
 from conftest import MEMBER, Clock, Pair, policy, run_playbook
 from simulator import server
 
@@ -219,7 +219,7 @@ def test_refusals_of_the_modules(pair, tmp_path):
 def test_every_list_of_platforms_is_the_same():
     """Options cannot ask a program for their choices, so each list is written down."""
     root = pathlib.Path(firewall_platforms.__file__).parents[6]
-    places = [path for pattern in ("roles/*/meta/argument_specs.yml", "playbooks/*.yml", "collections/**/plugins/**/*.py", "collections/**/plugins/**/*.yml")
+    places = [path for pattern in ("roles/*/meta/argument_specs.yml", "playbooks/*.yml", "plugins/**/*.py", "plugins/**/*.yml")
               for path in root.glob(pattern)]
     lists = [(path.name, match.split(", ")) for path in places for match in re.findall(r"\b\w+(?:, \w+)+", path.read_text(encoding="utf-8"))
              if "cisco_asa" in match.split(", ")]

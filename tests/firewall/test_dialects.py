@@ -1,4 +1,4 @@
-"""What every dialect promises (module_utils/firewall_dialect.py), on the simulated pair of its platform."""
+"""What every dialect promises (plugin_utils/_firewall/dialect.py), on the simulated pair of its platform."""
 
 import importlib
 import re
@@ -6,10 +6,10 @@ import socket
 
 import paramiko
 import pytest
-from ansible.module_utils.connection import ConnectionError as DeviceError
+from ansible.module_utils._directory.connection import ConnectionError as DeviceError
 
-from ansible_collections.mail.ha.plugins.module_utils.firewall_change import Change
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError, Refusal
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError, Refusal
 from conftest import MEMBER, PLATFORMS, policy
 
 SECONDS = 120
@@ -42,7 +42,7 @@ def test_both_members_say_who_they_are(pair):
 def test_a_device_of_another_platform_is_named_as_that_and_only_asked(pair):
     """One wrong declaration for each device: the quickest to be found."""
     declared = {"cisco_asa": "vyos", "fortinet": "linux", "juniper_junos": "vyos", "vyos": "fortinet"}[pair.platform]
-    dialect = importlib.import_module(f"ansible_collections.mail.ha.plugins.module_utils.firewall_{declared}").DIALECT
+    dialect = importlib.import_module(f"ansible_collections.mail.ha.plugins.plugin_utils._firewall.{declared}").DIALECT
     before = others(pair)
     with pytest.raises((DeviceError, DialectError), match="declared platform"):
         dialect(pair.session(platform=declared)).facts()

@@ -3,12 +3,16 @@
 import re
 
 import pytest
-from ansible.module_utils.connection import ConnectionError as DeviceError
+from ansible.module_utils._directory.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.action.firewall_config import ensure
-from ansible_collections.mail.ha.plugins.module_utils import firewall_fortinet, firewall_fortinet_rules, firewall_pair
-from ansible_collections.mail.ha.plugins.module_utils.firewall_change import Change, ChangeError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import (
+    fortinet as firewall_fortinet,
+    fortinet_rules as firewall_fortinet_rules,
+    pair as firewall_pair,
+)
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change, ChangeError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError
 from conftest import MEMBER, Clock, Pair, policy
 
 # By hand, after the CLI reference of FortiOS 7.4.

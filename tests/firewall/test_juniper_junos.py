@@ -4,11 +4,11 @@ import copy
 import re
 
 import pytest
-from ansible.module_utils.connection import ConnectionError as DeviceError
+from ansible.module_utils._directory.connection import ConnectionError as DeviceError
 
-from ansible_collections.mail.ha.plugins.module_utils import firewall_juniper_junos_rules as rules
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_juniper_junos import DIALECT
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import juniper_junos_rules as rules
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.juniper_junos import DIALECT
 from conftest import CATALOGUE, MEMBER, Pair, policy
 
 HEAD = "set groups ha-mail "

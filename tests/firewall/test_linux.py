@@ -11,9 +11,9 @@ import yaml
 
 from ansible_collections.mail.ha.plugins.action.firewall_config import ensure
 from ansible_collections.mail.ha.plugins.connection import netmiko
-from ansible_collections.mail.ha.plugins.module_utils.firewall_change import Change, ChangeError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_linux import Linux
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change, ChangeError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.linux import Linux
 from conftest import policy
 
 LOCAL = [
@@ -225,8 +225,8 @@ def test_no_deadline_is_longer_than_what_the_connection_grants():
     """Ansible ends the session of whoever takes longer than that, whatever its own deadline says."""
     granted = yaml.safe_load(netmiko.DOCUMENTATION)["options"]["persistent_command_timeout"]["default"]
     found = {}
-    for place in pathlib.Path(netmiko.__file__).parents[1].glob("module_utils/firewall_*.py"):
-        names = vars(importlib.import_module(f"ansible_collections.mail.ha.plugins.module_utils.{place.stem}"))
+    for place in pathlib.Path(netmiko.__file__).parents[1].glob("plugin_utils/_firewall/*.py"):
+        names = vars(importlib.import_module(f"ansible_collections.mail.ha.plugins.plugin_utils._firewall.{place.stem}"))
         for word in re.findall(r"deadline=(\d+|[A-Z]+)\b", place.read_text()):
             found[place.stem, word] = names[word] if word.isalpha() else int(word)
-    assert found["firewall_linux", "INSTALL"] == max(found.values()) == 600 < granted, found
+    assert found["linux", "INSTALL"] == max(found.values()) == 600 < granted, found

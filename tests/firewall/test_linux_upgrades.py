@@ -5,10 +5,10 @@ import itertools
 import pytest
 from test_linux import Shell
 
-from ansible_collections.mail.ha.plugins.module_utils import firewall_linux_upgrades as upgrades
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError, Refusal
-from ansible_collections.mail.ha.plugins.module_utils.firewall_linux import Linux
-from ansible_collections.mail.ha.plugins.module_utils.firewall_vyos import DIALECT as VYOS
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import linux_upgrades as upgrades
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError, Refusal
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.linux import Linux
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.vyos import DIALECT as VYOS
 
 SIMULATED = """The following packages have been kept back:
   linux-image-amd64

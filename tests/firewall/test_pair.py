@@ -1,11 +1,14 @@
-"""Verdicts about members and pairs (module_utils/firewall_pair.py), and what wiring derives for Linux members."""
+"""Verdicts about members and pairs (plugin_utils/_firewall/pair.py), and what wiring derives for Linux members."""
 
 import copy
 import pathlib
 
 import pytest
 
-from ansible_collections.mail.ha.plugins.module_utils import firewall_pair, firewall_platforms
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import (
+    pair as firewall_pair,
+    platforms as firewall_platforms,
+)
 from conftest import policy
 
 FACTS = {"left": "", "platform": "linux", "version": "13", "hostname": "fw1", "model": "", "role": "active", "peer": "standby", "in_sync": True, "sync": "well",

@@ -3,12 +3,15 @@
 import time
 
 import pytest
-from ansible.module_utils.connection import ConnectionError as DeviceError
+from ansible.module_utils._directory.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.action.firewall_config import ensure
-from ansible_collections.mail.ha.plugins.module_utils import firewall_vyos, firewall_vyos_rules
-from ansible_collections.mail.ha.plugins.module_utils.firewall_change import Change, ChangeError
-from ansible_collections.mail.ha.plugins.module_utils.firewall_dialect import DialectError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import (
+    vyos as firewall_vyos,
+    vyos_rules as firewall_vyos_rules,
+)
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change, ChangeError
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError
 from conftest import MEMBER, Pair, policy
 from simulator import vyos
 

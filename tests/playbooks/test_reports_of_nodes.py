@@ -9,7 +9,7 @@ import sys
 import pytest
 from test_check_inventory import ROOT, Site, words
 
-sys.path.append(str(ROOT / "collections/ansible_collections/mail/ha/tests/unit/plugins/module_utils"))
+sys.path.append(str(ROOT / "tests/unit/plugins/module_utils"))
 from mail_world import NODES, World
 
 # In the place of journalctl and postqueue: they show what the node that runs them has.

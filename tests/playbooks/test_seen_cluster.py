@@ -20,8 +20,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-COLLECTION = ROOT / "collections/ansible_collections/mail/ha"
-RECORDED = json.loads((COLLECTION / "tests/unit/plugins/module_utils/fixtures/cluster/healthy.json").read_text(encoding="utf-8"))
+RECORDED = json.loads((ROOT / "tests/unit/plugins/module_utils/fixtures/cluster/healthy.json").read_text(encoding="utf-8"))
 HOSTS = ["mail1", "mail2", "mail3"]
 CHECKS = ["node", "maintenance", "patroni", "etcd", "certificates"]  # of databases
 STAND_IN = """
@@ -51,9 +50,10 @@ def fixture_collections(tmp_path_factory):
     """Our collection, with checks whose last word is what was recorded."""
     top = tmp_path_factory.mktemp("collections")
     place = top / "ansible_collections/mail/ha"
-    shutil.copytree(COLLECTION, place, ignore=shutil.ignore_patterns("tests"))
+    for folder in ("meta", "plugins", "roles"):
+        shutil.copytree(ROOT / folder, place / folder)
     for check in CHECKS:
-        with open(place / "plugins/module_utils/checks" / f"{check}.py", "a", encoding="utf-8") as code:
+        with open(place / "plugins/module_utils/_health/checks" / f"{check}.py", "a", encoding="utf-8") as code:
             code.write(STAND_IN % check)
     return top
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.mail.ha.plugins.module_utils.objectives import derive
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives import derive
 
 ROOT = Path(__file__).resolve().parents[2]
 

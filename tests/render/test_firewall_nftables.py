@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.mail.ha.plugins.module_utils import firewall_nftables, firewall_policy
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import (
+    nftables as firewall_nftables,
+    policy as firewall_policy,
+)
 from test_host_firewall import ONLY_V6, PUBLIC, SSH, VRRP, check
 
 ZONES = [{"name": "wan", "internet": True}, {"name": "dmz", "networks": ["192.0.2.0/24", "2001:db8:1::/64"]},

@@ -8,7 +8,8 @@ import pytest
 import yaml
 from rendering import ROOT, on_node, render
 
-from ansible_collections.mail.ha.plugins.module_utils import client_services, haproxy_limits
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import haproxy_limits
+from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_services
 
 OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text(encoding="utf-8"))
 PORTS = client_services.service_ports(OURS["mail_services"]) | OURS["mail_cluster_ports"]

@@ -11,7 +11,7 @@ import uuid
 import pytest
 import yaml
 
-from ansible_collections.mail.ha.plugins.module_utils import client_services
+from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_services
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles/postfix"

@@ -11,7 +11,7 @@ import unittest.mock
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
+sys.path[:0] = [str(ROOT), str(ROOT / "collections")]
 # On a node it lies beside the programs; those that a test starts find it too.
 LIBRARY = str(ROOT / "roles/node_library/files")
 sys.path[:0] = [LIBRARY, str(ROOT / "roles/backup/files"), str(ROOT / "roles/replicator/files"), str(ROOT / "roles/queue_journal/files")]

@@ -9,11 +9,11 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.mail.ha.plugins.module_utils import inventory_roles
-from ansible_collections.mail.ha.plugins.module_utils.inventory_rules import check_inventory
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory import roles as inventory_roles
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RULES = ROOT / "collections/ansible_collections/mail/ha/tests/unit/plugins/module_utils/test_inventory_rules.py"
+RULES = ROOT / "tests/unit/plugins/module_utils/test_inventory_rules.py"
 
 
 def load(path):
@@ -134,7 +134,7 @@ def texts(value):
 
 def test_every_assert_about_variables_is_known():
     found = set(about_variables())
-    assert not found - set(ASSERTS), "teach them to module_utils/inventory_roles.py, and add what breaks them to ASSERTS"
+    assert not found - set(ASSERTS), "teach them to plugin_utils/_inventory/roles.py, and add what breaks them to ASSERTS"
     assert not set(ASSERTS) - found, "no role has them any more; remove them from ASSERTS"
 
 

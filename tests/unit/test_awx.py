@@ -13,7 +13,7 @@ import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.mail.ha.plugins.module_utils import awx_jobs
+from ansible_collections.mail.ha.plugins.plugin_utils._operations import awx_jobs
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = {"templates": "job_template", "workflows": "workflow_job_template", "nodes": "workflow_job_template_node", "links": "workflow_job_template_node",

@@ -9,7 +9,7 @@ import jinja2
 import pytest
 import yaml
 
-from ansible_collections.mail.ha.plugins.module_utils import client_services
+from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_services
 
 ROOT = Path(__file__).resolve().parents[2]
 OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text(encoding="utf-8"))

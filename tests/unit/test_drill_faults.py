@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.mail.ha.plugins.module_utils import drill, objectives
-from ansible_collections.mail.ha.plugins.module_utils.objectives_failures import FAULTS
+from ansible_collections.mail.ha.plugins.module_utils._operations import drill
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import objectives
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives_failures import FAULTS
 
 ROOT = Path(__file__).resolve().parents[2]
 FILES = sorted((ROOT / "roles/drill/vars/faults").glob("*.yml"))

@@ -7,10 +7,10 @@ from xml.etree import ElementTree
 import pytest
 from test_ledger_report import mailboxes, summarise
 
-from ansible_collections.mail.ha.plugins.module_utils import drill
+from ansible_collections.mail.ha.plugins.module_utils._operations import drill
 from ledger import happened, page, timeline
 
-JOURNALS = pathlib.Path(drill.__file__).parents[2] / "tests/unit/plugins/module_utils/fixtures/drill"
+JOURNALS = pathlib.Path(__file__).parent / "plugins/module_utils/fixtures/drill"
 # Pixels of 11 px high text, wide ones: DejaVu Sans, which browsers on Linux often take for system-ui.
 CHARACTER, ASCENT, DESCENT = 7.0, 8.5, 2.5
 

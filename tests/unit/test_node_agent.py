@@ -6,7 +6,7 @@ import json
 import time
 
 import pytest
-from ansible_collections.mail.ha.plugins.module_utils import maintenance
+from ansible_collections.mail.ha.plugins.module_utils._health import maintenance
 
 
 @pytest.fixture(name="program", scope="module")

@@ -12,7 +12,7 @@ import pytest
 from ha_mail import commands, files, keepalived, maintenance, processes, sockets
 
 CONFIGURATION = (pathlib.Path(__file__).resolve().parents[2]
-                 / "collections/ansible_collections/mail/ha/tests/unit/plugins/module_utils/fixtures/twin_state/mail1.keepalived.conf")
+                 / "tests/unit/plugins/module_utils/fixtures/twin_state/mail1.keepalived.conf")
 
 
 def test_a_command_that_ends_says_how():

@@ -10,6 +10,6 @@ def pins(path):
 
 
 def test_the_units_of_the_collection_use_the_pins_of_the_control_node():
-    wanted = pins("collections/ansible_collections/mail/ha/tests/unit/requirements.txt")
+    wanted = pins("tests/unit/requirements.txt")
     assert wanted
     assert wanted <= pins("requirements.txt")

@@ -6,7 +6,7 @@ import pytest
 
 # What HAProxy 3.0.11 said after mail1 was drained at imaps and pop3s.
 SAID = (pathlib.Path(__file__).resolve().parents[2]
-        / "collections/ansible_collections/mail/ha/tests/unit/plugins/module_utils/fixtures/haproxy/mail1_drained_here.txt")
+        / "tests/unit/plugins/module_utils/fixtures/haproxy/mail1_drained_here.txt")
 CONFIGURATION = """
 frontend imaps
     bind 192.0.2.101:993 transparent

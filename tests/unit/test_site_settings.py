@@ -3,7 +3,7 @@
 import pytest
 from test_asserts import site
 
-from ansible_collections.mail.ha.plugins.module_utils.inventory_rules import check_inventory
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 
 
 def told(**values):

@@ -3,7 +3,7 @@
 import pathlib
 import re
 
-from ansible_collections.mail.ha.plugins.module_utils import sizing
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import sizing
 
 README = pathlib.Path(__file__).resolve().parents[2] / "roles/dovecot/README.md"
 

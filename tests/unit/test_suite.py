@@ -18,7 +18,7 @@ from tests.suite import changes, parts, running
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SUITE = parts.read()
 FILES = changes.files(ROOT)
-PLUGINS = "collections/ansible_collections/mail/ha/plugins"
+PLUGINS = "plugins"
 
 
 def runs_after(name):
@@ -35,7 +35,7 @@ def test_every_pattern_means_a_file():
 
 def test_no_two_files_that_make_unit_collects_have_one_name():
     """pytest would leave the second one out, with an error."""
-    names = [path.name for folder in ("tests/unit", "tests/playbooks", "collections/ansible_collections/mail/ha/tests/unit")
+    names = [path.name for folder in ("tests/unit", "tests/playbooks")
              for path in (ROOT / folder).rglob("test_*.py")]
     assert sorted(names) == sorted(set(names))
 
@@ -49,7 +49,7 @@ def test_a_role_is_tested_by_what_covers_it_and_nothing_else():
 def test_check_mode_is_tried_when_tasks_change():
     for name in ("roles/haproxy/tasks/configure.yml", "playbooks/group_vars/all/wiring/haproxy.yml"):
         assert {"check-mode", "again-check-mode", "again"} <= runs_after(name)
-    assert "again-check-mode" in runs_after("collections/ansible_collections/mail/ha/plugins/modules/mail_account.py")
+    assert "again-check-mode" in runs_after("plugins/modules/mail_account.py")
 
 
 def test_every_tracked_file_is_assigned():
@@ -58,7 +58,7 @@ def test_every_tracked_file_is_assigned():
     assert changes.unassigned(SUITE, tracked) == [], "add these to a part's `covers` or to an area in tests/parts.yml"
 
 
-@pytest.mark.parametrize("name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/module_utils/topology.py",
+@pytest.mark.parametrize("name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py",
                                   "a/new/place"])
 def test_common_and_unassigned_files_count_for_all(name):
     assert runs_after(name) == {part.name for part in SUITE.parts}
@@ -69,7 +69,7 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
                "roles/firewall_pair/README.md": {"firewalls-simulated"}}
     for name in FILES:
         if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):
-            sanity = {"sanity"} if name.startswith("collections/") else set()
+            sanity = {"sanity"} if name.startswith(PLUGINS) else set()
             assert runs_after(name) == {"lint", "unit"} | sanity | readers.get(name, set()), name
     assert changes.RECORD not in FILES, "recording a pass must not invalidate it"
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.mail.ha.plugins.module_utils.objectives import RPO, RTO, derive
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives import RPO, RTO, derive
 
 ROOT = Path(__file__).resolve().parents[2]
 TIMERS = sorted(set(derive()["timers"]) - {"dns_ttl"})  # the TTL is for people who write the zone

@@ -5,7 +5,7 @@ import re
 
 import yaml
 
-from ansible_collections.mail.ha.plugins.plugin_utils.wiring import inputs
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.wiring import inputs
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GROUP_VARS = ROOT / "playbooks/group_vars/all"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.mail.ha.plugins.module_utils import registers
+from ansible_collections.mail.ha.plugins.plugin_utils._health import registers
 
 ROOT = Path(__file__).resolve().parents[2]
 WIRING = {path.stem: yaml.safe_load(path.read_text(encoding="utf-8")) or {} for path in (ROOT / "playbooks/group_vars/all/wiring").glob("*.yml")}

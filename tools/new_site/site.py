@@ -3,7 +3,7 @@
 import dataclasses
 import ipaddress
 
-from ansible_collections.mail.ha.plugins.module_utils.inventory_addresses import usable_in
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import usable_in
 
 from .values import Address, InputError, Network
 

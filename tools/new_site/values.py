@@ -4,7 +4,7 @@ import ipaddress
 import re
 import unicodedata
 
-from ansible_collections.mail.ha.plugins.module_utils.addresses import check_domain
+from ansible_collections.mail.ha.plugins.module_utils._directory.addresses import check_domain
 
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network

@@ -62,5 +62,5 @@ __registers: "{{ dict(__registered | zip(query('ansible.builtin.vars', *__regist
 __registered: "{{ query('ansible.builtin.varnames', '^__.+_registers$') }}"
 # One checksum over all that decides what a node looks like: site.yml leaves it on the nodes, and upgrade.yml compares.
 __configuration_checksum: >-
-  {{ ([playbook_dir, playbook_dir ~ '/../roles', playbook_dir ~ '/../collections/ansible_collections/mail/ha/plugins'] + ansible_inventory_sources | list)
+  {{ ([playbook_dir, playbook_dir ~ '/../roles', playbook_dir ~ '/../plugins'] + ansible_inventory_sources | list)
      | mail.ha.configuration_checksum }}

@@ -1,0 +1,3 @@
+"""The firewall pair: one policy, a dialect for each platform, and changes with a timed rollback."""
+
+from __future__ import annotations

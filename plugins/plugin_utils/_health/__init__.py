@@ -1,0 +1,3 @@
+"""The cluster's health verdict and configuration drift, from the reports of its nodes."""
+
+from __future__ import annotations

@@ -1,0 +1,3 @@
+"""Reports for operators: certificates, message traces, queues and redundancy."""
+
+from __future__ import annotations

@@ -1,0 +1,3 @@
+"""Members, addresses and ports of a site."""
+
+from __future__ import annotations
