@@ -1,0 +1,1 @@
+collect-journals.yml

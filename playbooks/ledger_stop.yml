@@ -1,0 +1,1 @@
+ledger-stop.yml

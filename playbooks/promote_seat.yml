@@ -1,0 +1,1 @@
+promote-seat.yml

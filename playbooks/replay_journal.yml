@@ -1,0 +1,1 @@
+replay-journal.yml

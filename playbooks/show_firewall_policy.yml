@@ -1,0 +1,1 @@
+show-firewall-policy.yml

@@ -1,0 +1,1 @@
+switchover-firewalls.yml
