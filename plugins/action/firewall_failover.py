@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import time
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError

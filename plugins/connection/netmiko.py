@@ -89,8 +89,8 @@ import os
 import pathlib
 import time
 
-from ansible.module_utils._directory.connection import Connection as Holder
-from ansible.module_utils._directory.connection import ConnectionError as HolderError
+from ansible.module_utils.connection import Connection as Holder
+from ansible.module_utils.connection import ConnectionError as HolderError
 from ansible_collections.ansible.netcommon.plugins.plugin_utils.connection_base import NetworkConnectionBase
 from ansible_collections.mail.ha.plugins.plugin_utils.secret_files import decrypted, is_encrypted_file
 

@@ -6,7 +6,7 @@ import socket
 
 import paramiko
 import pytest
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.change import Change
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError, Refusal

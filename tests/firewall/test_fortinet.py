@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.action.firewall_config import ensure
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import (

@@ -4,7 +4,7 @@ import copy
 import re
 
 import pytest
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import juniper_junos_rules as rules
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from ansible.module_utils._directory.connection import Connection
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import Connection
+from ansible.module_utils.connection import ConnectionError as DeviceError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import platforms as firewall_platforms

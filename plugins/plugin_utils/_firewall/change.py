@@ -6,7 +6,7 @@ and time comes from outside, so that tests need none.
 
 from __future__ import annotations
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError, Refusal
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.pair import member_problems

@@ -27,7 +27,7 @@ import datetime
 import re
 import time
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import fortinet_rules as rules
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import Dialect, DialectError, Refusal, field

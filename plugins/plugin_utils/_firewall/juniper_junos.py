@@ -14,7 +14,7 @@ from __future__ import annotations
 import datetime
 import re
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import juniper_junos_rules as rules
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import Dialect, DialectError, Refusal, field

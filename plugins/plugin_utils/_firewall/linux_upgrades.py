@@ -9,7 +9,7 @@ import re
 import time
 import typing as t
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 from ansible_collections.mail.ha.plugins.module_utils._operations import node_upgrades
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.dialect import DialectError

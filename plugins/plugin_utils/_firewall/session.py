@@ -20,7 +20,7 @@ from __future__ import annotations
 import re
 import traceback
 
-from ansible.module_utils._directory.connection import ConnectionError as DeviceError
+from ansible.module_utils.connection import ConnectionError as DeviceError
 
 try:
     import netmiko

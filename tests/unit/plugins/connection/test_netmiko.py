@@ -11,7 +11,7 @@ import threading
 import time
 
 import pytest
-from ansible.module_utils._directory.connection import recv_data, send_data
+from ansible.module_utils.connection import recv_data, send_data
 from ansible_collections.mail.ha.plugins.connection.netmiko import Connection, holder_stays
 
 
