@@ -9,7 +9,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint unit health bench drill drills torture docs requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint unit health bench drill drills torture docs dist requirements
 
 help:           ## these lines
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -43,5 +43,7 @@ torture:        ## users and random faults against a model: make torture [SEED=1
 	@lab/bootstrap && lab/enter python -m tests.torture --seed $(or $(SEED),1) --minutes $(or $(MINUTES),5) --faults "$(FAULTS)" $(if $(KEEP_DISKS),--keep-disks) $(if $(RESTORE),--restore)
 docs:           ## fill in what is generated from argument specs
 	@tools/run python docs/generate.py
+dist:           ## build the release of the last commit: dist/mail-ha-VERSION.tar.gz
+	@tools/run tools/dist
 requirements:   ## pin .config/requirements.in anew
 	@tools/run uv pip compile --quiet --no-header --no-annotate --python-version 3.11 .config/requirements.in -o requirements.txt
