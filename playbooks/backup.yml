@@ -1,6 +1,9 @@
 # Makes a backup of everything now. The backup hosts do that by themselves, each hour unless the inventory says otherwise (mail_backups).
 #   ansible-playbook -i inventories/mysite playbooks/backup.yml
 # The backup of the control node's own files is brought up to date as well.
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Back up everything
   hosts: backups:!mailservers:!databases
   gather_facts: false

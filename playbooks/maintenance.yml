@@ -29,6 +29,9 @@
       ansible.builtin.set_fact:
         __maintenance_began: "{{ now().timestamp() }}"
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: 2. Let the other nodes take over, or give back
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear

@@ -42,6 +42,9 @@
         quiet: true
 
 # No gate and no lock: this is for a cluster that is unhealthy.
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: 2. Promote
   hosts: "mailservers:&{{ node | default('') }}"
   strategy: ansible.builtin.linear

@@ -22,6 +22,9 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ groups['mailservers'] | join(', ') }}; name the lost one with -e node=NAME."
         quiet: true
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Deliver what it had in its queue
   hosts: "mailservers:!{{ node | default('') }}"
   gather_facts: false

@@ -4,6 +4,9 @@
   ansible.builtin.import_playbook: check-inventory.yml
   tags: [always]
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Read where the mailboxes are, and refuse a run that would leave the mailservers at odds
   hosts: mailservers
   gather_facts: false
@@ -39,6 +42,13 @@
         name: validate_inventory
         tasks_from: host
       tags: [always]
+
+    # Before the roles, because an interrupted run may already have written the new format.
+    - name: Record which release configures this node
+      mail.ha.node_release:
+        record: true
+        path: "{{ __release_path | default(omit) }}"
+      tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
   roles:
     - {role: base, tags: [base]}
     - {role: certificates, tags: [certificates]}

@@ -64,6 +64,10 @@
         __replicator_run_roles: [keepalived]
       when: __replicated
 
+    - name: Record which release configures this node
+      mail.ha.node_release:
+        record: true
+
     - name: Drop the VIPs from keepalived, and remove the daemons that served them
       ansible.builtin.include_role:
         name: "{{ __retire_step.role }}"

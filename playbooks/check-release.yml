@@ -1,0 +1,41 @@
+# Fails if a release with a newer data format has configured any node, also one outside --limit. Changes nothing.
+# Every playbook that changes nodes imports this one first.
+- name: Check that this release may change the cluster
+  # With localhost and the firewalls, so that it runs under any --limit.
+  hosts: loadbalancers:mailservers:databases:monitors:backups:localhost:firewalls
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
+  vars:
+    __release_nodes: >-
+      {{ ['loadbalancers', 'mailservers', 'databases', 'monitors', 'backups'] | select('in', groups)
+         | map('extract', groups) | flatten | unique }}
+  tasks:
+    # A node that is down or hangs must not block a repair. site.yml checks each node again before it changes it.
+    - name: Read which release configured each node
+      mail.ha.node_release:
+        path: "{{ hostvars[item].__release_path | default(omit) }}"
+      delegate_to: "{{ item }}"
+      loop: >-
+        {{ __release_nodes | reject('in', ansible_play_hosts[1:]) if inventory_hostname == ansible_play_hosts[0]
+           else __release_nodes | select('equalto', inventory_hostname) }}
+      vars:
+        ansible_ssh_timeout: 5
+      timeout: "{{ __release_timeout | default(20) }}"
+      register: __release_read
+      ignore_unreachable: true
+      ignore_errors: true # failed_when does not apply to a timeout
+
+    - name: Refuse to run over a newer format
+      ansible.builtin.assert:
+        that: __release_refused | length == 0
+        fail_msg: >-
+          {% for refusal, results in __release_refused | groupby('refusal') %}{{
+          results | map(attribute='item') | sort | join(', ') }}: {{ refusal }} {% endfor %}No node was changed.
+        quiet: true
+      vars:
+        __release_refused: >-
+          {{ ansible_play_hosts | map('extract', hostvars, '__release_read') | map(attribute='results', default=[])
+             | flatten | selectattr('refusal', 'defined') | selectattr('refusal') }}
+      run_once: true
+      any_errors_fatal: true
