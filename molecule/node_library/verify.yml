@@ -2,7 +2,7 @@
   hosts: mailservers[0]
   gather_facts: false
   vars:
-    __verify_modules: "{{ query('ansible.builtin.fileglob', playbook_dir ~ '/../../roles/node_library/files/ha_mail/*.py') | sort }}"
+    __verify_modules: "{{ query('ansible.builtin.fileglob', playbook_dir ~ '/../../node/ha_mail/*.py') | sort }}"
   tasks:
     - name: Change a module by hand
       ansible.builtin.lineinfile:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """A Debian firewall: nftables, conntrackd and keepalived, over a shell of somebody who may use sudo.
 
-What it runs is a *generation*, a directory of files under /etc/ha-mail-firewall; roles/firewall_pair/files/ha-mail-firewall, which this dialect
+What it runs is a *generation*, a directory of files under /etc/ha-mail-firewall; node/bin/ha-mail-firewall, which this dialect
 brings along and calls, switches between them. Beside those of firewall_nftables.py, a member has::
 
     packages  [name], of Debian

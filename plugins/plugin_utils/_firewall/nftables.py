@@ -100,7 +100,7 @@ def _origin(policy, member):
 
 def _belong(policy, member):
     """A connection belongs to the uplink by which it came or left. What comes from inside for it is marked, and routes follow marks
-    (roles/firewall_pair/files/ha-mail-firewall-uplinks): an answer leaves by the uplink of its question, and a connection stays with its uplink
+    (node/bin/ha-mail-firewall-uplinks): an answer leaves by the uplink of its question, and a connection stays with its uplink
     when a preferred one comes back. Nothing of it where the Internet has a single interface.
     """
     uplinks = member['interfaces'][next(zone['name'] for zone in policy['zones'] if zone.get('internet'))]

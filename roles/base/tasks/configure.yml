@@ -62,7 +62,7 @@
 
 - name: Install the program that looks at the clock
   ansible.builtin.copy:
-    src: check-clock
+    src: "{{ role_path }}/../../node/bin/check-clock"
     dest: /usr/local/lib/ha-mail/check-clock
     mode: '0755'
 

@@ -108,16 +108,16 @@
     group: root
     mode: "{{ item.mode }}"
   loop:
-    - {src: deleted-limit, dest: /usr/local/lib/ha-mail/deleted-limit, mode: "0755"}
-    - {src: delivered-already, dest: /usr/local/lib/ha-mail/delivered-already, mode: "0755"}
-    - {src: dovecot-health, dest: /usr/local/lib/ha-mail/dovecot-health, mode: "0755"}
-    - {src: dovecot-health-probe, dest: /usr/local/lib/ha-mail/dovecot-health-probe, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/deleted-limit", dest: /usr/local/lib/ha-mail/deleted-limit, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/delivered-already", dest: /usr/local/lib/ha-mail/delivered-already, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/dovecot-health", dest: /usr/local/lib/ha-mail/dovecot-health, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/dovecot-health-probe", dest: /usr/local/lib/ha-mail/dovecot-health-probe, mode: "0755"}
     - {src: directory-homing, dest: /usr/local/lib/ha-mail/directory-homing, mode: "0755"}
-    - {src: login-guard, dest: /usr/local/lib/ha-mail/login-guard, mode: "0755"}
-    - {src: dovecot-orphans, dest: /usr/local/lib/ha-mail/dovecot-orphans, mode: "0755"}
-    - {src: end-sessions, dest: /usr/local/lib/ha-mail/end-sessions, mode: "0755"}
-    - {src: expired-mailboxes, dest: /usr/local/lib/ha-mail/expired-mailboxes, mode: "0755"}
-    - {src: mailbox-repair, dest: /usr/local/lib/ha-mail/mailbox-repair, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/login-guard", dest: /usr/local/lib/ha-mail/login-guard, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/dovecot-orphans", dest: /usr/local/lib/ha-mail/dovecot-orphans, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/end-sessions", dest: /usr/local/lib/ha-mail/end-sessions, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/expired-mailboxes", dest: /usr/local/lib/ha-mail/expired-mailboxes, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/mailbox-repair", dest: /usr/local/lib/ha-mail/mailbox-repair, mode: "0755"}
     - {src: ha-mail-deleted-limit.service, dest: /etc/systemd/system/ha-mail-deleted-limit.service, mode: "0644"}
     - {src: ha-mail-expired-mailboxes.timer, dest: /etc/systemd/system/ha-mail-expired-mailboxes.timer, mode: "0644"}
     - {src: ha-mail-homing.timer, dest: /etc/systemd/system/ha-mail-homing.timer, mode: "0644"}

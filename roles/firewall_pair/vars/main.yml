@@ -17,7 +17,9 @@ __firewall_pair_files:
 __firewall_pair_uplinks_files:
   uplinks.conf: "{{ lookup('ansible.builtin.template', 'uplinks.conf.j2') }}"
 __firewall_pair_programs:
-  - {path: /usr/local/sbin/ha-mail-firewall, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall', rstrip=false) }}"}
+  - path: /usr/local/sbin/ha-mail-firewall
+    mode: "0755"
+    text: "{{ lookup('ansible.builtin.file', role_path ~ '/../../node/bin/ha-mail-firewall', rstrip=false) }}"
   - {path: /usr/local/lib/ha-mail/ha-mail-firewall-watch, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch', rstrip=false) }}"}
   - {path: /usr/local/lib/ha-mail/firewall-notify, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-notify', rstrip=false) }}"}
   - {path: /usr/local/lib/ha-mail/firewall-states, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-states', rstrip=false) }}"}
@@ -34,7 +36,7 @@ __firewall_pair_programs:
 __firewall_pair_uplinks_programs:
   - path: /usr/local/lib/ha-mail/ha-mail-firewall-uplinks
     mode: "0755"
-    text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-uplinks', rstrip=false) }}"
+    text: "{{ lookup('ansible.builtin.file', role_path ~ '/../../node/bin/ha-mail-firewall-uplinks', rstrip=false) }}"
   - path: /etc/systemd/system/ha-mail-firewall-uplinks.service
     mode: "0644"
     text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-uplinks.service', rstrip=false) }}"

@@ -36,8 +36,8 @@
   loop:
     - {src: vrrp-check, dest: /usr/local/lib/ha-mail/vrrp-check, mode: '0755'}
     - {src: vrrp-notify, dest: /usr/local/lib/ha-mail/vrrp-notify, mode: '0755'}
-    - {src: vrrp-fence, dest: /usr/local/lib/ha-mail/vrrp-fence, mode: '0755'}
-    - {src: vrrp-addresses, dest: /usr/local/lib/ha-mail/vrrp-addresses, mode: '0755'}
+    - {src: "{{ role_path }}/../../node/bin/vrrp-fence", dest: /usr/local/lib/ha-mail/vrrp-fence, mode: '0755'}
+    - {src: "{{ role_path }}/../../node/bin/vrrp-addresses", dest: /usr/local/lib/ha-mail/vrrp-addresses, mode: '0755'}
     - {src: override.conf, dest: /etc/systemd/system/keepalived.service.d/override.conf, mode: '0644'}
   loop_control:
     loop_var: __keepalived_file

@@ -45,7 +45,7 @@
 # After the configuration that the programs read.
 - name: Install the programs
   ansible.builtin.copy:
-    src: "{{ item }}"
+    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item, item]) }}"
     dest: /usr/local/lib/ha-mail/{{ item }}
     owner: root
     group: root

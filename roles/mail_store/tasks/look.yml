@@ -2,7 +2,9 @@
 # The program is sent along, so it is the same everywhere, whatever version of this role the other nodes have.
 - name: Look at each copy
   ansible.builtin.script:
-    cmd: "mail-store-compare {{ ([mail_store_gluster_brick_path] + __mail_store_compared.arguments + __mail_store_through) | map('quote') | join(' ') }}"
+    cmd: >-
+      {{ ([role_path ~ '/../../node/bin/mail-store-compare', mail_store_gluster_brick_path]
+          + __mail_store_compared.arguments + __mail_store_through) | map('quote') | join(' ') }}
   vars:
     # Nothing comes any more: GlusterFS has forgotten what is missing. It notices when somebody asks for it by name.
     __mail_store_through: "{{ ['--look', mail_store_path] if __mail_store_compared.stuck > 0 else [] }}"

@@ -5,7 +5,7 @@
 
 - name: Install the maintenance program, which is also the agent
   ansible.builtin.copy:
-    src: maintenance
+    src: "{{ role_path }}/../../node/bin/maintenance"
     dest: /usr/local/lib/ha-mail/maintenance
     owner: root
     group: root

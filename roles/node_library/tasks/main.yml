@@ -15,7 +15,7 @@
     group: root
     mode: '0644'
   # Only *.py files, without what Python has compiled on the control node.
-  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/ha_mail/*.py') | sort }}"
+  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/../../node/ha_mail/*.py') | sort }}"
   loop_control:
     label: "{{ item | basename }}"
   when: __node_library_brought is not defined

@@ -8,7 +8,7 @@
 
 - name: Install the program and its units
   ansible.builtin.copy:
-    src: "{{ item.path | basename }}"
+    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item.path | basename, item.path | basename]) }}"
     dest: "{{ item.path }}"
     owner: root
     group: root

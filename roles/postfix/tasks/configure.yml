@@ -64,8 +64,8 @@
   loop:
     - {src: unit.conf, dest: /etc/systemd/system/postfix.service.d/ha-mail.conf, mode: "0644"}
     - {src: reload-hook, dest: /etc/ha-mail/tls/reload.d/postfix, mode: "0755"}
-    - {src: check-postfix, dest: /usr/local/lib/ha-mail/check-postfix, mode: "0755"}
-    - {src: postfix-repeats, dest: /usr/local/lib/ha-mail/postfix-repeats, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/check-postfix", dest: /usr/local/lib/ha-mail/check-postfix, mode: "0755"}
+    - {src: "{{ role_path }}/../../node/bin/postfix-repeats", dest: /usr/local/lib/ha-mail/postfix-repeats, mode: "0755"}
     - {src: ha-mail-repeats.socket, dest: /etc/systemd/system/ha-mail-repeats.socket, mode: "0644"}
     - {src: ha-mail-repeats.service, dest: /etc/systemd/system/ha-mail-repeats.service, mode: "0644"}
   loop_control:

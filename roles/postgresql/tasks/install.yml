@@ -27,9 +27,9 @@
     dest: "{{ item.dest }}"
     mode: "{{ item.mode }}"
   loop:
-    - {src: patroni-maintenance, dest: /usr/local/lib/ha-mail/patroni-maintenance, mode: '0755'}
+    - {src: "{{ role_path }}/../../node/bin/patroni-maintenance", dest: /usr/local/lib/ha-mail/patroni-maintenance, mode: '0755'}
     - {src: ha-mail-patroni-maintenance.path, dest: /etc/systemd/system/ha-mail-patroni-maintenance.path, mode: '0644'}
-    - {src: patroni-renew, dest: /usr/local/lib/ha-mail/patroni-renew, mode: '0755'}
+    - {src: "{{ role_path }}/../../node/bin/patroni-renew", dest: /usr/local/lib/ha-mail/patroni-renew, mode: '0755'}
     - {src: ha-mail-patroni-renew.timer, dest: /etc/systemd/system/ha-mail-patroni-renew.timer, mode: '0644'}
   loop_control: {label: "{{ item.dest }}"}
   register: __postgresql_follower

@@ -18,13 +18,13 @@
     group: root
     mode: '0644'
   # Only *.py files, without what Python has compiled on the control node.
-  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/ha_mail_journal/*.py') | sort }}"
+  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/../../node/ha_mail_journal/*.py') | sort }}"
   loop_control:
     label: "{{ item | basename }}"
 
 - name: Install the program, and have it use renewed certificates
   ansible.builtin.copy:
-    src: "{{ item.key }}"
+    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item.key, item.key]) }}"
     dest: "{{ item.value }}"
     owner: root
     group: root

@@ -36,7 +36,7 @@
     group: root
     mode: '0644'
   # Only *.py files, without what Python has compiled on the control node.
-  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/ha_mail_replicator/*.py') | sort }}"
+  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/../../node/ha_mail_replicator/*.py') | sort }}"
   loop_control:
     label: "{{ item | basename }}"
   when: >-
@@ -50,7 +50,7 @@
 
 - name: Install the programs
   ansible.builtin.copy:
-    src: "{{ item }}"
+    src: "{{ role_path }}/../../node/bin/{{ item }}"
     dest: /usr/local/lib/ha-mail/{{ item }}
     owner: root
     group: root

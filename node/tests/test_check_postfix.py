@@ -16,7 +16,7 @@ HEADER = b"\r\n\r\n\0\r\nQUIT\n\x20\x00\x00\x00"  # PROXY protocol, version 2, L
 
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch):
-    module = load("roles/postfix/files/check-postfix")
+    module = load("node/bin/check-postfix")
     monkeypatch.setattr(module, "TIMEOUT", 2)
     return module
 

@@ -15,7 +15,7 @@ TRANSACTION = SIZE + b"\x00\x00\x08\x10" + b"\x24\x00\x00\x00"  # what follows b
 
 @pytest.fixture(name="repair", scope="module")
 def fixture_repair(load):
-    return load("roles/dovecot/files/mailbox-repair")
+    return load("node/bin/mailbox-repair")
 
 
 @pytest.fixture(name="log")

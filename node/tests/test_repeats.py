@@ -19,7 +19,7 @@ ARRIVED = 1795676965
 
 @pytest.fixture(name="repeats", scope="module")
 def fixture_repeats(load):
-    return load("roles/postfix/files/postfix-repeats")
+    return load("node/bin/postfix-repeats")
 
 
 def record(kind, text):
@@ -43,7 +43,7 @@ def test_whoever_is_reached_by_two_addresses_of_a_message_gets_one_copy(repeats,
 
 @pytest.fixture(name="already")
 def fixture_already(load, monkeypatch, tmp_path):
-    module = load("roles/dovecot/files/delivered-already")
+    module = load("node/bin/delivered-already")
     monkeypatch.setattr(module, "PLACES", str(tmp_path / "place"))
     monkeypatch.setattr(module, "RESERVATIONS", str(tmp_path / "reserved"))
     return module

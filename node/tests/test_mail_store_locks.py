@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-PROGRAM = "roles/mail_store/files/mail-store-locks"
+PROGRAM = "node/bin/mail-store-locks"
 OF_A_CLIENT = ("inodelk.inodelk[0](ACTIVE)=type=WRITE, whence=0, start=0, len=0, pid = 71899, owner=18c30aa82c7f0000, client=0x7f7b3806a6c8, connection-id="
                "CTX_ID:a92ecb47-fd0f-444a-8f59-8ef1650d6a33-GRAPH_ID:0-PID:5490-HOST:mail1-PC_NAME:mail-client-2-RECON_NO:-2, "
                "granted at 2026-12-23 13:20:55 +0000")

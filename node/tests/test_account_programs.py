@@ -41,7 +41,7 @@ class Dovecot:
 
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch):
-    program = load("roles/dovecot/files/end-sessions")
+    program = load("node/bin/end-sessions")
 
     def serve(dovecot, files=None):
         monkeypatch.setattr(program, "commands", dovecot)
@@ -124,7 +124,7 @@ def fixture_expired(load, monkeypatch, tmp_path):
     driver = types.ModuleType("psycopg2")
     driver.Error = OSError
     monkeypatch.setitem(sys.modules, "psycopg2", driver)
-    program = load("roles/dovecot/files/expired-mailboxes")
+    program = load("node/bin/expired-mailboxes")
     for name in ("a.test/anna", "a.test/anna+2"):
         (tmp_path / name / "mail").mkdir(parents=True)
     for name in ("setgid", "setuid"):

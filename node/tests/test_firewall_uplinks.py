@@ -45,7 +45,7 @@ BOTH = {"upa0", "upb0"}
 
 @pytest.fixture(name="program", scope="module")
 def fixture_program(load):
-    return load("roles/firewall_pair/files/ha-mail-firewall-uplinks")
+    return load("node/bin/ha-mail-firewall-uplinks")
 
 
 @pytest.fixture(name="uplinks")

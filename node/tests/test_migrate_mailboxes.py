@@ -88,7 +88,7 @@ def test_what_is_no_mailbox_stays(name):
 def fixture_program(tmp_path, monkeypatch, load):
     """The program on mail1, which serves seat01 and has the second copy of seat02."""
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
-    program = load("roles/replicator/files/migrate-mailboxes")
+    program = load("node/bin/migrate-mailboxes")
     said = settings.Settings("mail1", {"seat01": ["mail1", "mail2"], "seat02": ["mail2", "mail1"], "seat03": ["mail2", "mail3"]}, 0, 2, [],
                              mark=str(tmp_path / "own/.copy"), shared=str(tmp_path / "shared"), vrrp=str(tmp_path),
                              run=str(tmp_path / "run"))

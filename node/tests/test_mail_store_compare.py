@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.mail.ha.plugins.filter.mail_store import compared as judged_text
 from ansible_collections.mail.ha.plugins.plugin_utils._store.mail_store_copies import compared, differences, sentence
 
-PROGRAM = "roles/mail_store/files/mail-store-compare"
+PROGRAM = "node/bin/mail-store-compare"
 COPIES = ("mail1", "mail2", "mail3")
 
 

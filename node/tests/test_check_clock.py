@@ -2,7 +2,7 @@
 
 import pytest
 
-PROGRAM = "roles/base/files/check-clock"
+PROGRAM = "node/bin/check-clock"
 TRACKING = "C0000201,192.0.2.1,3,1766280000.1,{off},0.0001,0.0001,-1.5,0.001,0.05,0.01,0.001,64.2,{leap}"
 ALONE = "00000000,,0,0.000000000,0.000000000,0.000000000,0.000000000,0.000,0.000,0.000,1.000000000,1.000000000,0.0,Not synchronised"
 SOURCE = "^,{state},192.0.2.{number},2,6,{reach},35,0.000012,0.000013,0.0004"

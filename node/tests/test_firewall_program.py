@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-PROGRAM = pathlib.Path(__file__).resolve().parents[2] / "roles/firewall_pair/files/ha-mail-firewall"
+PROGRAM = pathlib.Path(__file__).resolve().parents[2] / "node/bin/ha-mail-firewall"
 # Says what is in the file NAME.says, with the exit code in NAME.code, after what it was asked has been written down.
 STAND_IN = """#!/bin/sh
 name=$(basename "$0")

@@ -28,7 +28,7 @@ ADDRESSES = [{"ifname": "eth0", "addr_info": [{"local": "192.0.2.11", "prefixlen
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch, tmp_path):
     """The program, and in `asked` what ip(8) was asked."""
-    module = load("roles/keepalived/files/vrrp-addresses")
+    module = load("node/bin/vrrp-addresses")
     (tmp_path / "keepalived.conf").write_text(CONFIGURATION, encoding="utf-8")
     (tmp_path / "addresses").write_text(json.dumps(ADDRESSES), encoding="utf-8")
     (tmp_path / "ip").write_text(f'#!/bin/sh\necho "$*" >>{tmp_path}/asked\n[ "$1" != -json ] || exec cat {tmp_path}/addresses\n[ "$3" != 192.0.2.101/32 ]\n')

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import mail_store
 from ansible_collections.mail.ha.plugins.plugin_utils._store.mail_store_samples import verdict
 
-PROGRAM = "roles/mail_store/files/mail-store-sample"
+PROGRAM = "node/bin/mail-store-sample"
 COPIES = ("mail1", "mail2", "mail3")
 
 

@@ -9,7 +9,7 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PROGRAM = "roles/postgresql/files/patroni-maintenance"
+PROGRAM = "node/bin/patroni-maintenance"
 
 
 def member(name, role="Quorum Standby", state="streaming", priority=2, lag=0):

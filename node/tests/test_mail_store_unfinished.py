@@ -2,7 +2,7 @@
 
 import os
 
-PROGRAM = "roles/mail_store/files/mail-store-unfinished"
+PROGRAM = "node/bin/mail-store-unfinished"
 
 
 def test_only_what_glusterfs_did_not_finish_is_removed(stand_ins, tmp_path):

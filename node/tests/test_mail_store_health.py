@@ -31,7 +31,7 @@ class Service:
         environment.filters["quote"] = shlex.quote
         (folder / "mail-store.conf").write_text(
             environment.from_string((ROLE / "templates/mail-store.conf.j2").read_text(encoding="utf-8")).render(values), encoding="utf-8")
-        text = (ROLE / "files/mail-store-probe").read_text(encoding="utf-8")
+        text = (ROLE.parents[1] / "node/bin/mail-store-probe").read_text(encoding="utf-8")
         for old, new in (("/.probe-", f"/{place}-"),
                          ("posix.fsync(handle)", f"[time.sleep(0.05) for _ in iter(lambda: posix.access('{self.hangs}', 0), False)]"),
                          ("/etc/ha-mail/", f"{folder}/"), ("/run/", f"{folder}/")):

@@ -6,7 +6,7 @@ import sys
 import pytest
 from test_patroni_maintenance import member
 
-PROGRAM = "roles/postgresql/files/patroni-renew", ("/usr/bin/python3 -SE", sys.executable)
+PROGRAM = "node/bin/patroni-renew", ("/usr/bin/python3 -SE", sys.executable)
 GONE = "[812] FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 00000003000000000000002A has already been removed"
 AWAY = [member("mail1", "Leader", "running"), member("mail2"), member("mail3", "Replica", "running")]
 

@@ -60,7 +60,7 @@ class Node:
 @pytest.fixture(name="program")
 def fixture_program(load, tmp_path, monkeypatch):
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))  # installed on nodes only
-    program = load("roles/dovecot/files/deleted-limit")
+    program = load("node/bin/deleted-limit")
     program.DISK_FULL, program.EVENTS = str(tmp_path / "disk-full"), str(tmp_path / "events")
     return program
 

@@ -10,7 +10,7 @@ MB = 1 << 20
 
 @pytest.fixture(name="program")
 def fixture_program(load):
-    return load("roles/mail_store/files/mail-store-reserve")
+    return load("node/bin/mail-store-reserve")
 
 
 @pytest.fixture(name="reserve")

@@ -1,0 +1,11 @@
+"""Makes the packages importable, also in the programs that a test starts."""
+
+import os
+import pathlib
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT), str(ROOT / "collections"), str(ROOT / "node")]
+os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(ROOT / "node"), os.environ.get("PYTHONPATH")]))
+
+from node.tests.program_fixtures import fixture_environment, fixture_load, fixture_stand_ins  # noqa: E402, F401
