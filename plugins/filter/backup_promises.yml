@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: One entry for each kind of loss, from a deleted message to the whole site.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: C(times), C(keep), C(directory_days) and C(places) of mail_backups, with the defaults filled in.

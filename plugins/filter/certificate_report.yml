@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Puts together what M(mail.ha.certificate_served_info) found from several hosts. A certificate that is served at several places is listed once.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars, ports, authority
   options:
     _input:

@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Selects the certificates that have expired or expire soon. Fails if one is damaged.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: renew_days
   options:
     _input:

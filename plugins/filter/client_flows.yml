@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns entries for the service catalogue, one for all services with the usual clients and limit, and one for each other service.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: Services, as P(mail.ha.client_services#filter) returns them.

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Adds the defaults of its protocol to each entry, and leaves out services that are switched off.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: further, off
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Hosts of the groups C(loadbalancers), C(mailservers), C(databases), C(monitors) and C(backups), in the form that M(mail.ha.cluster_health_info) takes.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars
   options:
     _input:

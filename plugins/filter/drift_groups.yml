@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Returns each group for which a role registers settings that have to be the same.
     - Fails with a sentence for each unknown name in the registers.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: groups
   options:
     _input:

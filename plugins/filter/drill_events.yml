@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.2.0
   author: ha-mail
   description: Finds VRRP addresses that move, servers that HAProxy gives up or takes back, and new leaders of Patroni. Other lines are ignored.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: Output of C(journalctl -o short-unix), of one node or several.

@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.2.0
   author: ha-mail
   description: The longest time that is predicted for any service, a fifth of it more, and 5 seconds.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: fault
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns one endpoint for each port of each host.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: ports, server_name
   options:
     _input:

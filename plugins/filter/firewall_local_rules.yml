@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Allows SSH from administrators, and VRRP, connection states and health messages from the peer, each only on the interface where the peer is.
     - Fails without networks of administrators, because nobody could log in.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: sides, sync
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - One member has to be active and one standby. They have to be in sync, with the same saved policy in force, and no change may wait for a confirmation.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: What M(mail.ha.firewall_info) returned with C(gather_policy), by the name of the member.

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - A service whose sources have no address is left out, not opened to everybody.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: host, groups, hostvars, admin_networks
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - These are the zones with C(virtual) addresses and the C(uplinks) of the Internet, described for one member.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: own, peer
   options:
     _input:

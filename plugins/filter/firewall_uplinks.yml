@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - These are the C(uplinks) of the Internet's zone. Empty if that zone has a single interface.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: Zones; each uplink with C(name), C(interface), C(gateways) and C(probes), the preferred one first.

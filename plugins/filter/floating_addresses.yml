@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: VRRP moves the marker, and its holder has the hoster move the floating address.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: network
   options:
     _input:

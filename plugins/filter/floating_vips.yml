@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: The instances are spread over the load balancers.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: loadbalancers
   options:
     _input:

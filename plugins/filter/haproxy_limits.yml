@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - A service that is full keeps its further clients waiting, and leaves all others alone. IMAP gets most, because its sessions last for hours.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: sessions, of_one_source
   options:
     _input:

@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Leaves out accounts that take no mail (C(state) is C(absent), or C(enabled) is false, of the account or of its domain), and those with a quota
       or a password of their own.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: domains
   options:
     _input:

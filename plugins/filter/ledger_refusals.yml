@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Names accounts that take no mail, and accounts for which no password is kept.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: accounts, domains, without_password, directory
   options:
     _input:

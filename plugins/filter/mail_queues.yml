@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Puts together what M(mail.ha.postfix_queue_info) found on each of them.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars, register
   options:
     _input:

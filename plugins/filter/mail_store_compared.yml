@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Judges what C(mail-store-compare) of role C(mail_store) says of each copy, look after look, while mail goes on.
     - Names and sizes are compared first, then what is in the files.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: before, read
   options:
     _input:

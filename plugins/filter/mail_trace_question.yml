@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: A message may be delivered, or sent on, by another mailserver than the one that received it. Its Message-ID or Dovecot's session finds it there.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars, register
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Hosts without C(mail_address) have no service address and are left out.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars, domain, dual_stack
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Gives every seat a full name in the domain of the nodes.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: domain
   options:
     _input:

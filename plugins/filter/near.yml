@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.2.0
   author: ha-mail
   description: A host can ask its neighbours only for these (ARP, neighbour discovery).
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: networks, own
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - They have neither C(password) nor C(password_hash), and not C(state=absent).
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: List of accounts.

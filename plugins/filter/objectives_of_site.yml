@@ -8,6 +8,8 @@ DOCUMENTATION:
       its verdict is C(exceeded).
     - Failures of firewalls are left out where the inventory has none.
     - Where load balancers are mail servers too, the loss of either is the loss of both.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: groups, public_addresses
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Use it for variables of roles, because their argument specs refuse unknown keys.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: keys
   options:
     _input:

@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Each has a file with the name of its address. That of a renamed account has the old address until somebody renames the file.
     - Accounts with C(password) or C(password_hash), and those with C(state=absent), have none.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: present, make
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - An account that exists keeps its password if none is given. To compare it with a given one takes a hundredth of a second for each account.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: addresses
   options:
     _input:

@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: Holders change, and the dsync replicator is replaced, only on all mailservers together.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: seats, mailservers, hosts, roles
   options:
     _input:

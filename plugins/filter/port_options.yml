@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns one option for each service that Postfix takes from clients.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: ports
   options:
     _input:

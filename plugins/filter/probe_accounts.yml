@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Leaves out accounts that take no mail, that forward it, or that have only a C(password_hash).
     - Accounts with a quota or a password in the inventory come last.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: domains
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Lists of several roles are joined.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: kind, groups
   options:
     _input:

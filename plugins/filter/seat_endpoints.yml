@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns a port for each protocol of Dovecot that the site offers to clients, and the protocol in which TLS is requested there.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: ports
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Each mailserver is the first choice for its share of the seats. The second choices for these are spread over all other mailservers.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: mailservers
   options:
     _input:

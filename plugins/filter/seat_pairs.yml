@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Each mailserver serves its share of the seats, and the second copies of these are spread over all others.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: mailservers, racks, stored
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns the ports behind the loadbalancers, and the protocol in which TLS is requested there.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: Services, as P(mail.ha.client_services#filter) returns them.

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Returns the port of each service on the service VIPs, and the one behind the loadbalancers.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: further
   options:
     _input:

@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: Nodes differ after an interrupted change, a rebuild or a rollback. The highest serial number wins.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: The result of M(mail.ha.seat_placement_info) by host. Results of hosts that failed are ignored.

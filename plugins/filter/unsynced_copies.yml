@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: Holders change only when all copies are in sync and a holder that stays has a complete one.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hosts, answers
   options:
     _input:

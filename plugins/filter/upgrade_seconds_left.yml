@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Outside of the window it is 0. What is no window, or an empty one, is refused.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: now
   options:
     _input:

@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: The first account of the first domain that takes mail.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   options:
     _input:
       description: The lists C(mail_domains) and C(mail_accounts).

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - The one in C(prefers) comes first, then the others in the given order.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: loadbalancers
   options:
     _input:

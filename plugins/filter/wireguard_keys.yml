@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.14.0
   author: ha-mail
   description: The private key is an HMAC-SHA256 of the host's name under the site's secret.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: secret
   options:
     _input:

@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - These are the checks that roles register for the node's groups. M(mail.ha.cluster_health_info) expects an answer to each.
     - Fails with a sentence for each unknown name in O(registers).
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: registers
   options:
     _input:

@@ -5,6 +5,8 @@ DOCUMENTATION:
   author: ha-mail
   description:
     - Leaves accounts with C(password) or C(password_hash), and those with C(state=absent), as they are.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: passwords, placeholder
   options:
     _input:
