@@ -1,5 +1,5 @@
-# Shows whether the cluster is at full strength and which node it could lose now. Asks all nodes, prints one screen, changes nothing.
-# Exit code 0 only at full strength. A node that cannot be reached is reported and does not stop the check.
+# Shows whether the cluster is fully redundant and which node it could lose now. Checks all nodes, prints one screen, changes nothing.
+# Exit code 0 only if it is fully redundant (FULL STRENGTH). A node that cannot be reached is reported and does not stop the check.
 #   ansible-playbook -i inventories/mysite playbooks/check-health.yml
 #   ... -e check_health_format=json                              # the verdict as JSON instead of the screen
 #   ... -e check_health_json=/path/file                          # also writes the verdict as JSON to a file on the control node
@@ -16,7 +16,7 @@
         name: cluster_gate
         tasks_from: firewall
 
-- name: Check every node and decide how healthy the cluster is
+- name: Check the health of every node
   # Includes localhost, so that there is a verdict even when no node can be reached.
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
   # Each node runs one task only, so mitogen's own start costs more time than it saves (30 s instead of 25).
@@ -25,7 +25,7 @@
   vars:
     cluster_gate_firewalls: "{{ dict(groups['firewalls'] | default([]) | product([{'groups': ['firewalls'], 'address': '', 'checks': ['firewall']}])) }}"
   tasks:
-    - name: Refuse a format that does not exist
+    - name: Check the output format
       ansible.builtin.assert:
         that: check_health_format | default('text') in ['text', 'json']
         fail_msg: "check_health_format: found '{{ check_health_format | default('text') }}', expected text or json; give one of them."
@@ -37,7 +37,7 @@
         name: cluster_gate
         tasks_from: gather
 
-    - name: Decide how healthy the cluster is
+    - name: Evaluate the reports
       ansible.builtin.include_role:
         name: cluster_gate
         tasks_from: judge
@@ -66,7 +66,7 @@
           - {dest: "{{ check_health_json | default('') }}", content: "{{ __check_health_json }}\n"}
       changed_when: false # nothing changes in the cluster
 
-    - name: Show the cluster
+    - name: Show the verdict
       mail.ha.show:
         text: "{{ __check_health_json if check_health_format | default('text') == 'json' else cluster_gate_verdict.text }}"
 
@@ -80,11 +80,11 @@
             problems: "{{ cluster_gate_verdict.problems | length }}"
             first_problem: "{{ cluster_gate_verdict.problems | first | default('') }}"
 
-    - name: Fail unless the cluster is at full strength, or can lose the given node
+    - name: Fail unless the cluster is fully redundant, or can lose the given node
       ansible.builtin.assert:
         that: __check_health_may_lose in cluster_gate_verdict.can_lose if __check_health_may_lose else cluster_gate_verdict.healthy
         fail_msg: >-
           {{ 'The cluster cannot do without ' ~ __check_health_may_lose ~ ' now; see above.' if __check_health_may_lose else
-             'The cluster is not at full strength (' ~ cluster_gate_verdict.strength ~ ', ' ~ cluster_gate_verdict.problems | length
-             ~ ' problems), first: ' ~ cluster_gate_verdict.problems | first | default('nobody knows why') ~ ' See above.' }}
+             'The cluster is not fully redundant (' ~ cluster_gate_verdict.strength ~ ', ' ~ cluster_gate_verdict.problems | length
+             ~ ' problems), first: ' ~ cluster_gate_verdict.problems | first | default('cause unknown') ~ ' See above.' }}
         quiet: true

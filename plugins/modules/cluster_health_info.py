@@ -74,12 +74,12 @@ EXAMPLES = r'''
 
 RETURN = r'''
 healthy:
-  description: Whether the cluster is at full strength, which means without any problem.
+  description: Whether the cluster is fully redundant, which means without any problem.
   returned: always
   type: bool
   sample: false
 strength:
-  description: V(full); V(degraded) if mail works with less reserve; V(down) if a part of the service is missing or not safe.
+  description: V(full); V(degraded) if mail works with reduced redundancy; V(down) if a part of the service is missing or not safe.
   returned: always
   type: str
   sample: degraded
@@ -99,9 +99,9 @@ why_not:
   description: For each of the other hosts, the reasons why not.
   returned: always
   type: dict
-  sample: {"mail2": ["nobody else can hold seat02 now."]}
+  sample: {"mail2": ["no other node can hold seat02 now."]}
 in_use:
-  description: For each host, who uses it at this moment, as its users see it; empty for a host that nobody would miss.
+  description: For each host, what uses it at this moment; empty for a host that carries no load.
   returned: always
   type: dict
   sample: {"mail2": ["it holds seat02.", "lb1 sends it new sessions (smtp, imaps)."]}
@@ -119,7 +119,7 @@ problems:
   elements: str
   sample: ["mail3 is in maintenance: its state is drain, expected ready. ..."]
 holders:
-  description: Holder of each address; null unless there is exactly one.
+  description: VRRP master of each address; null unless there is exactly one.
   returned: always
   type: dict
   sample: {"vip1": "lb1"}
@@ -139,7 +139,7 @@ evidence:
   description: One line for each check, with what the verdict is based on.
   returned: always
   type: dict
-  sample: {"etcd": "3 of 3 answered; leader mail1; 3 of 3 members at work, 1 may fail"}
+  sample: {"etcd": "3 of 3 answered; leader mail1; 3 of 3 members healthy, 1 may fail"}
 text:
   description: The verdict as text.
   returned: always

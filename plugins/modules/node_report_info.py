@@ -99,12 +99,13 @@ from ansible_collections.mail.ha.plugins.module_utils._store import seat_placeme
 # Ansible sends to a node what is imported by name, so every check is.
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import (  # pylint: disable=unused-import
     CheckError, certificates, dovecot, etcd, haproxy, mail_store, maintenance, node, patroni, postfix_queue, vrrp)
+from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckOptions, CheckResult, NodeReport
 
 CHECKS = {name: check for name, check in vars(package).items() if hasattr(check, 'answer')}
 AT_ONCE = 2  # checks: most start programs, and a small node has few processors to spare
 
 
-def ask(check, options):
+def ask(check, options: CheckOptions | None) -> CheckResult:
     """What one check says (dict), its failure included.
 
     :param check: a value of CHECKS.
@@ -123,22 +124,22 @@ def ask(check, options):
         return {'failed': True, 'msg': '%s: %s' % (type(error).__name__, error)}
 
 
-def ask_all(questions, deadline, checks):
-    """What all checks say, asked side by side -> {name: answer}.
+def ask_all(options: dict[str, CheckOptions | None], deadline: float, checks) -> dict[str, CheckResult]:
+    """What all checks say, asked side by side -> {name: result}.
 
-    :param questions: {name: options or None}.
+    :param options: by the name of the check.
     :param deadline: seconds for all together (float).
     :param checks: CHECKS or stand-ins.
     """
     waiting, found = queue.SimpleQueue(), {}
-    for name in questions:
+    for name in options:
         waiting.put(name)
 
     def work():
         try:
             while True:
                 name = waiting.get_nowait()
-                found[name] = ask(checks[name], questions[name])
+                found[name] = ask(checks[name], options[name])
         except queue.Empty:
             pass
 
@@ -150,7 +151,7 @@ def ask_all(questions, deadline, checks):
     for thread in threads:
         thread.join(max(0, end - time.monotonic()))
     late = {'failed': True, 'msg': 'it gave no answer within %g s.' % deadline}
-    return {name: found.get(name, late) for name in questions}
+    return {name: found.get(name, late) for name in options}
 
 
 def main():
@@ -170,9 +171,13 @@ def main():
     unknown = [name for name in wanted['checks'] if name not in CHECKS]
     if unknown:
         module.fail_json(msg='checks: found %s, expected only %s; correct the name.' % (', '.join(unknown), ', '.join(CHECKS)))
-    questions = dict(wanted['questions'], node={'commands': wanted['commands']})
-    found = ask_all({check: questions.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS)
-    module.exit_json(changed=False, round=wanted['round'], checks=found, placement=seat_placement.read() if wanted['placement'] else {})
+    options = dict(wanted['questions'], node={'commands': wanted['commands']})
+    report = NodeReport(
+        round=wanted['round'],
+        checks=ask_all({check: options.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS),
+        placement=seat_placement.read() if wanted['placement'] else {},
+    )
+    module.exit_json(changed=False, **report)
 
 
 if __name__ == '__main__':

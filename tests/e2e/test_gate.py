@@ -84,7 +84,7 @@ def test_an_address_that_is_held_twice(ask):
         node(holder, "systemctl", "reload", "keepalived")  # neighbours may have learnt the wrong one
     assert code != 0 and verdict["strength"] == "down" and verdict["can_lose"] == []
     assert verdict["holders"]["vip1"] is None
-    assert any("has 2 holders: lb1, lb2 say that they hold it" in sentence for sentence in verdict["problems"])
+    assert any("has 2 VRRP masters: lb1, lb2 say that they hold it" in sentence for sentence in verdict["problems"])
 
 
 def test_no_leader(ask):

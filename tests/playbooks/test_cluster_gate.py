@@ -86,7 +86,7 @@ def test_it_opens_when_all_nodes_answered(play):
 def test_a_node_that_cannot_be_reached(play, dead):
     result = play({"live1": LIVE, "dead": dead, "live2": LIVE}, [gate(), behind()])
     assert result.passed == [] and result.code != 0
-    assert "The cluster is not at full strength (degraded): dead gave no report" in result.output
+    assert "The cluster is not fully redundant (degraded): dead gave no report" in result.output
 
 
 def test_without_any_errors_fatal_it_still_refuses(play, dead):

@@ -106,13 +106,13 @@ def fixture_gate(tmp_path):
 def test_the_gate_opens_on_what_a_whole_cluster_said(run, gate, healthy):
     code, output = run(healthy, gate)
     assert code == 0 and "TASK [behind]" in output, output
-    assert "FULL STRENGTH" in output and "3 of 3 answered; leader mail2; 3 of 3 members at work" in output
+    assert "FULL STRENGTH" in output and "3 of 3 answered; leader mail2; 3 of 3 members running" in output
 
 
 def test_the_gate_refuses_two_leaders(run, gate, healthy):
     code, output = run(two_leaders(healthy), gate)
     assert code != 0 and "TASK [behind]" not in output, output
-    assert ("The cluster is not at full strength (degraded): databases that take writes: mail1, mail2, expected exactly one. the members name different "
+    assert ("The cluster is not fully redundant (degraded): databases that take writes: mail1, mail2, expected exactly one. the members name different "
             "leaders: mail1 by mail1; mail2 by mail2, mail3.") in output
 
 

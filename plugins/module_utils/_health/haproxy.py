@@ -128,7 +128,7 @@ def problems(found):
     for backend in service_backends(found):
         members = [entry for entry in found if entry['backend'] == backend]
         if not any(entry['usable'] for entry in members):
-            result.append('Service %s has no usable server: %s. New sessions are refused until one is UP; look at the mailservers.' % (
+            result.append('Service %s has no usable server: %s. New sessions are refused until one is UP; look at the mail servers.' % (
                 backend, ', '.join('%(name)s is %(status_text)s' % entry for entry in members)))
     for entry in found:
         name = '%(backend)s/%(name)s' % entry
@@ -144,7 +144,7 @@ def problems(found):
 def crowded(stat):
     """Sentences about services that are full, or nearly, from ``show stat``: HAProxy takes no more sessions then, and says so nowhere."""
     rows = [row for row in csv.DictReader(io.StringIO(stat[2:])) if row['type'] == FRONTEND and int(row['scur']) >= CROWDED * int(row['slim'])]
-    return ['Service %(pxname)s has %(scur)s sessions, and takes %(slim)s: further clients wait. Look who has so many in the log of HAProxy, or raise '
+    return ['Service %(pxname)s has %(scur)s sessions, and takes %(slim)s: additional clients wait. Find the busiest clients in the log of HAProxy, or raise '
             'haproxy_maxconn, which all services share.' % row for row in rows]
 
 
@@ -166,14 +166,14 @@ def held_back(found):
             why = 'set to %s here' % entry['admin'], (
                 'Set them to ready with mail.ha.haproxy_server, or each with "echo set server BACKEND/SERVER state ready | socat - %s".' % SOCKET)
         elif source and source['admin'] != 'ready':
-            why = '%s, for %s is set to %s' % (entry['status_text'], entry['tracks'], source['admin']), (
+            why = '%s, because %s is set to %s' % (entry['status_text'], entry['tracks'], source['admin']), (
                 'The agent of the node takes that back each second; look at "systemctl status ha-mail-agent" there (last: %s).' % source['reason'])
         else:
             why = '%s with a weight of 0' % entry['status_text'], (
                 'Set it with "echo set server BACKEND/SERVER weight 100%% | socat - %s", each.' % SOCKET)
         told.setdefault(entry['name'], {}).setdefault(why, []).append('%(backend)s/%(name)s' % entry)
     return {
-        name: ['%s: found %s, expected ready and UP, for %s is in service. New sessions do not go there. %s' % (', '.join(servers), state, name, remedy)
+        name: ['%s: found %s, expected ready and UP, because %s is in service. New sessions do not go there. %s' % (', '.join(servers), state, name, remedy)
                for (state, remedy), servers in ways.items()]
         for name, ways in told.items()
     }

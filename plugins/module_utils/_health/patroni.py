@@ -127,7 +127,7 @@ def _replica_problems(member, leader, max_lag_bytes):
     name = member['name']
     if member['state'] != 'streaming':
         return ['%s is a replica and its state is %s, expected streaming. Look at "journalctl -u patroni" there; "patronictl reinit" copies '
-                'it anew.' % (name, member['state'])]
+                'it again.' % (name, member['state'])]
     told = []
     if leader is not None and member['timeline'] != leader['timeline']:
         told.append('%s is on timeline %s, expected %s, that of the leader %s.' % (name, member['timeline'], leader['timeline'], leader['name']))
@@ -141,7 +141,7 @@ def _replica_problems(member, leader, max_lag_bytes):
 def _node_problems(this, max_dcs_age, max_lag_seconds):
     told = []
     if this['failsafe']:
-        told.append('%s says that failsafe mode is active: the leader goes on without etcd, and nobody can take over from it. '
+        told.append('%s says that failsafe mode is active: the leader goes on without etcd, and no replica can take over from it. '
                     'Look at the health of etcd; a replica says so for some seconds more.' % this['name'])
     if this['dcs_age'] is None or this['dcs_age'] > max_dcs_age:
         told.append('%s reached etcd %s, expected within the last %g s: what it knows of the others is old.'
@@ -165,7 +165,7 @@ def agreement(reports):
         told.append('databases that take writes: %s, expected exactly one.' % (', '.join(primaries) or 'none'))
     named = {}
     for host, found in sorted(reports.items()):
-        named.setdefault(found['leader'] or 'nobody', []).append(host)
+        named.setdefault(found['leader'] or 'none', []).append(host)
     if len(named) > 1:
         told.append('the members name different leaders: %s.' % '; '.join(
             '%s by %s' % (leader, ', '.join(hosts)) for leader, hosts in sorted(named.items())))

@@ -119,8 +119,8 @@ def verdict(found, max_deferred=None, max_age=None, max_undelivered=None, max_wa
     undelivered, told_of = found['undelivered'], 0
     if max_undelivered is not None and undelivered['oldest'] is not None and undelivered['oldest'] > max_undelivered:
         told_of = undelivered['oldest']
-        told.append('%d deliveries to mailboxes of the service were put off, the oldest for %d s, expected at most %g s (%s). Look at '
-                    '"journalctl -u dovecot" here and at the holders of the seats.'
+        told.append('%d deliveries to mailboxes of the service were deferred, the oldest for %d s, expected at most %g s (%s). Look at '
+                    '"journalctl -u dovecot" here and on the primaries of the seats.'
                     % (undelivered['recipients'], undelivered['oldest'], max_undelivered, undelivered['reason']))
     if max_waiting is not None:
         told += _arriving(queues, max_waiting) + _own(found['own'], max_waiting, told_of)
@@ -135,7 +135,7 @@ def _own(waiting, limit, told_of):
     if waiting['oldest'] is None or waiting['oldest'] <= max(limit, told_of):
         return []
     return ['%d recipients in domains of the service wait for their mail, the oldest for %d s, expected at most %g s (%s). Look at '
-            '"journalctl -u postfix -u dovecot" here and at the holders of the seats.'
+            '"journalctl -u postfix -u dovecot" here and on the primaries of the seats.'
             % (waiting['recipients'], waiting['oldest'], limit, waiting['reason'] or 'no delivery has failed since it was last taken up')]
 
 

@@ -117,7 +117,7 @@ def _judge(entry, text, reports, owners):
     said = who + (' say that they hold it' if len(claims) > 1 else ' says that it holds it')
     seen = ', '.join('%s (%s)' % (owners.get(mac, 'a host that gave no report'), mac) for mac in macs)
     if len(claims) > 1 or len(macs) > 1:
-        return ('%s has %d holders: %s, and %s answer for it to neighbours. Look whether VRRP passes between them; '
+        return ('%s has %d VRRP masters: %s, and %s answer for it to neighbours. Check whether VRRP passes between them; '
                 'if it does, restart keepalived where the address must go.'
                 % (place, max(len(claims), len(macs)), said, seen or 'none'))
     silent = [host for host in entry['holders'] if host not in reports]
@@ -125,16 +125,16 @@ def _judge(entry, text, reports, owners):
         return '%s: %s answers for it, probably %s. Get a report from there before you change anything.' % (
             place, seen, ' or '.join(silent))
     if not claims and macs:
-        return '%s: %s, but %s answers for it. Take the address away there.' % (place, said, seen)
+        return '%s: %s, but %s answers for it. Remove the address there.' % (place, said, seen)
     if not claims:
-        return '%s has no holder: %s%s. Look at keepalived there.' % (
-            place, said, ', and nobody answers for it' if witnesses else '')
+        return '%s has no VRRP master: %s%s. Look at keepalived there.' % (
+            place, said, ', and no host answers for it' if witnesses else '')
     if macs and owners.get(macs[0]) != claims[0]:
         return '%s: %s, but %s answers for it. Look at: ip address, on both.' % (place, said, seen)
     if not witnesses:
         return '%s: %s, but no other host was asked who answers. Run vrrp_info with arp on one, too.' % (place, said)
     if not macs:
-        return '%s: %s, but nobody answers for it to %s. Look whether frames pass between them.' % (
+        return '%s: %s, but no host answers for it to %s. Check whether frames pass between them.' % (
             place, said, ', '.join(witnesses))
     return None
 
@@ -155,13 +155,13 @@ def verdict(reports, expected):
     for host in hosts:
         names = [entry['name'] for entry in expected if host in entry['holders']]
         if host not in reports:
-            sentences.append('%s gave no report: whether it holds %s is not known. Look whether the host is up and can be reached.'
+            sentences.append('%s gave no report: whether it holds %s is not known. Check whether the host is up and can be reached.'
                              % (host, ', '.join(names)))
             continue
         known = [instance['name'] for instance in reports[host]['instances']]
         missing = [name for name in names if name not in known]
         if missing:
-            sentences.append('%s: keepalived there does not know %s, of which it should be one of the holders. Run site.yml for it.'
+            sentences.append('%s: keepalived there does not know %s, which it should be able to hold. Run site.yml for it.'
                              % (host, ', '.join(missing)))
         sentences.extend('%s: %s' % (host, sentence) for sentence in problems(reports[host]['instances']))
     for entry in expected:

@@ -1,66 +1,73 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a verdict over a cluster rests on, in figures: one line for each check, and one screen for people. Pure functions.
-
-Shapes are those of cluster_health.py; ``answers`` are reports with useful answers only. Every line says how many answered, of how many.
-"""
+"""The verdict as text: a line of evidence for each check, and one screen. Pure functions."""
 
 from __future__ import annotations
 
 import textwrap
 
-from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_health
-from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import counted, known
+from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster, Holders, Strength, Verdict
 
 WIDTH = 120
-MOST = 12  # problems on the screen; they are ordered, and what follows is mostly a consequence of the first
-STRENGTHS = {
+MAX_PROBLEMS = 12  # they are ordered, and later ones mostly follow from the first
+# Scripts match the words in capitals.
+HEADLINES: dict[Strength, str] = {
     'full': 'FULL STRENGTH',
-    'degraded': 'DEGRADED: mail goes on, with less in reserve than there should be',
-    'down': 'DOWN: some of the service is not there, or not safe',
+    'degraded': 'DEGRADED: mail is flowing, with reduced redundancy',
+    'down': 'DOWN: part of the service is unavailable or unsafe',
 }
 
 
-def evidence(answers, expected, verdict):
-    """{check: text} for all checks that some node must answer."""
-    told = {}
+def _vrrp_line(holders: Holders) -> str:
+    """Not in checks/vrrp.py, because only the verdict knows the masters."""
+    masters = sorted(host for host in holders.values() if host)
+    return f"{len(masters)} of {len(holders)} addresses have one VRRP master: {counted(masters) or 'none'}"
+
+
+def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
+    """A line for each check that some node must answer, by the name of the check."""
+    lines = {}
     for name, check in known().items():
-        due = [host for host, node in expected['nodes'].items() if name in node['checks']]
-        found = cluster_health.by_check(answers, name)
-        if due:
-            line = check.line(verdict['holders']) if name == 'vrrp' else check.line(found) if found else 'nothing is known'
-            told[name] = '%d of %d answered; %s' % (len(found), len(due), line)
-    return told
+        expected = sum(name in node['checks'] for node in cluster.nodes.values())
+        if not expected:
+            continue
+        results = cluster.results_of(name)
+        if name == 'vrrp':
+            summary = _vrrp_line(verdict['holders'])
+        else:
+            summary = check.line(results) if results else 'nothing is known'
+        lines[name] = f'{len(results)} of {expected} answered; {summary}'
+    return lines
 
 
-def _wrapped(first, text):
-    return textwrap.wrap(text, WIDTH, initial_indent=first, subsequent_indent=' ' * len(first), break_long_words=False, break_on_hyphens=False)
+def _wrap(prefix: str, text: str) -> list[str]:
+    return textwrap.wrap(text, WIDTH, initial_indent=prefix, subsequent_indent=' ' * len(prefix),
+                         break_long_words=False, break_on_hyphens=False)
 
 
-def screen(verdict, told):
-    """The verdict for people (str).
+def screen(cluster: Cluster, verdict: Verdict) -> str:
+    """The headline, the evidence, the problems, and which nodes can be taken out of service."""
+    lines = [HEADLINES[verdict['strength']], '']
+    for check, text in evidence(cluster, verdict).items():
+        lines += _wrap(f'  {check:<14} ', text)
+    lines += ['', f"Could be taken out now: {', '.join(verdict['can_lose']) or 'none'}"]
 
-    :param verdict: as cluster_health.verdict returns it.
-    :param told: as :func:`evidence` returns it.
-    """
-    lines = [STRENGTHS[verdict['strength']], '']
-    for check, text in told.items():
-        lines += _wrapped('  %-14s ' % check, text)
-    lines += ['', 'Could be taken out now: %s' % (', '.join(verdict['can_lose']) or 'none')]
-    # A reason that keeps several nodes is told once.
-    kept = {}
-    for host, sentences in verdict['why_not'].items():
-        for sentence in sentences:
-            kept.setdefault(sentence, []).append(host)
-    if verdict['problems']:
+    problems = verdict['problems']
+    if problems:
         lines += ['', 'Problems:']
-        for number, sentence in enumerate(verdict['problems'][:MOST], 1):
-            lines += _wrapped('%3d. ' % number, sentence)
-        if verdict['problems'][MOST:]:
-            lines.append('     ... and %d more, which the verdict as JSON has.' % len(verdict['problems'][MOST:]))
-    others = {sentence: hosts for sentence, hosts in kept.items() if sentence not in verdict['problems']}
-    if others:
+    for number, message in enumerate(problems[:MAX_PROBLEMS], 1):
+        lines += _wrap(f'{number:3}. ', message)
+    if len(problems) > MAX_PROBLEMS:
+        lines.append(f'     ... and {len(problems) - MAX_PROBLEMS} more; the JSON output lists all.')
+
+    hosts_by_reason: dict[str, list[str]] = {}
+    for host, reasons in verdict['why_not'].items():
+        for reason in reasons:
+            if reason not in problems:
+                hosts_by_reason.setdefault(reason, []).append(host)
+    if hosts_by_reason:
         lines += ['', 'Cannot be taken out now:']
-        for sentence, hosts in others.items():
-            lines += _wrapped('  %s: ' % ', '.join(hosts), sentence)
+    for reason, hosts in hosts_by_reason.items():
+        lines += _wrap(f"  {', '.join(hosts)}: ", reason)
     return '\n'.join(lines)

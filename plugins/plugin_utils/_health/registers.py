@@ -17,11 +17,12 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, cast
 
 from ansible_collections.mail.ha.plugins.module_utils._health import twin_state
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known as known_checks
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
+from ansible_collections.mail.ha.plugins.module_utils._health.model import Node
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import enumerate_names, finding, nearest, show
 from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import OF_THE_CLUSTER
 
@@ -107,12 +108,12 @@ def registered(registers: Registers, kind: str, groups: Iterable[str]) -> Any:
     return found
 
 
-def with_checks(nodes: Mapping[str, Mapping[str, Any]], registers: Registers) -> dict[str, dict[str, Any]]:
+def with_checks(nodes: Mapping[str, Mapping[str, Any]], registers: Registers) -> dict[str, Node]:
     """``nodes`` as topology.cluster_nodes returns them, each with the names of its checks (``checks``) in the order of the page."""
     due = {group: {check for entries in registers.values() for entry in entries if group in entry['groups'] for check in entry.get('checks', {})}
            for group in GROUPS}
-    return {host: {**node, 'checks': [
-        check for check in known_checks() if check == 'node' or any(check in due[group] for group in (EVERY_NODE, *node['groups']))]}
+    return {host: cast(Node, {**node, 'checks': [
+        check for check in known_checks() if check == 'node' or any(check in due[group] for group in (EVERY_NODE, *node['groups']))]})
         for host, node in nodes.items()}
 
 

@@ -1,8 +1,8 @@
 argument_specs:
   main:
-    short_description: Stop a play unless the cluster is well enough
+    short_description: Stop a play unless the cluster is healthy enough
     description:
-      - Asks all nodes at the same time, judges the cluster as a whole (mail.ha.cluster_health_info), prints the evidence, and fails
+      - Checks all nodes at the same time, evaluates the cluster as a whole (mail.ha.cluster_health_info), prints the evidence, and fails
         unless the cluster is as expected.
       - The verdict is left in cluster_gate_verdict.
     author: [ha-mail]
@@ -17,18 +17,18 @@ argument_specs:
         default: ''
         description: >-
           The host that is to be taken out of service, or is broken. When given, the gate opens if all other nodes answer and would carry on
-          without it; the cluster need not be at full strength.
+          without it; the cluster need not be fully redundant.
       cluster_gate_unused:
         type: str
         default: ''
         description: >-
-          A host that nobody may use any more: it holds no address, leads nothing, and no loadbalancer sends it sessions or has some with it. The cluster
-          need not be at full strength, but all nodes have to answer.
+          A host that must carry no load: it holds no address, leads nothing, and no load balancer sends it sessions or has some with it. The cluster
+          need not be fully redundant, but all nodes have to answer.
       cluster_gate_well:
         type: str
         default: ''
         description: >-
-          A host that has to be well, whatever the others are: its checks find nothing wrong, and if it is in service it has its share of addresses and
+          A host that must be healthy, regardless of the others: its checks find nothing wrong, and if it is in service it has its share of addresses and
           sessions.
       cluster_gate_show:
         type: bool
@@ -37,7 +37,7 @@ argument_specs:
       cluster_gate_patience:
         type: int
         default: 0
-        description: Seconds in which the check is repeated until it succeeds. By default it is made once.
+        description: Timeout in seconds for retrying the check. By default it is made once.
       cluster_gate_timeout:
         type: int
         default: 60
@@ -162,7 +162,7 @@ argument_specs:
       cluster_gate_may_lose:
         type: str
         default: ''
-        description: The host that is to be taken out of service. Without it, full strength is asked for.
+        description: The host that is to be taken out of service. Without it, the cluster must be fully redundant.
       cluster_gate_playbook:
         type: path
         default: "{{ playbook_dir }}/check-health.yml"

@@ -1,5 +1,5 @@
 # For a play over the firewalls, which need their own kind of connection.
-- name: Ask this member of the firewall pair
+- name: Check this member of the firewall pair
   block:
     - name: Read its state and policy
       mail.ha.firewall_info:
@@ -11,6 +11,6 @@
       ignore_unreachable: true
   rescue:
     # Does not fail, as in gather.yml: the verdict refuses if a firewall gave no answer, and says so.
-    - name: Save the reason why it gave no answer
+    - name: Save the error in place of a result
       ansible.builtin.set_fact:
         __cluster_gate_firewall: {failed: true, msg: "{{ ansible_failed_result.msg | default('no message') }}"}

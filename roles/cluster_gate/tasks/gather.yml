@@ -4,13 +4,13 @@
   ansible.builtin.set_fact:
     __cluster_gate_round: "{{ now(utc=true).isoformat() }}"
     # The same for all hosts and expensive to evaluate, so it is done once.
-    __cluster_gate_expected: "{{ cluster_gate_nodes }}"
+    __cluster_gate_nodes: "{{ cluster_gate_nodes }}"
   run_once: true
 
 - name: Check this node
-  when: inventory_hostname in __cluster_gate_expected
+  when: inventory_hostname in __cluster_gate_nodes
   block:
-    - name: Run all its health checks
+    - name: Run the node's health checks
       mail.ha.node_report_info:
         round: "{{ __cluster_gate_round }}"
         checks: "{{ __cluster_gate_check_names }}"

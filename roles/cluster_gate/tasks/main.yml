@@ -16,19 +16,19 @@
     __cluster_gate_until: "{{ now(utc=true).timestamp() + cluster_gate_patience }}"
   run_once: true
 
-- name: Check the cluster until it is well or the time is over
+- name: Check the cluster until it is healthy or the timeout expires
   ansible.builtin.include_tasks: attempt.yml
 
 - name: Show the verdict
   mail.ha.show:
     text: "{{ cluster_gate_verdict.text }}"
   run_once: true
-  when: cluster_gate_show or not __cluster_gate_open
+  when: cluster_gate_show or not __cluster_gate_decision.open
 
-- name: Stop unless the cluster is well
+- name: Stop unless the cluster is healthy enough
   ansible.builtin.assert:
-    that: __cluster_gate_open
-    fail_msg: "{{ __cluster_gate_refusal }}"
+    that: __cluster_gate_decision.open
+    fail_msg: "{{ __cluster_gate_decision.refusal }}"
     quiet: true
   run_once: true
   when: cluster_gate_expect == 'full' or [cluster_gate_may_lose, cluster_gate_unused, cluster_gate_well] | select | length > 0

@@ -1,17 +1,19 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a node can be asked, a module each: alone by the module of that name, all together by node_report_info.
+"""The health checks, one file each. ../model.py has the types, and the path from a result to the verdict.
 
-A check is one file here, and the name of that file is its own. It has
+If the exit code or output of a command is enough, write no check: add it to ``commands`` in ``__ROLE_registers``
+(playbooks/group_vars/all/wiring/ROLE.yml). Otherwise:
 
-- ``ARGUMENTS``, the argument_spec of its parameters, and perhaps ``RULES``, further keywords of AnsibleModule;
-- ``answer(parameters)``, which returns what is found (dict) or raises CheckError. Answers come from threads side by side, so a check starts
-  programs with asking.run and changes nothing of the process that it runs in;
-- ``ANSWER``, the key that is found only where it could ask, so that nothing else counts as an answer;
-- ``line(found)``, its line on the page, from {host: what was found there} of those that answered;
-- ``PLACE``, a number: checks are asked and shown in the order of theirs.
-
-A role registers it for its nodes (registers.py). Ansible sends a node only what a module imports by name, so node_report_info names it too.
+1. Add NAME.py here (haproxy.py is a short example), with
+   - ``ARGUMENTS``, the argument_spec of its options, and optionally ``RULES``, other keywords of AnsibleModule;
+   - ``answer(options: CheckOptions) -> CheckResult``, which may raise CheckError. Any message in the result's
+     ``problems`` makes the cluster degraded. Checks run in threads: start programs with asking.run;
+   - ``ANSWER``, a key that the result has only if the check could run;
+   - ``line(results: dict[str, CheckResult]) -> str``, its line of evidence, from the results by host;
+   - ``PLACE``, a number that orders the checks.
+2. Import it in modules/node_report_info.py, because Ansible sends a node only what is imported by name.
+3. Add ``checks: {NAME: {OPTIONS}}`` to ``__ROLE_registers``.
 """
 
 from __future__ import annotations

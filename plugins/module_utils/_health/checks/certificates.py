@@ -92,7 +92,7 @@ def examine(endpoint, authority, min_days, timeout, now):
     except (OSError, served_certificate.ServedCertificateError) as error:
         entry["error"] = str(error)
         return entry, [f"{endpoint['name']} ({endpoint['address']} port {endpoint['port']}): no certificate could be read: "
-                       f"{error}. Look whether the daemon runs and the firewall lets this host in."]
+                       f"{error}. Check that the daemon runs and the firewall lets this host in."]
     certificate = x509.load_der_x509_certificate(der)
     entry["fingerprint"] = served_certificate.fingerprint(der)
     entry["names"] = names_of(certificate)
@@ -147,6 +147,6 @@ def line(found):
     for host, result in found.items():
         for sentence in result.get('expiring', []):
             hosts.setdefault(sentence, []).append(host)
-    summary = '%d of %d read, the first ends in %s days' % (len(days), len(served), min(days, default='?'))
+    summary = '%d of %d read, the first expires in %s days' % (len(days), len(served), min(days, default='?'))
     warnings = ' '.join('WARNING for %s: %s' % (', '.join(names), sentence) for sentence, names in hosts.items())
     return f'{summary}. {warnings}' if warnings else summary

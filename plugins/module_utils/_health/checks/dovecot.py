@@ -36,4 +36,4 @@ def answer(parameters):
 def line(found):
     """Its line on the page."""
     counts = {kind: sum(sum(result['sessions'][kind].values()) for result in found.values()) for kind in ('served', 'proxied')}
-    return '%(served)d sessions served, %(proxied)d passed on' % counts
+    return '%(served)d sessions served, %(proxied)d proxied' % counts

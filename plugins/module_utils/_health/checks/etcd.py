@@ -65,5 +65,5 @@ def answer(parameters):
 def line(found):
     """Its line on the page."""
     worst = min(found.values(), key=lambda result: result['healthy'])
-    return 'leader %s; %d of %d members at work, %d may fail' % (
+    return 'leader %s; %d of %d members healthy, %d may fail' % (
         worst['leader'] or 'none', worst['healthy'], len(worst['members']), worst['may_fail'])

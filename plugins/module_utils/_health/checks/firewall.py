@@ -16,4 +16,4 @@ def line(found: dict[str, Any]) -> str:
     most = max(fact['sessions'] or 0 for fact in facts.values())
     text = f"{roles}; {sum(fact['in_sync'] for fact in facts.values())} of {len(facts)} in sync, at most {most} sessions"
     providers = [provider['alive'] for fact in facts.values() for provider in fact['providers']]
-    return text + (f'; {sum(providers)} of {len(providers)} looks at providers find them alive' if providers else '')
+    return text + (f'; {sum(providers)} of {len(providers)} provider probes succeed' if providers else '')

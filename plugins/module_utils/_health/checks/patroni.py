@@ -63,6 +63,6 @@ def line(found):
     members = {member['name']: member for result in found.values() for member in result['members']}
     lags = [member['lag'] for member in members.values() if member['lag'] is not None]
     delays = [result['this']['replay_delay'] for result in found.values() if result['this']['replay_delay'] is not None]
-    return 'leader %s; %d of %d members at work, synchronous %s, at most %d bytes and %.0f s behind' % (
+    return 'leader %s; %d of %d members running, synchronous %s, at most %d bytes and %.0f s behind' % (
         ' or '.join(leaders), sum(member['state'] in ('running', 'streaming') for member in members.values()), len(members),
         ', '.join(sorted(name for name, member in members.items() if member['synchronous'])) or 'none', max(lags, default=0), max(delays, default=0))

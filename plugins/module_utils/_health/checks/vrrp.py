@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.mail.ha.plugins.module_utils._health import neighbours, vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.asking import NoAnswer, ask_json, run as run_command
-from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError, counted
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError
 
 PLACE, ANSWER = 30, 'instances'
 ARGUMENTS = {
@@ -58,9 +58,3 @@ def answer(parameters):
         raise CheckError(str(error)) from error
     except OSError as error:
         raise CheckError('The neighbours could not be asked: %s. Become root, and look whether the interface is up.' % error) from error
-
-
-def line(holders):
-    """Its line on the page, from {address: host or None}: who holds what shows only when all nodes are put side by side."""
-    known = [host for host in holders.values() if host]
-    return '%d of %d addresses have one holder: %s' % (len(known), len(holders), counted(sorted(known)) or 'none')

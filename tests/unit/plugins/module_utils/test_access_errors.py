@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_health
+from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_health, cluster_input
 
 SSH = 'Failed to connect to the host via ssh: '
 EXPECTED = {'nodes': {'lb1': {'groups': ['loadbalancers'], 'address': '192.0.2.1', 'checks': ['node']}},
             'addresses': [{'name': 'vip1', 'address': '192.0.2.100', 'holders': ['lb1']}]}
+
+
+def verdict_after(error):
+    return cluster_health.verdict(cluster_input.read_cluster({'lb1': {'msg': error}}, '1', **EXPECTED))
 
 
 @pytest.mark.parametrize('error, advice', [
@@ -22,13 +26,13 @@ EXPECTED = {'nodes': {'lb1': {'groups': ['loadbalancers'], 'address': '192.0.2.1
     (SSH + 'root@lb1: Permission denied (publickey).', 'ssh refused the login'),
 ])
 def test_wrong_credentials_are_the_first_problem(error, advice):
-    verdict = cluster_health.verdict({}, EXPECTED, {'lb1': error})
+    verdict = verdict_after(error)
     assert verdict['problems'][0].startswith('lb1 gave no report: ') and advice in verdict['problems'][0]
     assert 'could not be reached' not in ' '.join(verdict['problems'])
     assert not verdict['healthy'] and verdict['can_lose'] == []
 
 
 def test_any_other_error_is_quoted_after_the_outage():
-    problems = cluster_health.verdict({}, EXPECTED, {'lb1': SSH + 'No route to host\r\n'})['problems']
-    assert problems[0].startswith('vip1: no holder')
+    problems = verdict_after(SSH + 'No route to host\r\n')['problems']
+    assert problems[0].startswith('vip1: no known VRRP master')
     assert any('could not be reached' in problem and 'No route to host)' in problem for problem in problems)

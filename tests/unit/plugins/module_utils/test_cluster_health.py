@@ -15,7 +15,7 @@ import re
 
 import pytest
 
-from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evidence, cluster_health, cluster_metrics
+from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evidence, cluster_health, cluster_input, cluster_metrics
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
 
 CASES = ['healthy', 'ops1_hangs', 'mail3_drained', 'vip1_twice', 'no_leader', 'store_lost']
@@ -42,8 +42,13 @@ def fixture_reports():
     return said('healthy')
 
 
+def cluster_of(reports, site=None):
+    current = {host: {'round': '1', 'checks': checks} for host, checks in reports.items()}
+    return cluster_input.read_cluster(current, '1', **(site or SITE))
+
+
 def judge(reports, site=None):
-    return cluster_health.verdict(reports, site or SITE)
+    return cluster_health.verdict(cluster_of(reports, site))
 
 
 def has(sentences, start):
@@ -86,7 +91,7 @@ def test_derived_servers_that_a_loadbalancer_was_told_to_leave_out(reports, stat
     assert told['strength'] == 'degraded'
     problem, = told['problems']
     assert problem.startswith('lb1: smtp/mail3, submissions/mail3, submission/mail3, imaps/mail3, pop3s/mail3, sieve/mail3: found set to %s here, '
-                              'expected ready and UP, for mail3 is in service.' % state)
+                              'expected ready and UP, because mail3 is in service.' % state)
 
 
 def test_what_a_node_in_maintenance_had_said_is_told_once():
@@ -100,7 +105,7 @@ def test_what_a_node_in_maintenance_had_said_is_told_once():
     reports['mail3']['maintenance']['old']['state'] = 'ready'
     problems = judge(reports)['problems']
     assert has(problems, 'lb1: smtp/mail3: found set to maint here')
-    assert has(problems, 'lb2: smtp/mail3, submissions/mail3, submission/mail3: found DRAIN (agent), for health_postfix/mail3 is set to drain')
+    assert has(problems, 'lb2: smtp/mail3, submissions/mail3, submission/mail3: found DRAIN (agent), because health_postfix/mail3 is set to drain')
 
 
 def test_who_uses_a_node(reports):
@@ -134,8 +139,8 @@ def test_what_is_wrong_with_a_node(reports):
 def test_an_address_held_twice_keeps_every_node():
     told = judge(said('vip1_twice'))
     assert told['strength'] == 'down' and told['can_lose'] == []
-    assert has(told['problems'], 'vip1: 2 holders, expected one: ')
-    assert all(has(told['why_not'][host], 'vip1: not exactly one holder.') for host in NODES)
+    assert has(told['problems'], 'vip1: 2 VRRP masters, expected one: ')
+    assert all(has(told['why_not'][host], 'vip1: not exactly one VRRP master.') for host in NODES)
 
 
 def test_a_mailserver_without_its_store():
@@ -186,7 +191,7 @@ def test_derived_a_node_without_a_report_is_what_can_be_lost(reports, host):
 def test_derived_no_report_at_all():
     told = judge({})
     assert (told['healthy'], told['strength'], told['answered'], told['can_lose']) == (False, 'down', [], [])
-    assert cluster_evidence.screen(told, cluster_evidence.evidence({}, SITE, told)).startswith('DOWN')
+    assert cluster_evidence.screen(cluster_of({}), told).startswith('DOWN')
 
 
 def test_derived_an_answer_of_a_host_that_is_no_node_counts_for_nothing(reports):
@@ -230,7 +235,7 @@ def test_derived_a_member_of_etcd_is_down(reports):
         reports[host]['etcd']['members'][1]['healthy'] = False
     told = judge(reports)
     assert told['can_lose'] == ['lb1', 'lb2', 'mail2', 'ops1']
-    assert told['why_not']['mail1'] == ['1 members of etcd would be left at work, expected 2 or more.']
+    assert told['why_not']['mail1'] == ['1 healthy members of etcd would be left, expected 2 or more.']
 
 
 def test_derived_nobody_to_inherit_the_database(reports):
@@ -239,14 +244,14 @@ def test_derived_nobody_to_inherit_the_database(reports):
         for member in reports[host]['patroni']['members']:
             member['synchronous'] = False
     told = judge(reports)
-    assert told['why_not'] == {leader: ['no other database is leader or has all that was committed.']}
+    assert told['why_not'] == {leader: ['no other database is the leader or a synchronous replica.']}
 
 
 def test_derived_a_paused_database_keeps_its_leader(reports):
     leader = leader_of(reports)
     for host in NODES[2:5]:
         reports[host]['patroni']['paused'] = True
-    assert judge(reports)['why_not'] == {leader: ['it is the leader, and Patroni is paused: nobody would take over.']}
+    assert judge(reports)['why_not'] == {leader: ['it is the leader, and Patroni is paused: no replica would take over.']}
 
 
 def test_derived_the_last_server_of_a_service(reports):
@@ -263,14 +268,14 @@ def test_derived_a_service_without_a_server(reports):
             if server['backend'] == 'smtp':
                 server['usable'] = False
     told = judge(reports)
-    assert told['strength'] == 'down' and told['problems'][0] == 'service smtp: no loadbalancer has a server for it.'
+    assert told['strength'] == 'down' and told['problems'][0] == 'service smtp: no load balancer has a server for it.'
 
 
 def test_derived_a_holder_in_fault_cannot_take_over(reports):
     for entry in reports['lb2']['vrrp']['instances']:
         if entry['name'] == 'vip1':
             entry.update(state='FAULT', good=False)
-    assert judge(reports)['why_not'] == {'lb1': ['nobody else can hold vip1 now.']}
+    assert judge(reports)['why_not'] == {'lb1': ['no other node can hold vip1 now.']}
 
 
 def test_derived_the_same_words_of_several_nodes_are_told_once(reports):
@@ -283,26 +288,26 @@ def test_derived_the_same_words_of_several_nodes_are_told_once(reports):
 def test_one_screen(case):
     reports = said(case)
     told = judge(reports)
-    lines = cluster_evidence.screen(told, cluster_evidence.evidence(cluster_health.useful(reports), SITE, told)).splitlines()
+    lines = cluster_evidence.screen(cluster_of(reports), told).splitlines()
     assert len(lines) <= 60 and max(map(len, lines)) <= cluster_evidence.WIDTH
 
 
 def test_the_screen_of_a_healthy_cluster_counts_what_answered(reports):
     told = judge(reports)
-    evidence = cluster_evidence.evidence(reports, SITE, told)
+    evidence = cluster_evidence.evidence(cluster_of(reports), told)
     assert list(evidence) == [check for check in known() if check != 'firewall'], 'this site has no firewalls of its own'
-    assert evidence['vrrp'].startswith('5 of 5 answered; 14 of 14 addresses have one holder: lb1 1, lb2 1, mail1 4, mail2 4, mail3 4')
-    assert evidence['etcd'].endswith('3 of 3 members at work, 1 may fail')
+    assert evidence['vrrp'].startswith('5 of 5 answered; 14 of 14 addresses have one VRRP master: lb1 1, lb2 1, mail1 4, mail2 4, mail3 4')
+    assert evidence['etcd'].endswith('3 of 3 members healthy, 1 may fail')
 
 
 def test_derived_the_screen_tells_foreign_mail_that_waits_from_our_own(reports):
     queue = reports['mail1']['postfix_queue']
     queue.update(queued=5003, own={'recipients': 3, 'oldest': 95, 'reason': ''})
     queue['queues']['deferred'].update(messages=5003, oldest=86000)
-    evidence = cluster_evidence.evidence(reports, SITE, judge(reports))
+    evidence = cluster_evidence.evidence(cluster_of(reports), judge(reports))
     assert evidence['postfix_queue'].endswith('5003 messages, the oldest for 86000 s; 3 recipients of the service wait, the longest for 95 s')
     queue['own'] = {'recipients': 0, 'oldest': None, 'reason': ''}
-    assert cluster_evidence.evidence(reports, SITE, judge(reports))['postfix_queue'].endswith('5003 messages, the oldest for 86000 s')
+    assert cluster_evidence.evidence(cluster_of(reports), judge(reports))['postfix_queue'].endswith('5003 messages, the oldest for 86000 s')
 
 
 def member(role, peer, **changes):
@@ -323,27 +328,27 @@ def guarded(reports, first, second):
     """The verdict on a cluster behind a firewall pair, and all that it was made of."""
     site = dict(SITE, nodes=dict(SITE['nodes'], fw1=FIREWALL, fw2=FIREWALL))
     reports = dict(reports, **{host: found for host, found in (('fw1', first), ('fw2', second)) if found})
-    return cluster_health.verdict(reports, site), cluster_health.useful(reports), site
+    return judge(reports, site), cluster_of(reports, site)
 
 
 def test_a_firewall_pair_belongs_to_full_strength(reports):
-    told, answers, site = guarded(reports, member('active', 'standby'), member('standby', 'active'))
+    told, cluster = guarded(reports, member('active', 'standby'), member('standby', 'active'))
     assert told['problems'] == [] and told['strength'] == 'full' and told['active_firewall'] == 'fw1'
     assert {'fw1', 'fw2'} <= set(told['can_lose'])
-    evidence = cluster_evidence.evidence(answers, site, told)
+    evidence = cluster_evidence.evidence(cluster, told)
     assert evidence['firewall'] == '2 of 2 answered; fw1 active, fw2 standby; 2 of 2 in sync, at most 12 sessions'
-    text = cluster_metrics.metrics(answers, site, told, 1795556351)
+    text = cluster_metrics.metrics(cluster, told, 1795556351)
     assert 'ha_mail_firewall_active{node="fw1"} 1' in text and 'ha_mail_firewall_uplink_up{node="fw2",uplink="wan0"} 1' in text
 
 
 def test_a_site_with_a_dead_provider_is_not_at_full_strength_and_its_pair_is_whole(reports):
     providers = [{'name': 'wan_a', 'version': 4, 'alive': False}, {'name': 'wan_b', 'version': 4, 'alive': True}]
-    told, answers, site = guarded(reports, member('active', 'standby', providers=providers), member('standby', 'active', providers=providers))
+    told, cluster = guarded(reports, member('active', 'standby', providers=providers), member('standby', 'active', providers=providers))
     assert told['strength'] == 'degraded' and [sentence for sentence in told['problems'] if 'wan_a' in sentence] == [
         'the uplink wan_a: nothing behind it answers fw1 and fw2 over IPv4, expected its provider to carry traffic; ask the provider, or correct the probes.']
     assert {'fw1', 'fw2'} <= set(told['can_lose'])
-    assert cluster_evidence.evidence(answers, site, told)['firewall'].endswith('; 2 of 4 looks at providers find them alive')
-    text = cluster_metrics.metrics(answers, site, told, 1795556351)
+    assert cluster_evidence.evidence(cluster, told)['firewall'].endswith('; 2 of 4 provider probes succeed')
+    text = cluster_metrics.metrics(cluster, told, 1795556351)
     assert 'ha_mail_firewall_provider_alive{node="fw1",provider="wan_a",version="4"} 0' in text
     assert 'ha_mail_firewall_provider_alive{node="fw2",provider="wan_b",version="4"} 1' in text
 
@@ -361,7 +366,7 @@ def test_a_site_with_a_dead_provider_is_not_at_full_strength_and_its_pair_is_who
      'degraded', 'fw1', set(), 'fw1: found the version 12'),
 ])
 def test_what_is_wrong_with_a_firewall_pair(reports, first, second, strength, active, kept, words):
-    told, _answers, _site = guarded(reports, first, second)
+    told, _cluster = guarded(reports, first, second)
     assert (told['healthy'], told['strength'], told['active_firewall']) == (False, strength, active)
     assert has(told['problems'], words), told['problems']
     assert kept.isdisjoint(told['can_lose']) and {'fw1', 'fw2'} - kept <= set(told['can_lose']), told['why_not']
@@ -374,7 +379,7 @@ SAMPLE = re.compile(r'(ha_mail_[a-z_]+)(\{[a-z_]+="[^"]*"(,[a-z_]+="[^"]*")*\})?
 @pytest.mark.parametrize('case', CASES)
 def test_metrics_are_well_formed(case):
     reports = said(case)
-    text = cluster_metrics.metrics(cluster_health.useful(reports), SITE, judge(reports), 1795556351)
+    text = cluster_metrics.metrics(cluster_of(reports), judge(reports), 1795556351)
     samples, typed = [], set()
     assert text.endswith('\n') and text.isascii()
     for line in text.splitlines():
@@ -390,7 +395,7 @@ def test_metrics_are_well_formed(case):
 def test_metrics_say_what_is_known_and_nothing_else():
     reports = said('ops1_hangs')
     del reports['mail2']['mail_store']
-    text = cluster_metrics.metrics(cluster_health.useful(reports), SITE, judge(reports), 1795556351)
+    text = cluster_metrics.metrics(cluster_of(reports), judge(reports), 1795556351)
     assert 'ha_mail_check_time_seconds 1795556351\n' in text
     assert 'ha_mail_healthy 0\n' in text and 'ha_mail_strength{strength="degraded"} 1\n' in text
     assert 'ha_mail_node_answered{node="ops1"} 0\n' in text
@@ -401,11 +406,11 @@ def test_derived_a_replica_that_is_behind_is_in_the_evidence_and_the_metrics(rep
     late = next(host for host in NODES[2:5] if host != leader_of(reports))
     reports[late]['patroni']['this']['replay_delay'] = 3600.4
     told = judge(reports)
-    assert cluster_evidence.evidence(reports, SITE, told)['patroni'].endswith('at most 0 bytes and 3600 s behind')
-    text = cluster_metrics.metrics(reports, SITE, told, 1795556351)
+    assert cluster_evidence.evidence(cluster_of(reports), told)['patroni'].endswith('at most 0 bytes and 3600 s behind')
+    text = cluster_metrics.metrics(cluster_of(reports), told, 1795556351)
     assert 'ha_mail_database_replay_seconds{node="%s"} 3600.4\n' % late in text
     assert 'ha_mail_database_replay_seconds{node="%s"}' % leader_of(reports) not in text, 'nothing is to be replayed there'
 
 
 def test_metrics_escape_labels():
-    assert cluster_metrics.family('x', 'X.', [({'a': 'b"c\\d\ne'}, True)])[-1] == 'ha_mail_x{a="b\\"c\\\\d\\ne"} 1'
+    assert cluster_metrics.Gauge('x', 'X.', [({'a': 'b"c\\d\ne'}, True)]).lines()[-1] == 'ha_mail_x{a="b\\"c\\\\d\\ne"} 1'

@@ -78,7 +78,7 @@ def test_a_service_that_is_nearly_full_is_told():
     columns = row.split(',')
     columns[4], columns[6] = '4800', '5333'
     told, = haproxy.crowded(stat.replace(row, ','.join(columns)))
-    assert told.startswith('Service imaps has 4800 sessions, and takes 5333: further clients wait. ')
+    assert told.startswith('Service imaps has 4800 sessions, and takes 5333: additional clients wait. ')
 
 
 def test_nobody_is_held_back_where_all_is_well_or_a_check_says_why():
@@ -88,7 +88,7 @@ def test_nobody_is_held_back_where_all_is_well_or_a_check_says_why():
 
 def test_held_back_by_the_runtime_api():
     assert haproxy.held_back(servers('mail1_drained_here')) == {'mail1': [
-        'imaps/mail1, pop3s/mail1: found set to drain here, expected ready and UP, for mail1 is in service. New sessions do not go there. Set them to '
+        'imaps/mail1, pop3s/mail1: found set to drain here, expected ready and UP, because mail1 is in service. New sessions do not go there. Set them to '
         'ready with mail.ha.haproxy_server, or each with "echo set server BACKEND/SERVER state ready | socat - /run/haproxy/admin.sock".']}
 
 
@@ -99,7 +99,7 @@ def test_held_back_by_the_agent(case, status, admin):
     (name, sentences), = haproxy.held_back(servers(case)).items()
     assert name == 'mail3'
     assert [sentence.partition(', expected')[0] for sentence in sentences] == [
-        '%s: found %s, for health_%s/mail3 is set to %s' % (
+        '%s: found %s, because health_%s/mail3 is set to %s' % (
             ', '.join(service + '/mail3' for service in services), status.replace('%s', check), check, admin)
         for check, services in (('postfix', SERVICES[:3]), ('dovecot', SERVICES[3:]))]
     assert all('look at "systemctl status ha-mail-agent" there (last: ' in sentence for sentence in sentences)
@@ -116,7 +116,7 @@ def test_derived_held_back_by_its_weight():
     said = answers('healthy')
     stat = said['show stat'].replace(',UP,1,', ',UP,0,', 1)
     (name, (sentence,)), = haproxy.held_back(haproxy.servers(stat, said['show servers state'])).items()
-    assert name == 'mail1' and sentence.startswith('smtp/mail1: found UP with a weight of 0, expected ready and UP, for mail1 is in service.')
+    assert name == 'mail1' and sentence.startswith('smtp/mail1: found UP with a weight of 0, expected ready and UP, because mail1 is in service.')
     assert 'socat - /run/haproxy/admin.sock", each.' in sentence and 'weight 100% |' in sentence
 
 
@@ -127,7 +127,7 @@ def test_derived_the_last_usable_server_is_gone():
                      for line in said['show stat'].splitlines())
     problems = haproxy.problems(haproxy.servers(stat, said['show servers state']))
     assert problems[0] == ('Service smtp has no usable server: mail1 is DRAIN (agent), mail2 is DRAIN (agent), mail3 is DOWN. New sessions are '
-                           'refused until one is UP; look at the mailservers.')
+                           'refused until one is UP; look at the mail servers.')
     assert len(problems) == 2
 
 

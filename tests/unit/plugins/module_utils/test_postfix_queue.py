@@ -76,7 +76,7 @@ def test_deliveries_to_mailboxes_that_were_put_off():
     assert report['undelivered'] == {'recipients': 2, 'oldest': 70, 'reason': refused + ' again'}
     assert postfix_queue.verdict(report, max_undelivered=70) == []
     problem, = postfix_queue.verdict(report, max_undelivered=60)
-    assert problem.startswith('2 deliveries to mailboxes of the service were put off, the oldest for 70 s, expected at most 60 s (host mail1')
+    assert problem.startswith('2 deliveries to mailboxes of the service were deferred, the oldest for 70 s, expected at most 60 s (host mail1')
     assert postfix_queue.summarize(lines, NOW)['undelivered']['oldest'] is None
 
 
@@ -110,7 +110,7 @@ def test_mail_for_mailboxes_of_the_service_may_not(queue, reason, shown):
     assert postfix_queue.verdict(report, max_undelivered=60, max_waiting=121) == []
     problem, = postfix_queue.verdict(report, max_undelivered=60, max_waiting=120)
     assert problem == ('2 recipients in domains of the service wait for their mail, the oldest for 121 s, expected at most 120 s (%s). Look at '
-                       '"journalctl -u postfix -u dovecot" here and at the holders of the seats.' % shown)
+                       '"journalctl -u postfix -u dovecot" here and on the primaries of the seats.' % shown)
 
 
 @pytest.mark.parametrize('queue, address', [('incoming', 'a@example.com'), ('maildrop', '')])
@@ -125,12 +125,12 @@ def test_whoever_it_is_for_it_is_taken_up_at_once(queue, address):
 def test_what_was_put_off_is_told_once():
     report = waiting(('deferred', 200, 'ben@alpha.test', REFUSED), ('incoming', 10, 'ben@alpha.test', ''))
     problem, = postfix_queue.verdict(report, max_undelivered=60, max_waiting=120)
-    assert problem.startswith('1 deliveries to mailboxes of the service were put off, the oldest for 200 s')
+    assert problem.startswith('1 deliveries to mailboxes of the service were deferred, the oldest for 200 s')
     problem, = postfix_queue.verdict(report, max_waiting=120)
     assert problem.startswith('2 recipients in domains of the service wait')
     report = waiting(('deferred', 200, 'ben@alpha.test', REFUSED), ('deferred', 900, 'ben@alpha.test', 'mail transport unavailable'))
     assert [sentence.partition(' s, ')[0] for sentence in postfix_queue.verdict(report, max_undelivered=60, max_waiting=120)] == [
-        '1 deliveries to mailboxes of the service were put off, the oldest for 200',
+        '1 deliveries to mailboxes of the service were deferred, the oldest for 200',
         '2 recipients in domains of the service wait for their mail, the oldest for 900'], 'what is older has another reason'
 
 

@@ -75,8 +75,8 @@ def test_two_holders():
     assert told['holders']['seat01'] is None and told['holders']['seat02'] == 'mail2' and told['preferred'] is False
     assert told['problems'] == [
         'mail2: seat01 (10.77.1.201): the address is on an interface, though the state is BACKUP. Look at: ip address; journalctl -u keepalived.',
-        'seat01 (10.77.1.201) has 2 holders: mail1, mail2 say that they hold it, and '
-        'mail2 (%s), mail1 (%s) answer for it to neighbours. Look whether VRRP passes between them; if it does, restart keepalived where the address must go.'
+        'seat01 (10.77.1.201) has 2 VRRP masters: mail1, mail2 say that they hold it, and '
+        'mail2 (%s), mail1 (%s) answer for it to neighbours. Check whether VRRP passes between them; if it does, restart keepalived where the address must go.'
         % (MAIL2, MAIL1)]
 
 
@@ -94,7 +94,7 @@ def test_no_holder():
     assert len(told['problems']) == 3 + 12
     assert told['problems'][0].startswith('mail1: seat01 (10.77.1.201), seat02 (10.77.1.202), ')
     assert told['problems'][0].endswith('keepalived is in state FAULT, expected MASTER or BACKUP. journalctl -u keepalived names the check that fails.')
-    assert told['problems'][3] == ('seat01 (10.77.1.201) has no holder: none of mail1, mail2, mail3 says that it holds it, and nobody '
+    assert told['problems'][3] == ('seat01 (10.77.1.201) has no VRRP master: none of mail1, mail2, mail3 says that it holds it, and no host '
                                    'answers for it. Look at keepalived there.')
 
 
@@ -115,7 +115,7 @@ def test_derived_a_frozen_holder_of_whom_nobody_heard(reports):
     instance(reports['mail2'], 'seat01').update(state='MASTER', address_present=True)
     for entry in answers(reports, 'seat01'):
         entry['macs'] = [MAIL2]
-    assert vrrp.verdict(reports, EXPECTED)['problems'][0].startswith('seat01 (10.77.1.201) has 2 holders: mail1, mail2 say that')
+    assert vrrp.verdict(reports, EXPECTED)['problems'][0].startswith('seat01 (10.77.1.201) has 2 VRRP masters: mail1, mail2 say that')
 
 
 def test_derived_the_node_and_its_neighbours_disagree(reports):
@@ -131,16 +131,16 @@ def test_derived_a_stranger_answers_besides_the_holder(reports):
     told = vrrp.verdict(reports, EXPECTED)
     assert told['holders']['seat01'] is None
     assert told['problems'] == [
-        'seat01 (10.77.1.201) has 2 holders: mail1 says that it holds it, and a host that gave no report (02:00:00:00:00:99), mail1 (%s) answer '
-        'for it to neighbours. Look whether VRRP passes between them; if it does, restart keepalived where the address must go.' % MAIL1]
+        'seat01 (10.77.1.201) has 2 VRRP masters: mail1 says that it holds it, and a host that gave no report (02:00:00:00:00:99), mail1 (%s) answer '
+        'for it to neighbours. Check whether VRRP passes between them; if it does, restart keepalived where the address must go.' % MAIL1]
 
 
 def test_derived_a_holder_that_nobody_hears(reports):
     for entry in answers(reports, 'seat01'):
         entry['macs'] = []
     assert vrrp.verdict(reports, EXPECTED)['problems'] == [
-        'seat01 (10.77.1.201): mail1 says that it holds it, but nobody answers for it to lb1, lb2, mail2, mail3, ops1. '
-        'Look whether frames pass between them.']
+        'seat01 (10.77.1.201): mail1 says that it holds it, but no host answers for it to lb1, lb2, mail2, mail3, ops1. '
+        'Check whether frames pass between them.']
 
 
 def test_derived_nobody_but_the_holder_asked(reports):
@@ -154,7 +154,7 @@ def test_derived_nobody_but_the_holder_asked(reports):
 def test_derived_a_holder_that_does_not_know_the_seat(reports):
     reports['mail3']['instances'] = [entry for entry in reports['mail3']['instances'] if entry['name'] != 'seat01']
     assert vrrp.verdict(reports, EXPECTED)['problems'] == [
-        'mail3: keepalived there does not know seat01, of which it should be one of the holders. Run site.yml for it.']
+        'mail3: keepalived there does not know seat01, which it should be able to hold. Run site.yml for it.']
 
 
 def test_derived_a_second_address_counts_as_well(reports):
@@ -165,7 +165,7 @@ def test_derived_a_second_address_counts_as_well(reports):
     assert vrrp.verdict(reports, expected)['problems'] == []
     reports['ops1']['neighbours'][-1]['macs'] = []
     assert vrrp.verdict(reports, expected)['problems'] == [
-        'vip1 (2001:db8:0::101): lb1 says that it holds it, but nobody answers for it to ops1. Look whether frames pass between them.']
+        'vip1 (2001:db8:0::101): lb1 says that it holds it, but no host answers for it to ops1. Check whether frames pass between them.']
 
 
 @pytest.mark.parametrize('state, present, sentence', [
