@@ -30,7 +30,7 @@ test-all:       ## every part that is not up to date, in any number of calls
 lint:           ## playbooks, Python, shell
 	@tools/run tests/run-lint
 unit:           ## tests that need no node
-	@tools/run tests/run-unit tests/unit tests/playbooks
+	@tools/run tests/run-unit node/tests tests/unit tests/playbooks
 health:         ## is the cluster at full strength? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## measure the running lab; results go to docs/measurements.md

@@ -147,7 +147,7 @@ def test_the_gate_gives_each_check_the_options_that_it_had(checkouts, with_old_w
     old = interface.load(checkouts["c9baed2"] / "roles/cluster_gate/vars/main.yml")["__cluster_gate_options"]
     before, after = with_old_wiring("cluster_gate", "mail1", "[old_options, __cluster_gate_check_options]",
                                     [{"set_fact": {"old_options": old}}])
-    assert after == {check: options for check, options in before.items() if options}
+    assert after == before
 
 
 def test_health_checks_of_groups(evaluate):
