@@ -34,6 +34,18 @@
   import_playbook: firewalls.yml
   tags: [firewall_pair]
 
+# A play without roles, so that it sees the same variables as play 8 and upgrade.yml.
+- name: Compare the configuration of the nodes with this release and the inventory
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Mark the roles that are about to change as outdated
+      mail.ha.node_configuration:
+        state: started
+        path: "{{ __configuration_path | default(omit) }}"
+      register: __site_configuration
+
 - name: 1. Every node
   hosts: loadbalancers:mailservers:databases:monitors:backups
   pre_tasks:
@@ -155,19 +167,13 @@
 - name: 8. Note which configuration the nodes have, for upgrade.yml
   hosts: loadbalancers:mailservers:databases:monitors:backups
   gather_facts: false
+  tags: [always]
   tasks:
-    - name: Calculate the checksum of roles and inventory
-      ansible.builtin.set_fact:
-        __site_checksum: "{{ __configuration_checksum }}"
-      run_once: true
-
-    # Not after a run that left something out.
-    - name: Save it
-      ansible.builtin.copy:
-        content: "{{ __site_checksum }}\n"
-        dest: /etc/ha-mail/configuration
-        mode: '0644'
-      when: ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0
+    - name: Record the checksums of the roles that were applied
+      mail.ha.node_configuration:
+        state: finished
+        path: "{{ __configuration_path | default(omit) }}"
+      when: __site_configuration.outdated | default([]) | length > 0
       register: __site_finished
 
 - name: 9. Say how to log in, and what to do next

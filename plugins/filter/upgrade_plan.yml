@@ -4,6 +4,8 @@ DOCUMENTATION:
   version_added: 0.13.0
   author: ha-mail
   description: Says which node is upgraded when, and what is done to it. Those that carry least come first, leaders last.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: hostvars, registers, verdict, words
   options:
     _input:
@@ -16,8 +18,8 @@ DOCUMENTATION:
       required: true
     registers:
       description:
-        - Names of the variables in which the nodes have C(upgrades), the result of M(mail.ha.node_upgrades_info), C(configuration), the checksum that
-          site.yml left there as M(ansible.builtin.slurp) reads it, and C(begun), whether an earlier run was interrupted there (M(ansible.builtin.stat)).
+        - Names of the variables in which the nodes have C(upgrades), the result of M(mail.ha.node_upgrades_info), C(configuration), that of
+          M(mail.ha.node_configuration), and C(begun), whether an earlier run was interrupted there (M(ansible.builtin.stat)).
       type: dict
       required: true
     verdict:
@@ -27,7 +29,8 @@ DOCUMENTATION:
     words:
       description:
         - What was asked for, C(reboot) (auto, always, never), C(only) (names of hosts) and C(most) (turns for each kind of node, 0 for all).
-        - C(checksum) of the configuration that the nodes should have.
+        - With C(checksum), C(configuration) is instead a file as M(ansible.builtin.slurp) reads it, and a node is
+          outdated unless that file holds this checksum.
       type: dict
       required: true
 

@@ -26,7 +26,8 @@ def planned(nodes: t.Any, hostvars: t.Any, registers: t.Mapping[str, str], verdi
     for host in nodes:
         its = {name: plain(hostvars[host][register]) for name, register in registers.items()}
         applied = base64.b64decode(its['configuration'].get('content') or '').decode().strip()
-        found[host] = {**its['upgrades'], 'outdated': applied != words['checksum'], 'begun': its['begun']['stat']['exists']}
+        outdated = applied != words['checksum'] if 'checksum' in words else bool(its['configuration']['outdated'])
+        found[host] = {**its['upgrades'], 'outdated': outdated, 'begun': its['begun']['stat']['exists']}
     turns = upgrade_plan.plan(found, {host: node['groups'] for host, node in nodes.items()}, plain(verdict), reboot=words['reboot'],
                               only=words['only'], most=words['most'])
     return {'turns': turns, 'text': upgrade_plan.screen(turns, found)}

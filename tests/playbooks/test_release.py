@@ -22,7 +22,7 @@ def fixture_site(tmp_path):
     return ReplicatedSite(tmp_path)
 
 
-@pytest.mark.parametrize("arguments", ["--check", "--limit=mail1 --tags=postfix", "--limit=localhost",
+@pytest.mark.parametrize("arguments", ["--check", "--limit=mail1 --tags=postfix", "--limit=localhost,mail2",
                                        "--tags=postfix,dovecot --skip-tags=always"])
 def test_a_newer_format_on_one_node_stops_the_whole_run(site, arguments):
     site.write("mail3/release", NEWER)

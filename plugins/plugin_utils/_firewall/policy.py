@@ -139,7 +139,7 @@ class _Places:
             return [literal]
         if place == ADMIN:
             return [ipaddress.ip_network(network) for network in self.admin]
-        hosts = self.hosts if place == ALL else self.groups[place]
+        hosts = sorted(self.hosts if place == ALL else self.groups[place])
         return [ipaddress.ip_network(address) for host in hosts for address in self.addresses(host)]
 
     def service(self):

@@ -22,7 +22,7 @@ def members(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Mapping[
     The last two follow from the node's address alone, so they survive a rebuild and any change of the other nodes.
     """
     result = []
-    for name in dict.fromkeys(name for group in topology.OF_THE_CLUSTER for name in groups.get(group, [])):
+    for name in dict.fromkeys(name for group in topology.OF_THE_CLUSTER for name in sorted(groups.get(group, []))):
         variables = hostvars[name]
         try:
             address = ipaddress.IPv4Address(str(variables["mail_address"]))

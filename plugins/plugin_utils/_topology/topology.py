@@ -199,7 +199,7 @@ def _addresses(groups_from, groups, addresses, admin_networks):
             continue
         if group not in groups and _is_network(group):
             found.append(group)
-        for name in groups.get(group, []):
+        for name in sorted(groups.get(group, [])):
             found.extend(addresses(name))
     return list(dict.fromkeys(found))
 

@@ -1,15 +1,20 @@
 # Only this directory turns facts of the cluster (groups, addresses, seats) into variables of the roles. There is a file for each role; this one
 # has what several of them use. Follow one variable with `git grep`: inventory -> wiring -> argument spec -> template -> a test that asks the daemon.
 
-# Hosts of each group, in inventory order, as [{name, address, fqdn}].
-__loadbalancers: "{{ groups['loadbalancers'] | default([]) | mail.ha.members(hostvars, mail_internal_domain) }}"
-__mailservers: "{{ groups['mailservers'] | default([]) | mail.ha.members(hostvars, mail_internal_domain) }}"
-__databases: "{{ groups['databases'] | default([]) | mail.ha.members(hostvars, mail_internal_domain) }}"
+# Hosts of each group, sorted by name because AWX does not keep the inventory's order, as [{name, address, fqdn}].
+__loadbalancers: "{{ groups['loadbalancers'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
+__mailservers: "{{ groups['mailservers'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
+__databases: "{{ groups['databases'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
 # Not one that is protected itself (check-inventory.yml warns of it).
-__backups: "{{ groups['backups'] | default([]) | reject('in', groups['mailservers'] | default([]) + groups['databases'] | default([])) | list
+__backups: "{{ groups['backups'] | default([]) | reject('in', groups['mailservers'] | default([]) + groups['databases'] | default([])) | sort
   | mail.ha.members(hostvars, mail_internal_domain) }}"
 # Every host with a service address; hosts that are only lab infrastructure have none.
-__nodes: "{{ groups['all'] | mail.ha.members(hostvars, mail_internal_domain) }}"
+__nodes: "{{ groups['all'] | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
+# Host names in the order that sets VRRP priorities and GlusterFS bricks (mail_host_order).
+__loadbalancer_order: "{{ groups | mail.ha.ordered_hosts('loadbalancers') }}"
+__mailserver_order: "{{ groups | mail.ha.ordered_hosts('mailservers') }}"
+__host_order_problem: >-
+  {{ groups | mail.ha.host_order_problem(mail_host_order | default({}), __replicated and not __moving) }}
 # Whether the machines have no common network, so that role overlay builds one.
 __overlay: "{{ mail_overlay_network | default('', true) | length > 0 }}"
 __overlay_members: "{{ groups | mail.ha.overlay_members(hostvars) if __overlay else [] }}"
@@ -17,8 +22,8 @@ __overlay_members: "{{ groups | mail.ha.overlay_members(hostvars) if __overlay e
 __floating: "{{ mail_floating_addresses | default([], true) | mail.ha.floating_addresses(mail_overlay_network) if __overlay else [] }}"
 # What VRRP moves between the load balancers.
 __vips: >-
-  {{ (mail_service_vips + __floating | mail.ha.floating_vips(groups['loadbalancers'] | default([])))
-     | mail.ha.vip_holders(groups['loadbalancers'] | default([])) }}
+  {{ (mail_service_vips + __floating | mail.ha.floating_vips(__loadbalancer_order))
+     | mail.ha.vip_holders(__loadbalancer_order) }}
 # Where clients connect to, which is what DNS has under mail_service_name.
 __client_addresses: >-
   {{ __floating | map(attribute='address') | list
@@ -36,7 +41,7 @@ __seat_pairs: >-
 # with the nodes' reports. Empty for a new site.
 __replicator_stored: {}
 # remove-node.yml gives the seats of a node that leaves to others while it is still in the inventory.
-__seat_mailservers: "{{ groups['mailservers'] | default([]) | reject('in', remove_node_leaving | default([])) | list }}"
+__seat_mailservers: "{{ __mailserver_order | reject('in', remove_node_leaving | default([])) | list }}"
 __replicated: "{{ mail_store_strategy | default('shared') == 'replicated' or __moving }}"
 # Whether mailboxes move from a shared store to two mailservers each (migrate-store.yml): both are needed then.
 __moving: "{{ mail_store_next_path | default('', true) | length > 0 }}"

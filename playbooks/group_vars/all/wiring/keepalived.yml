@@ -5,8 +5,8 @@ keepalived_instances: >-
         if __is_mailserver else []) }}
 keepalived_mail_store_path: "{{ __mail_places }}"
 keepalived_peers: >-
-  {{ ((groups['loadbalancers'] if __is_loadbalancer else []) + (groups['mailservers'] if __is_mailserver else [])) | unique
-     | mail.ha.members(hostvars, mail_internal_domain, dual_stack=true) }}
+  {{ ((groups['loadbalancers'] if __is_loadbalancer else []) + (groups['mailservers'] if __is_mailserver else []))
+     | unique | sort | mail.ha.members(hostvars, mail_internal_domain, dual_stack=true) }}
 keepalived_address: "{{ mail_address }}"
 keepalived_address6: "{{ mail_address6 | default('') }}"
 keepalived_checks: "{{ (['haproxy'] if __is_loadbalancer else []) + (['dovecot', 'mail_store'] if __is_mailserver else []) }}"

@@ -1,4 +1,6 @@
-mail_store_members: "{{ __mailservers }}"
+mail_store_members: >-
+  {{ __mailservers if __replicated and not __moving
+     else __mailserver_order | mail.ha.members(hostvars, mail_internal_domain) }}
 mail_store_address: "{{ mail_address }}"
 mail_store_health_port: "{{ mail_ports.health_mail_store }}"
 mail_store_probe_deadline: "{{ __objectives.timers.mail_store_probe_deadline }}"
@@ -13,7 +15,7 @@ cluster_gate_mail_store_volume:
   name: "{{ mail_store_gluster_volume | default('mail') }}"
   address: "{{ mail_address | default('') }}"
   members: "{{ __mailservers | map(attribute='address') | list }}"
-  brick_members: "{{ (__mailservers | map(attribute='address') | list)[:3] }}"
+  brick_members: "{{ (mail_store_members | map(attribute='address') | list)[:3] }}"
   brick_path: "{{ mail_store_gluster_brick_path | default('/var/lib/ha-mail/brick') }}"
 __mail_store_registers:
   - groups: [mailservers]

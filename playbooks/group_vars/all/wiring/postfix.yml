@@ -9,9 +9,9 @@ postfix_directory_hosts: "{{ __directory_remote }}"
 postfix_directory_port: "{{ mail_ports.postgresql }}"
 postfix_directory_password: "{{ directory_reader_password }}"
 postfix_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
-postfix_health_clients: "{{ groups['monitors'] | default([]) | mail.ha.members(hostvars, mail_internal_domain) | map(attribute='address') | list }}"
+postfix_health_clients: "{{ groups['monitors'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) | map(attribute='address') | list }}"
 postfix_journal: "{{ __queue_copied }}"
-postfix_seats: "{{ __seats }}"
+postfix_seats: "{{ mail_seats | mail.ha.only_keys('name', 'address') }}"
 postfix_ports: "{{ mail_ports }}"
 postfix_services: "{{ __services | selectattr('daemon', 'equalto', 'postfix') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Who answers for a domain whose postmaster has no name.
@@ -19,7 +19,10 @@ postfix_postmaster: >-
   {{ mail_postmaster | default('', true) or {'mail_domains': mail_domains | default([], true), 'mail_accounts': mail_accounts | default([], true)}
                                             | mail.ha.usual_postmaster }}
 postfix_senders: "{{ mail_senders | default([], true) }}"
-postfix_domain_senders: "{{ mail_domains | default([], true) | mail.ha.only_keys('name', 'senders') }}"
+# Only domains with rules: the others are in the directory, and must not change the configuration checksum.
+postfix_domain_senders: >-
+  {{ mail_domains | default([], true) | selectattr('senders', 'defined') | selectattr('senders')
+     | mail.ha.only_keys('name', 'senders') }}
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 cluster_gate_delivery_socket: "{{ postfix_lmtp_socket | default('/run/dovecot/lmtp-postfix') }}"

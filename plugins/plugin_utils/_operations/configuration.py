@@ -1,0 +1,87 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Checksums of what site.yml does to one node: one for each of its roles, and one for the plays around them.
+
+A role's checksum covers its source files and the values of its inputs. Values rather than the files that set them, so
+it does not matter how the inventory is written or read, nor what else is in it.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import hmac
+import json
+import pathlib
+from collections.abc import Callable, Collection
+from typing import Any
+
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load, role_name
+
+PLAYS = 'site.yml'
+# Inputs that leave no trace in a node's configuration. Every other input counts, so a new one cannot be missed.
+IGNORED_INPUTS = frozenset({
+    # Paths on the control node.
+    'backup_control_node', 'certificates_authority_dir',
+    # Options of one run.
+    'directory_removed_mailbox_days', 'directory_timeout', 'etcd_health_timeout', 'host_firewall_rollback_after',
+    'mail_store_compare_patience', 'mail_store_compare_read', 'mail_store_health_timeout', 'mail_store_renew_anyway',
+    'mail_store_renew_copy', 'postgresql_health_max_lag', 'postgresql_health_timeout',
+})
+
+
+@dataclasses.dataclass(frozen=True)
+class Node:
+    """What Ansible knows about a node."""
+
+    groups: Collection[str]
+    # The values of those of the named variables that the inventory, the wiring or -e sets.
+    values: Callable[[Collection[str]], dict[str, Any]]
+    # Whether a `when` condition is true.
+    holds: Callable[[str], bool]
+    # The decrypted content of a file on the control node; empty if there is none.
+    read: Callable[[str], bytes]
+
+
+def checksums(root: pathlib.Path, node: Node, tags: Collection[str] = ('all',),
+              skip_tags: Collection[str] = ()) -> dict[str, str]:
+    """The checksum of each role that a run with these tags applies, and that of PLAYS if it leaves out none."""
+    sources = Sources(root)
+    plays = [play for play in load(root / 'playbooks' / PLAYS) if _configures(play, node.groups)]
+    entries = [entry for play in plays for entry in play.get('roles', [])]
+    selected = [entry for entry in entries if _selected(entry['tags'], tags, skip_tags)]
+    authority = node.values(['certificates_authority_dir'])['certificates_authority_dir']
+    parts: dict[str, Any] = {PLAYS: sources.of_plays(plays)} if selected == entries else {}
+    for entry in selected:
+        name = role_name(entry)
+        applies = node.holds(entry.get('when', 'true'))
+        parts[name] = [sources.of_role(name), _inputs(root / 'roles' / name, node, authority)] if applies else None
+    # No node has the CA's key, so a checksum cannot be used to guess a password among the inputs.
+    key = node.read(f'{authority}/ca.key').strip()
+    return {name: hmac.digest(key, json.dumps(part, sort_keys=True).encode(), 'sha256').hex()
+            for name, part in parts.items()}
+
+
+def _configures(play: dict[str, Any], groups: Collection[str]) -> bool:
+    """Plays that include localhost only check, lock or report."""
+    patterns = play.get('hosts', '').split(':')
+    return ('localhost' not in patterns and any(group in patterns for group in ('all', *groups))
+            and not any(f'!{group}' in patterns for group in groups))
+
+
+def _selected(own: Collection[str], tags: Collection[str], skip_tags: Collection[str]) -> bool:
+    names = {'all', 'tagged', *own}
+    return not names.isdisjoint(tags) and names.isdisjoint(skip_tags)
+
+
+def _inputs(role: pathlib.Path, node: Node, authority: str) -> Any:
+    options = load(role / 'meta/argument_specs.yml')['argument_specs']['main']['options']
+    values = {**load(role / 'defaults/main.yml'), **node.values(options.keys() - IGNORED_INPUTS)}
+    if role.name == 'certificates':
+        values['ca.crt'] = node.read(f'{authority}/ca.crt').hex()
+        if values['certificates_service_wanted']:
+            for name in ('certificates_service_file', 'certificates_service_key_file'):
+                values[name] = values[name] and node.read(values[name]).hex()
+        else:
+            values = {name: value for name, value in values.items() if not name.startswith('certificates_service_')}
+    # AWX passes variables as JSON, which turns all keys into strings.
+    return json.loads(json.dumps(values, default=str))
