@@ -28,34 +28,10 @@
   when: backup_places | map(attribute='repository') | select('match', 'sftp:') | list | length > 0
 
 - name: Install the programs
-  ansible.builtin.copy:
-    src: "{{ role_path }}/../../node/bin/{{ item }}"
-    dest: /usr/local/lib/ha-mail/{{ item }}
-    owner: root
-    group: root
-    mode: '0755'
-  loop: [backup, backup-health]
-
-- name: Create the directory of their package
-  ansible.builtin.file:
-    path: /usr/local/lib/ha-mail/ha_mail_backup
-    state: directory
-    owner: root
-    group: root
-    mode: '0755'
-
-- name: Install their package
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: /usr/local/lib/ha-mail/ha_mail_backup/
-    owner: root
-    group: root
-    mode: '0644'
-  # Only *.py files, without what Python has compiled on the control node.
-  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/../../node/ha_mail_backup/*.py') | sort }}"
-  loop_control:
-    label: "{{ item | basename }}"
-  notify: Restart ha-mail-backup-log
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [backup, backup-health]
 
 # Passwords and the key of the archive.
 - name: Configure the programs
@@ -98,7 +74,7 @@
 - name: Find changes that the log's receiver has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-backup-log.service
-    files: [/etc/ha-mail/backup/*, /usr/local/lib/ha-mail/ha_mail_backup/*.py, /etc/systemd/system/ha-mail-backup-log.service]
+    files: [/etc/ha-mail/backup/*, /usr/local/lib/ha-mail/backup, /etc/systemd/system/ha-mail-backup-log.service]
     since: start
   register: __backup_outdated
   changed_when: __backup_outdated.files | length > 0

@@ -1,7 +1,3 @@
-- name: Install the Python package that our programs share
-  ansible.builtin.import_role:
-    name: node_library
-
 - name: Create the group that may read the node's key
   ansible.builtin.group:
     name: ha-mail-tls

@@ -54,17 +54,11 @@
   when: not ansible_check_mode or __base_chrony.stat.exists
   notify: Restart chrony
 
-- name: Create the directory of our programs
-  ansible.builtin.file:
-    path: /usr/local/lib/ha-mail
-    state: directory
-    mode: '0755'
-
 - name: Install the program that looks at the clock
-  ansible.builtin.copy:
-    src: "{{ role_path }}/../../node/bin/check-clock"
-    dest: /usr/local/lib/ha-mail/check-clock
-    mode: '0755'
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [check-clock]
 
 - name: Configure the journal
   ansible.builtin.template:

@@ -100,7 +100,22 @@
     group: root
     mode: '0755'
 
-- name: Install Dovecot's helper programs and units
+- name: Install the Python programs
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs:
+      - deleted-limit
+      - delivered-already
+      - dovecot-health
+      - dovecot-health-probe
+      - login-guard
+      - dovecot-orphans
+      - end-sessions
+      - expired-mailboxes
+      - mailbox-repair
+
+- name: Install Dovecot's helper scripts and units
   ansible.builtin.copy:
     src: "{{ item.src }}"
     dest: "{{ item.dest }}"
@@ -108,16 +123,7 @@
     group: root
     mode: "{{ item.mode }}"
   loop:
-    - {src: "{{ role_path }}/../../node/bin/deleted-limit", dest: /usr/local/lib/ha-mail/deleted-limit, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/delivered-already", dest: /usr/local/lib/ha-mail/delivered-already, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/dovecot-health", dest: /usr/local/lib/ha-mail/dovecot-health, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/dovecot-health-probe", dest: /usr/local/lib/ha-mail/dovecot-health-probe, mode: "0755"}
     - {src: directory-homing, dest: /usr/local/lib/ha-mail/directory-homing, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/login-guard", dest: /usr/local/lib/ha-mail/login-guard, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/dovecot-orphans", dest: /usr/local/lib/ha-mail/dovecot-orphans, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/end-sessions", dest: /usr/local/lib/ha-mail/end-sessions, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/expired-mailboxes", dest: /usr/local/lib/ha-mail/expired-mailboxes, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/mailbox-repair", dest: /usr/local/lib/ha-mail/mailbox-repair, mode: "0755"}
     - {src: ha-mail-deleted-limit.service, dest: /etc/systemd/system/ha-mail-deleted-limit.service, mode: "0644"}
     - {src: ha-mail-expired-mailboxes.timer, dest: /etc/systemd/system/ha-mail-expired-mailboxes.timer, mode: "0644"}
     - {src: ha-mail-homing.timer, dest: /etc/systemd/system/ha-mail-homing.timer, mode: "0644"}

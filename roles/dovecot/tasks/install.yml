@@ -1,8 +1,4 @@
 ---
-- name: Install the Python package that our programs share
-  ansible.builtin.import_role:
-    name: node_library
-
 # Dovecot's sockets for Postfix belong to Postfix's group, and either product may be installed first. Postfix drops its
 # supplementary groups, so it has to be this group; the Debian package uses the group if it exists.
 - name: Create the group that may use Dovecot's sockets

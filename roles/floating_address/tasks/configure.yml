@@ -7,18 +7,19 @@
     mode: '0700'
   loop: [/etc/ha-mail/floating-address, /etc/ha-mail/floating-address/secrets]
 
-- name: Install the program and its unit
+- name: Install the program
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [floating-address]
+
+- name: Install its unit
   ansible.builtin.copy:
-    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item.path | basename, item.path | basename]) }}"
-    dest: "{{ item.path }}"
+    src: ha-mail-floating-address.service
+    dest: /etc/systemd/system/ha-mail-floating-address.service
     owner: root
     group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - {path: /usr/local/lib/ha-mail/floating-address, mode: '0755'}
-    - {path: /etc/systemd/system/ha-mail-floating-address.service, mode: '0644'}
-  loop_control:
-    label: "{{ item.path }}"
+    mode: '0644'
   register: __floating_address_programs
   notify: Restart ha-mail-floating-address
 

@@ -1,7 +1,3 @@
-- name: Install the Python package that our programs share
-  ansible.builtin.import_role:
-    name: node_library
-
 - name: Install the packages
   ansible.builtin.apt:
     name: "{{ floating_address_packages }}"

@@ -26,7 +26,13 @@
   loop_control:
     loop_var: __keepalived_directory
 
-- name: Install the programs and extend the unit
+- name: Install the Python programs
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [vrrp-fence, vrrp-addresses]
+
+- name: Install the scripts and extend the unit
   ansible.builtin.copy:
     src: "{{ __keepalived_file.src }}"
     dest: "{{ __keepalived_file.dest }}"
@@ -36,8 +42,6 @@
   loop:
     - {src: vrrp-check, dest: /usr/local/lib/ha-mail/vrrp-check, mode: '0755'}
     - {src: vrrp-notify, dest: /usr/local/lib/ha-mail/vrrp-notify, mode: '0755'}
-    - {src: "{{ role_path }}/../../node/bin/vrrp-fence", dest: /usr/local/lib/ha-mail/vrrp-fence, mode: '0755'}
-    - {src: "{{ role_path }}/../../node/bin/vrrp-addresses", dest: /usr/local/lib/ha-mail/vrrp-addresses, mode: '0755'}
     - {src: override.conf, dest: /etc/systemd/system/keepalived.service.d/override.conf, mode: '0644'}
   loop_control:
     loop_var: __keepalived_file
@@ -65,7 +69,7 @@
   mail.ha.unit_outdated_info:
     unit: keepalived.service
     # A reload also starts the two that read its FIFOs anew.
-    files: [/etc/keepalived/keepalived.conf, /usr/local/lib/ha-mail/vrrp-notify, /usr/local/lib/ha-mail/vrrp-fence, /usr/local/lib/ha-mail/ha_mail/*.py]
+    files: [/etc/keepalived/keepalived.conf, /usr/local/lib/ha-mail/vrrp-notify, /usr/local/lib/ha-mail/vrrp-fence]
   register: __keepalived_outdated
   changed_when: __keepalived_outdated.files | length > 0
   notify: Reload keepalived

@@ -43,11 +43,18 @@
   register: __mail_store_written
 
 # After the configuration that the programs read.
-- name: Install the programs
+- name: Install the Python programs
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: "{{ __mail_store_programs[__mail_store_kind] }}"
+
+- name: Install the scripts for GlusterFS
   ansible.builtin.copy:
-    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item, item]) }}"
+    src: "{{ item }}"
     dest: /usr/local/lib/ha-mail/{{ item }}
     owner: root
     group: root
     mode: '0755'
-  loop: "{{ __mail_store_programs[__mail_store_kind] }}"
+  loop: [mail-store-guard, mail-store-remedy]
+  when: __mail_store_kind == 'glusterfs'

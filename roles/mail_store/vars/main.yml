@@ -37,7 +37,7 @@ __mail_store_files:
 __mail_store_programs:
   mounted: [mail-store-probe]
   local: [mail-store-probe, mail-store-reserve]
-  glusterfs: [mail-store-probe, mail-store-guard, mail-store-remedy, mail-store-disk, mail-store-unfinished, mail-store-locks, mail-store-sample]
+  glusterfs: [mail-store-probe, mail-store-disk, mail-store-unfinished, mail-store-locks, mail-store-sample]
 
 # File system types that the probe accepts at the mount point; empty means any type.
 __mail_store_types: >-

@@ -26,7 +26,7 @@
 - name: Find changes that the running ha-mail-agent has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-agent.service
-    files: [/usr/local/lib/ha-mail/maintenance, /usr/local/lib/ha-mail/ha_mail/*.py, /etc/systemd/system/ha-mail-agent.*]
+    files: [/usr/local/lib/ha-mail/maintenance, /etc/systemd/system/ha-mail-agent.*]
     since: start
   register: __node_agent_outdated
   changed_when: __node_agent_outdated.files | length > 0

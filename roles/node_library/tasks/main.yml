@@ -1,26 +1,21 @@
-- name: Create the package's directory
-  ansible.builtin.file:
-    path: /usr/local/lib/ha-mail/ha_mail
-    state: directory
-    owner: root
-    group: root
-    mode: '0755'
-  when: __node_library_brought is not defined
+# Other roles import this one and name their programs in __node_library_programs.
+- name: Install the packages that the shared library imports
+  ansible.builtin.apt:
+    name: "{{ node_library_packages }}"
+    state: present
+    install_recommends: false
+    update_cache: true
+    cache_valid_time: 86400
+  when:
+    - __node_library_applied is not defined
+    - node_library_packages is not subset(ansible_facts['packages'] | default({}))
 
-- name: Install the package
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: /usr/local/lib/ha-mail/ha_mail/
-    owner: root
-    group: root
-    mode: '0644'
-  # Only *.py files, without what Python has compiled on the control node.
-  loop: "{{ query('ansible.builtin.fileglob', role_path ~ '/../../node/ha_mail/*.py') | sort }}"
-  loop_control:
-    label: "{{ item | basename }}"
-  when: __node_library_brought is not defined
+- name: Install the Python programs
+  mail.ha.node_programs:
+    src: "{{ role_path }}/../../node"
+    programs: "{{ __node_library_programs | default([]) }}"
+    previewed: "{{ __node_library_applied is defined }}"
 
-# Several roles include this one before they install their programs.
-- name: Remember that the package is installed, so that it is done once per run
+- name: Remember that the packages and the version are installed
   ansible.builtin.set_fact:
-    __node_library_brought: true
+    __node_library_applied: true

@@ -6,19 +6,20 @@
     group: root
     mode: '0755'
 
-- name: Install the program and its units
+- name: Install the program
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [overlay]
+
+- name: Install its units
   ansible.builtin.copy:
-    src: "{{ lookup('ansible.builtin.first_found', [role_path ~ '/../../node/bin/' ~ item.path | basename, item.path | basename]) }}"
-    dest: "{{ item.path }}"
+    src: "{{ item }}"
+    dest: /etc/systemd/system/{{ item }}
     owner: root
     group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - {path: /usr/local/lib/ha-mail/overlay, mode: '0755'}
-    - {path: /etc/systemd/system/ha-mail-wireguard.service, mode: '0644'}
-    - {path: /etc/systemd/system/ha-mail-overlay.service, mode: '0644'}
-  loop_control:
-    label: "{{ item.path }}"
+    mode: '0644'
+  loop: [ha-mail-wireguard.service, ha-mail-overlay.service]
   register: __overlay_programs
   notify: Restart ha-mail-overlay
 
@@ -69,7 +70,7 @@
     daemon_reload: true
   when: not ansible_check_mode or __overlay_programs is not changed
 
-- name: Find changes that an interrupted run did not apply
+- name: Find changes that ha-mail-overlay has not applied
   mail.ha.unit_outdated_info:
     unit: ha-mail-overlay.service
     files: [/etc/ha-mail/overlay/*, /usr/local/lib/ha-mail/overlay]

@@ -54,7 +54,13 @@
     label: "{{ item.name }}"
   notify: Reload postfix
 
-- name: Install the unit's drop-in, the certificate hook, the health check and the service that recognises repeated deliveries
+- name: Install the Python programs
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: [check-postfix, postfix-repeats]
+
+- name: Install the drop-in, the certificate hook and the units of the service that recognises repeated deliveries
   ansible.builtin.copy:
     src: "{{ item.src }}"
     dest: "{{ item.dest }}"
@@ -64,8 +70,6 @@
   loop:
     - {src: unit.conf, dest: /etc/systemd/system/postfix.service.d/ha-mail.conf, mode: "0644"}
     - {src: reload-hook, dest: /etc/ha-mail/tls/reload.d/postfix, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/check-postfix", dest: /usr/local/lib/ha-mail/check-postfix, mode: "0755"}
-    - {src: "{{ role_path }}/../../node/bin/postfix-repeats", dest: /usr/local/lib/ha-mail/postfix-repeats, mode: "0755"}
     - {src: ha-mail-repeats.socket, dest: /etc/systemd/system/ha-mail-repeats.socket, mode: "0644"}
     - {src: ha-mail-repeats.service, dest: /etc/systemd/system/ha-mail-repeats.service, mode: "0644"}
   loop_control:

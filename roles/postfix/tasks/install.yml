@@ -1,7 +1,3 @@
-- name: Install the Python package that our programs share
-  ansible.builtin.import_role:
-    name: node_library
-
 - name: Stop the MTA that Postfix replaces
   ansible.builtin.import_tasks: stop_other_mta.yml
 

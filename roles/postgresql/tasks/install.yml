@@ -16,20 +16,20 @@
     state: link
     force: true
 
-- name: Install the Python package that our programs share
+# Before the units that start this program.
+- name: Install the Python programs
   ansible.builtin.import_role:
     name: node_library
+  vars:
+    __node_library_programs: [patroni-maintenance, patroni-renew]
 
-# Before the units that start this program.
-- name: Install the programs that tell Patroni about maintenance, and when a member has to be copied anew
+- name: Install the units that tell Patroni about maintenance and reinitialise a member
   ansible.builtin.copy:
     src: "{{ item.src }}"
     dest: "{{ item.dest }}"
     mode: "{{ item.mode }}"
   loop:
-    - {src: "{{ role_path }}/../../node/bin/patroni-maintenance", dest: /usr/local/lib/ha-mail/patroni-maintenance, mode: '0755'}
     - {src: ha-mail-patroni-maintenance.path, dest: /etc/systemd/system/ha-mail-patroni-maintenance.path, mode: '0644'}
-    - {src: "{{ role_path }}/../../node/bin/patroni-renew", dest: /usr/local/lib/ha-mail/patroni-renew, mode: '0755'}
     - {src: ha-mail-patroni-renew.timer, dest: /etc/systemd/system/ha-mail-patroni-renew.timer, mode: '0644'}
   loop_control: {label: "{{ item.dest }}"}
   register: __postgresql_follower

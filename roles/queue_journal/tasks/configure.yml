@@ -38,8 +38,7 @@
 - name: Find changes that the running journal has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-queue-journal.service
-    files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-journal.service, /usr/local/lib/ha-mail/queue-journal,
-            /usr/local/lib/ha-mail/ha_mail_journal/*.py]
+    files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-journal.service, /usr/local/lib/ha-mail/queue-journal]
     since: start
   register: __queue_journal_outdated
   changed_when: __queue_journal_outdated.files | length > 0
@@ -48,8 +47,7 @@
 - name: Find changes that the running replay service has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-queue-replay.service
-    files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-replay.service, /usr/local/lib/ha-mail/queue-journal,
-            /usr/local/lib/ha-mail/ha_mail_journal/*.py]
+    files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-replay.service, /usr/local/lib/ha-mail/queue-journal]
     since: start
   register: __queue_journal_replay_outdated
   changed_when: __queue_journal_replay_outdated.files | length > 0

@@ -52,8 +52,7 @@
 - name: Find changes that the running replicator has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-replicator.service
-    files: [/etc/ha-mail/replicator.json, /etc/systemd/system/ha-mail-replicator.service, /usr/local/lib/ha-mail/replicator,
-            /usr/local/lib/ha-mail/ha_mail_replicator/*.py]
+    files: [/etc/ha-mail/replicator.json, /etc/systemd/system/ha-mail-replicator.service, /usr/local/lib/ha-mail/replicator]
     since: start
   register: __replicator_outdated
   changed_when: __replicator_outdated.files | length > 0

@@ -13,5 +13,3 @@ __replicator_settings:
   mark: "{{ replicator_mail_path }}/.copy"
   shared: "{{ replicator_shared_path }}"
   further: "{{ replicator_seats | selectattr('further_copies', 'defined') | items2dict(key_name='name', value_name='further_copies') }}"
-# waiting.py goes last: it tells that the others may be there.
-__replicator_old_modules: [accounts.py, answers.py, dovecot.py, further.py, mailboxes.py, memory.py, peer.py, whole.py, waiting.py]

@@ -1,0 +1,3 @@
+"""Installation of the Python project in node/ on a node."""
+
+from __future__ import annotations

@@ -1,0 +1,1 @@
+node_library_packages: [python3-systemd, python3-prometheus-client]
