@@ -1,7 +1,6 @@
 """Asking daemons."""
 
 import contextlib
-import os
 import socket
 import time
 
@@ -34,11 +33,3 @@ def answers(address: tuple[str, int], seconds: float) -> bool:
     with contextlib.suppress(OSError), socket.create_connection(address, seconds):
         return True
     return False
-
-
-def tell_systemd(words: str) -> None:
-    """Tell it how a service is (sd_notify(3)); nothing where nobody asked to be told."""
-    address = os.environ.get("NOTIFY_SOCKET", "")
-    if address:
-        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
-            systemd.sendto(words.encode(), address.replace("@", "\0", 1))

@@ -19,7 +19,6 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from ha_mail import Problem
-
 from ha_mail_backup.settings import CONFIGURATION, Place, Settings
 
 KEY = f"{CONFIGURATION}/archive.key"

@@ -14,7 +14,6 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ha_mail import Problem
-
 from ha_mail_backup import archive, history, manifest, progress, store
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.history import Identity

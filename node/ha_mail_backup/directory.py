@@ -18,7 +18,6 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ha_mail import Problem, commands
-
 from ha_mail_backup.settings import Settings
 
 TOOLS = "/usr/lib/postgresql/17/bin"

@@ -18,7 +18,6 @@ import tempfile
 from collections.abc import Iterator, Sequence
 
 from ha_mail import Problem, doveadm
-
 from ha_mail_backup.settings import CONFIGURATION, Settings
 
 CONNECT_SECONDS = 3

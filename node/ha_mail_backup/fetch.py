@@ -14,7 +14,6 @@ import time
 from collections.abc import Iterator, Sequence
 
 from ha_mail import Problem
-
 from ha_mail_backup import doveadm, history, mailboxes, manifest, replicator, state, store
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.manifest import Manifest

@@ -12,7 +12,6 @@ from typing import TypeVar
 
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
-
 from ha_mail_backup import doveadm, store
 from ha_mail_backup.directory import quoted
 from ha_mail_backup.settings import Settings

@@ -10,7 +10,6 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 
 from ha_mail import Problem
-
 from ha_mail_backup import archive, doveadm, history, plan, progress, replicator, store, transfer
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version

@@ -13,7 +13,6 @@ import time
 from collections.abc import Iterable
 
 from ha_mail import Problem, doveadm
-
 from ha_mail_backup import mailboxes, replicator, store
 from ha_mail_backup.directory import quoted
 from ha_mail_backup.mailboxes import Mailbox

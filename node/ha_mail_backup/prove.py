@@ -15,7 +15,6 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from ha_mail import Problem, commands
-
 from ha_mail_backup import archive, directory, fetch, mailboxes, manifest, progress, replicator, run, state, store
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.mailboxes import Mailbox

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem
-
 from ha_mail_backup import accounts, archive, directory, history, mailboxes, restore, state
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies

@@ -10,7 +10,6 @@ import time
 from collections.abc import Sequence
 
 from ha_mail import Problem, commands
-
 from ha_mail_backup import archive, history, mailboxes, state
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.settings import Place, Settings

@@ -13,7 +13,6 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 
 from ha_mail import Problem
-
 from ha_mail_backup import plan, store, transfer
 from ha_mail_backup.store import Folder, Message
 

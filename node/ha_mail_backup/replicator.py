@@ -7,7 +7,6 @@ import time
 from typing import Any
 
 from ha_mail import Problem
-
 from ha_mail_backup import doveadm
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings

@@ -12,7 +12,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any, TypeVar
 
 from ha_mail import Problem
-
 from ha_mail_backup import (
     archive,
     doveadm,

@@ -10,7 +10,6 @@ import time
 from collections.abc import Iterator
 
 from ha_mail import commands
-
 from ha_mail_backup import archive, directory, fetch, history, mailboxes, manifest, progress, remotes, state
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings

@@ -14,7 +14,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem
-
 from ha_mail_backup.settings import Settings
 
 State = dict[str, Any]

@@ -14,7 +14,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from ha_mail.doveadm import has_wildcard
-
 from ha_mail_backup import doveadm
 from ha_mail_backup.settings import Settings
 

@@ -11,7 +11,6 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ha_mail import Problem
-
 from ha_mail_backup import doveadm, plan, store
 from ha_mail_backup.plan import Plan, Step
 from ha_mail_backup.store import Message

@@ -9,7 +9,6 @@ import time
 from collections.abc import Callable, Sequence
 
 from ha_mail import Problem
-
 from ha_mail_backup import archive, history, manifest, plan, replace, replicator, store, transfer
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version

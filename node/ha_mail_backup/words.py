@@ -13,7 +13,6 @@ from typing import Any
 
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
-
 from ha_mail_backup import archive, directory, history, mailboxes, pause, progress, prove, recovery, report, restore, run, settings, state
 from ha_mail_backup.settings import Settings
 

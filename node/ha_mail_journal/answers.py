@@ -13,15 +13,13 @@
 
 from __future__ import annotations
 
-import http.server
 import json
 import os
 import select
-import socket
-import socketserver
 import ssl
 from typing import Any, BinaryIO, cast
 
+from ha_mail import http_server
 from ha_mail_journal import links
 from ha_mail_journal.kept import QUEUE, Full, Kept
 from ha_mail_journal.settings import Settings
@@ -32,28 +30,22 @@ PATIENCE, IDLE = 5, 60
 LONGEST = 20_000_000
 
 
-class Server(socketserver.ThreadingMixIn, http.server.HTTPServer):
+class Server(http_server.Server):
     """Takes copies; each link has a thread."""
-
-    daemon_threads = True
-    request_queue_size = 1024
 
     def __init__(self, settings: Settings, kept: Kept) -> None:
         self.kept, self.node = kept, settings.node
         self.members = {member.fqdn.lower(): member.name for member in settings.peers}
         self.tls = links.context(settings, server=True)
-        self.address_family = socket.AF_INET6 if ":" in settings.address else socket.AF_INET
         super().__init__((settings.address, settings.port), Handler)
 
     def handle_error(self, request: object, client_address: object) -> None:
         """A link that ends is no news; the other side says what it wanted."""
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
+class Handler(http_server.Handler):
     """One link."""
 
-    protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
     server: Server
     node = ""
 
@@ -66,14 +58,6 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.node = next((self.server.members[name] for name in said if name in self.server.members), "")
         self.request.settimeout(IDLE)
         super().setup()
-
-    def _answer(self, code: int, said: object = None) -> None:
-        body = b"" if said is None else json.dumps(said).encode()
-        self.send_response(code)
-        if code != 204:
-            self.send_header("Content-Length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
 
     def _queue(self, kind: str) -> str:
         """The queue that is asked for, or an answer and nothing."""
@@ -90,7 +74,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def _refuse(self, code: int) -> None:
         """What was sent with the question is not read, so the link ends."""
         self.close_connection = True
-        self._answer(code)
+        self.respond(code)
 
     def _names(self) -> dict[str, dict[str, str]]:
         length = int(self.headers.get("Content-Length") or 0)
@@ -123,16 +107,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
             except EOFError:
                 self.close_connection = True
             else:
-                self._answer(204)
+                self.respond(204)
 
     def do_GET(self) -> None:
         """What there is."""
         kind = next((kind for kind in ("replayed", "delivered", "redundant") if self.path.startswith(f"/{kind}/")), "copies")
         queue, kept = self._queue(kind), self.server.kept
         if queue and kind == "redundant":
-            self._answer(200, kept.redundant_at(self.server.node))
+            self.respond(200, kept.redundant_at(self.server.node))
         elif queue:
-            self._answer(200, kept.replayed(queue) if kind == "replayed" else kept.names(queue, kind))
+            self.respond(200, kept.replayed(queue) if kind == "replayed" else kept.names(queue, kind))
 
     def do_POST(self) -> None:
         """What has become of some."""
@@ -152,7 +136,4 @@ class Handler(http.server.BaseHTTPRequestHandler):
             except ValueError:
                 self._refuse(400)
                 return
-            self._answer(204)
-
-    def log_message(self, format: str, *args: object) -> None:
-        """Nothing: there is one for each message."""
+            self.respond(204)

@@ -15,7 +15,6 @@ import time
 from collections.abc import Collection
 
 from ha_mail import Problem
-
 from ha_mail_journal import postfix_log, queue_file
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.postfix_log import REMOVED, REST, SENT, Outcome, reached_nobody

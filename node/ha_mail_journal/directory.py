@@ -17,7 +17,6 @@ from collections.abc import Iterable
 from typing import Any
 
 from ha_mail import Problem
-
 from ha_mail_journal.queue_file import Message, Owners
 
 # Written by role dovecot.

@@ -15,7 +15,6 @@ import time
 from collections.abc import Iterable
 
 from ha_mail import files
-
 from ha_mail_journal import queue_file
 from ha_mail_journal.directory import REPLICA_LAG_SECONDS, Mailbox
 from ha_mail_journal.kept import Kept

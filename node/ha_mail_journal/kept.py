@@ -30,7 +30,6 @@ from collections.abc import Iterable, Iterator
 from typing import BinaryIO
 
 from ha_mail import files
-
 from ha_mail_journal import queue_file
 from ha_mail_journal.postfix_log import BOUNCED, SENT, Outcome, reached_nobody
 from ha_mail_journal.queue_file import Owners

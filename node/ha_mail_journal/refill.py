@@ -17,7 +17,6 @@ import time
 from collections.abc import Callable, Iterator
 
 from ha_mail import Problem, commands, doveadm
-
 from ha_mail_journal import queue_file
 from ha_mail_journal.directory import AccountClosed, Directory, Target, Undeliverable, account_of
 from ha_mail_journal.exemptions import Exemptions

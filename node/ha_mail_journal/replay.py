@@ -12,7 +12,6 @@ import time
 from collections.abc import Callable
 
 from ha_mail import Problem
-
 from ha_mail_journal.directory import Directory, Undeliverable
 from ha_mail_journal.kept import STORED, Kept
 from ha_mail_journal.peers import Away, Peer, Refused

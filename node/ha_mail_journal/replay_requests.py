@@ -7,7 +7,6 @@ import dataclasses
 import json
 
 from ha_mail import Problem, files
-
 from ha_mail_journal.settings import Settings
 
 # The replicator lists a request for days; far fewer than this many arise in that time.

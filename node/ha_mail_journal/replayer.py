@@ -8,7 +8,6 @@ import time
 from collections.abc import Callable
 
 from ha_mail import Problem
-
 from ha_mail_journal import replay_requests, tending
 from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept

@@ -9,7 +9,6 @@ import shutil
 import time
 
 from ha_mail import Problem, commands
-
 from ha_mail_journal import exemptions, replay_requests
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused

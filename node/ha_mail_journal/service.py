@@ -9,8 +9,7 @@ import sys
 import threading
 import traceback
 
-from ha_mail import sockets
-
+from ha_mail import systemd
 from ha_mail_journal import answers, exemptions, links, milter, retention
 from ha_mail_journal.directory import OwnerLookup
 from ha_mail_journal.following import Following
@@ -18,8 +17,6 @@ from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Copies, Peer
 from ha_mail_journal.settings import Settings
 
-# The first descriptor that systemd hands over: the socket for Postfix.
-SOCKET = 3
 # Seconds between two signs of life, for which systemd waits (WatchdogSec).
 ALIVE = 1
 DISK_POLL_SECONDS = 5
@@ -44,6 +41,7 @@ def run(settings: Settings) -> None:
     server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
     copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup())
+    milter_server = milter.Server(systemd.listener(), copies)
 
     def renewed(*_what: object) -> None:
         for side in (server.tls, client):
@@ -51,11 +49,11 @@ def run(settings: Settings) -> None:
 
     signal.signal(signal.SIGTERM, lambda *_what: ending.set())
     signal.signal(signal.SIGHUP, renewed)
-    for work in (server.serve_forever, milter.Server(SOCKET, copies).serve_forever, lambda: Following(copies).run(ending),
+    for work in (server.serve_forever, milter_server.serve_forever, lambda: Following(copies).run(ending),
                  lambda: _keep_disk_free(settings, ending), lambda: exemptions.note_start(settings)):
         threading.Thread(target=work, daemon=True).start()
     while not ending.wait(ALIVE):
-        sockets.tell_systemd("WATCHDOG=1")
+        systemd.notify("WATCHDOG=1")
     sys.stdout.flush()
     # A regular exit would wait for a lookup in a database that hangs.
     os._exit(0)

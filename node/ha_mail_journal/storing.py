@@ -10,7 +10,6 @@ import time
 from collections.abc import Callable
 
 from ha_mail import Problem
-
 from ha_mail_journal.directory import Target, Undeliverable
 from ha_mail_journal.queue_file import Message, Recipient, quoted
 

@@ -12,7 +12,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem, commands, sockets
-
 from ha_mail_journal import links, postfix_log, queue_file, replay, replay_requests, retention
 from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept

@@ -16,7 +16,6 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ha_mail.mailboxes import NAME
-
 from ha_mail_replicator import disk, peer_api, wire
 from ha_mail_replicator.election import SERVING
 from ha_mail_replicator.home import Home, Listing

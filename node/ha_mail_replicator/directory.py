@@ -8,9 +8,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from ha_mail import Problem
-
-from ha_mail_replicator import log
+from ha_mail import Problem, log
 
 os.environ.setdefault("PGSERVICEFILE", "/etc/ha-mail/pg_service.conf")
 

@@ -6,9 +6,7 @@ import os
 import time
 from typing import TYPE_CHECKING
 
-from ha_mail import Problem
-
-from ha_mail_replicator import log
+from ha_mail import Problem, log
 from ha_mail_replicator.election import CLAIMING, SERVING
 from ha_mail_replicator.seats import FORCE_SECONDS
 

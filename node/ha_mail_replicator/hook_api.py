@@ -13,10 +13,9 @@ import socket
 import socketserver
 from typing import TYPE_CHECKING, BinaryIO
 
-from ha_mail import Problem
+from ha_mail import Problem, log
 from ha_mail.mailboxes import NAME
-
-from ha_mail_replicator import log, status, wire
+from ha_mail_replicator import status, wire
 
 if TYPE_CHECKING:
     from ha_mail_replicator.service import Service

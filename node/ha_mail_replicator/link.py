@@ -12,7 +12,8 @@ import time
 import traceback
 from typing import TYPE_CHECKING
 
-from ha_mail_replicator import log, wire
+from ha_mail import log
+from ha_mail_replicator import wire
 from ha_mail_replicator.election import SENDING, SERVING, Role
 from ha_mail_replicator.home import Home
 from ha_mail_replicator.mailbox import sync_token

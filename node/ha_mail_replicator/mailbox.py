@@ -10,7 +10,6 @@ import threading
 from collections.abc import Iterator
 
 from ha_mail.mailboxes import NAME
-
 from ha_mail_replicator import catalog, disk
 from ha_mail_replicator.catalog import Catalog
 from ha_mail_replicator.home import Home, Listing

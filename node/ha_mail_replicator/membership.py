@@ -9,7 +9,6 @@ from collections.abc import Callable
 from typing import Any
 
 from ha_mail import sockets
-
 from ha_mail_replicator import wire
 from ha_mail_replicator.election import Role, State
 from ha_mail_replicator.settings import Settings

@@ -7,7 +7,6 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from ha_mail import Problem
-
 from ha_mail_replicator import disk, opening, quarantine
 from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import authority_of, observe

@@ -7,7 +7,8 @@ import time
 from collections.abc import Callable, Container
 from typing import Any
 
-from ha_mail_replicator import disk, index, index_writer, log, quarantine
+from ha_mail import log
+from ha_mail_replicator import disk, index, index_writer, quarantine
 from ha_mail_replicator.catalog import ARRIVING, Register
 from ha_mail_replicator.home import MOVING_PREFIX
 from ha_mail_replicator.mailbox import Mailbox

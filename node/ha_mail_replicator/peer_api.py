@@ -9,10 +9,9 @@ import socketserver
 import traceback
 from typing import TYPE_CHECKING, Any
 
-from ha_mail import Problem
+from ha_mail import Problem, log
 from ha_mail.mailboxes import NAME
-
-from ha_mail_replicator import disk, forcing, log, moving, opening, replica, scrubber, wire
+from ha_mail_replicator import disk, forcing, moving, opening, replica, scrubber, wire
 from ha_mail_replicator.home import Home
 from ha_mail_replicator.link import is_disk_trouble
 from ha_mail_replicator.mailbox import sync_token

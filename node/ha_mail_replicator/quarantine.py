@@ -16,7 +16,8 @@ import time
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ha_mail_replicator import disk, index, log, message
+from ha_mail import log
+from ha_mail_replicator import disk, index, message
 from ha_mail_replicator.catalog import ARRIVING, Register, Row
 from ha_mail_replicator.home import MESSAGE_FILE, MOVING_PREFIX, Home
 from ha_mail_replicator.mailbox import Mailbox

@@ -13,7 +13,6 @@ from collections.abc import Iterable
 from typing import Any
 
 from ha_mail import files
-
 from ha_mail_replicator import disk
 
 KEEP_SECONDS, MAX_REQUESTS = 14 * 86400, 1000

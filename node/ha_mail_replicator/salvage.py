@@ -9,7 +9,8 @@ import os
 import time
 from collections.abc import Callable, Iterable
 
-from ha_mail_replicator import disk, index, index_writer, log, message, quarantine
+from ha_mail import log
+from ha_mail_replicator import disk, index, index_writer, message, quarantine
 from ha_mail_replicator.catalog import Register, Row
 from ha_mail_replicator.home import SUBSCRIPTIONS, SUBSCRIPTIONS_HEADER
 from ha_mail_replicator.mailbox import Mailbox

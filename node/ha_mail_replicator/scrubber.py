@@ -8,9 +8,8 @@ import zlib
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from ha_mail import Problem
-
-from ha_mail_replicator import disk, log, scrub
+from ha_mail import Problem, log
+from ha_mail_replicator import disk, scrub
 from ha_mail_replicator.election import Role
 
 if TYPE_CHECKING:

@@ -12,9 +12,8 @@ import threading
 import time
 from typing import TYPE_CHECKING
 
-from ha_mail import files, sockets
-
-from ha_mail_replicator import election, log, membership, sessions
+from ha_mail import files, log, systemd
+from ha_mail_replicator import election, membership, sessions
 from ha_mail_replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, State, View
 from ha_mail_replicator.seat_store import SeatStore
 
@@ -134,7 +133,7 @@ class Seats:
                 announced = now
                 self.service.sessions.announce(self.settings.port, self.service.secret,
                                                self.settings.sync_timeout_seconds)
-                sockets.tell_systemd("READY=1\nWATCHDOG=1")
+                systemd.notify("READY=1\nWATCHDOG=1")
             self.wake.wait(TICK_SECONDS)
 
     def is_steady(self) -> bool:

@@ -12,9 +12,8 @@ import traceback
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from ha_mail import Problem, files
-
-from ha_mail_replicator import backup_api, disk, hook_api, log, opening, peer_api, scrubber, sieve_barrier, stores, wire
+from ha_mail import Problem, files, log
+from ha_mail_replicator import backup_api, disk, hook_api, opening, peer_api, scrubber, sieve_barrier, stores, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
 from ha_mail_replicator.link import Link

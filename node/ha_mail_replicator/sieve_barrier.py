@@ -12,9 +12,7 @@ import socket
 import socketserver
 from typing import TYPE_CHECKING
 
-from ha_mail import Problem
-
-from ha_mail_replicator import log
+from ha_mail import Problem, log
 
 if TYPE_CHECKING:
     from ha_mail_replicator.service import Service

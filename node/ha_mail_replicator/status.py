@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ha_mail import Problem
-
+from ha_mail.metrics import Gauges
 from ha_mail_replicator.election import RECEIVING, SERVING, WEIGHT_HOLD_SECONDS, State
 
 if TYPE_CHECKING:
@@ -70,12 +70,7 @@ def collect(service: Service) -> Status:
 
 def metrics(status: Status) -> str:
     """In Prometheus's text format."""
-    lines = []
-
-    def family(name: str, description: str, values: dict[str, Any]) -> None:
-        lines.extend([f"# HELP ha_mail_replicator_{name} {description}", f"# TYPE ha_mail_replicator_{name} gauge"])
-        lines.extend(f"ha_mail_replicator_{name}{labels} {float(value)}" for labels, value in values.items())
-
+    gauges = Gauges("ha_mail_replicator")
     for key, description in {
         "there": "Whether the peer answers.", "waiting": "Mailboxes that wait for a sync.",
         "oldest": "Seconds that the oldest change has waited.", "copied": "Syncs that succeeded.",
@@ -83,26 +78,26 @@ def metrics(status: Status) -> str:
         "unprotected_writes": "Writes that were acknowledged before the peer had them.",
     }.items():
         for kind, group in (("peer", "peers"), ("further", "further")):
-            values = {f'{{peer="{name}"}}': peer[key] for name, peer in status[group].items()}
-            family(f"{kind}_{key}", description, values)
-    family("peer_copied_within", "Changes that were replicated within so many seconds.", {
-        f'{{peer="{name}",seconds="{bound}"}}': count
+            values = {(name,): peer[key] for name, peer in status[group].items()}
+            gauges.add(f"{kind}_{key}", description, ["peer"], values)
+    gauges.add("peer_copied_within", "Changes that were replicated within so many seconds.", ["peer", "seconds"], {
+        (name, bound): count
         for name, peer in status["peers"].items() for bound, count in peer["within"].items()})
-    seats = {f'{{seat="{name}"}}': seat for name, seat in status["seats"].items()}
-    family("copy_good", "Whether this node serves the seat or is in sync with its primary.",
-           {labels: seat["copy"] == SAME for labels, seat in seats.items()})
+    seats = {(name,): seat for name, seat in status["seats"].items()}
+    gauges.add("copy_good", "Whether this node serves the seat or is in sync with its primary.", ["seat"],
+               {labels: seat["copy"] == SAME for labels, seat in seats.items()})
     for name, key, description in (
         ("serving", "serving", "Whether this node serves the seat."),
         ("degraded", "degraded", "Whether this node serves the seat without a replica that is in sync."),
         ("compared_timestamp_seconds", "compared", "When the replica last finished catching up; 0 on a replica."),
     ):
-        family(name, description, {labels: seat[key] for labels, seat in seats.items()})
-    family("different", "Mailboxes that cannot be replicated.", {"": len(status["different"])})
+        gauges.add(name, description, ["seat"], {labels: seat[key] for labels, seat in seats.items()})
+    gauges.add("different", "Mailboxes that cannot be replicated.", [], {(): len(status["different"])})
     for key, description in {"salvaged": "Messages that were returned from another copy's quarantine.",
                              "repaired": "Damaged or missing files that were replaced.",
                              "lost": "Messages of which no copy had a good file."}.items():
-        family(f"messages_{key}", description, {"": status["counters"][key]})
-    return "\n".join(lines) + "\n"
+        gauges.add(f"messages_{key}", description, [], {(): status["counters"][key]})
+    return gauges.text()
 
 
 def _peer_text(peer: Status) -> str:

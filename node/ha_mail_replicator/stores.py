@@ -15,7 +15,6 @@ import shutil
 
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME, remove
-
 from ha_mail_replicator.home import STATE
 
 MESSAGE = re.compile(r"u\.[0-9]+")

@@ -14,7 +14,8 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
-from ha_mail_replicator import disk, index, log, message, opening, quarantine, scrub
+from ha_mail import log
+from ha_mail_replicator import disk, index, message, opening, quarantine, scrub
 from ha_mail_replicator.catalog import Register, Row
 from ha_mail_replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail_replicator.index import Position

@@ -12,8 +12,8 @@ import time
 from unittest import mock
 
 from backup_stand_in import Site
-from ha_mail import Problem
 
+from ha_mail import Problem
 from ha_mail_backup import archive, fetch, replicator, restore, run, store, transfer
 from ha_mail_backup.store import Folder, Message
 

@@ -25,7 +25,7 @@ def fixture_load():
     """A function that gives a program without a suffix as a module; its path is that in the repository."""
     def load(path):
         sys.dont_write_bytecode = True  # nothing of it among the files of roles
-        name = pathlib.Path(path).name.replace("-", "_")
+        name = pathlib.Path(path).stem.replace("-", "_")
         loader = importlib.machinery.SourceFileLoader(name, str(ROOT / path))
         module = importlib.util.module_from_spec(importlib.util.spec_from_loader(name, loader))
         loader.exec_module(module)

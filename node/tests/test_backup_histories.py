@@ -2,8 +2,8 @@
 
 import pytest
 from backup_mailbox_stand_in import Account
-from ha_mail import Problem
 
+from ha_mail import Problem
 from ha_mail_backup import doveadm, history, mailboxes, restore, state, store
 
 

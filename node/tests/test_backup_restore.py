@@ -5,8 +5,8 @@ import random
 from unittest import mock
 
 import pytest
-from ha_mail import Problem
 
+from ha_mail import Problem
 from ha_mail_backup import accounts, history, plan, transfer
 from ha_mail_backup.store import Folder, Message
 

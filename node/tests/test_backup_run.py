@@ -8,9 +8,9 @@ from unittest import mock
 
 import pytest
 from backup_stand_in import Site, user
+
 from ha_mail import Problem
 from ha_mail import doveadm as calls
-
 from ha_mail_backup import archive, doveadm, fetch, history, manifest, prove, remotes, state, store
 from ha_mail_backup.store import Folder, Message
 

@@ -9,6 +9,7 @@ import types
 
 import jinja2
 import pytest
+
 from ha_mail import Problem
 
 MB = 1 << 20
@@ -60,7 +61,7 @@ class Node:
 @pytest.fixture(name="program")
 def fixture_program(load, tmp_path, monkeypatch):
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))  # installed on nodes only
-    program = load("node/bin/deleted-limit")
+    program = load("node/ha_mail_deleted_limit/service.py")
     program.DISK_FULL, program.EVENTS = str(tmp_path / "disk-full"), str(tmp_path / "events")
     return program
 

@@ -13,6 +13,8 @@ import types
 from unittest import mock
 
 import pytest
+from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
+
 from ha_mail import Problem
 from ha_mail_journal import (
     departures,
@@ -36,7 +38,6 @@ from ha_mail_journal.queue_file import Message, Recipient
 from ha_mail_journal.replay_requests import Request
 from ha_mail_journal.storing import Storing
 from ha_mail_replicator import message as message_files
-from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
 
 ANNA, BEN, NAME = "anna@a.test", "ben@a.test", "4dAAAAAA"
 OWNERS = {ANNA: ("a.test/anna", "seat01"), BEN: ("a.test/ben", "seat01")}

@@ -10,6 +10,7 @@ import sys
 import types
 
 import pytest
+
 from ha_mail import Problem
 from ha_mail_replicator import seats, settings, stores
 from ha_mail_replicator.directory import Place, Placement

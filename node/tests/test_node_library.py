@@ -7,8 +7,9 @@ import subprocess
 import threading
 import time
 
-import ha_mail
 import pytest
+
+import ha_mail
 from ha_mail import commands, files, keepalived, maintenance, processes, sockets
 
 CONFIGURATION = (pathlib.Path(__file__).resolve().parents[2]

@@ -21,6 +21,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
+
 from ha_mail import Problem
 from ha_mail_journal import answers, links, milter, queue_file, replay, storing, tending
 from ha_mail_journal.directory import Target

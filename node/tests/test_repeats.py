@@ -19,7 +19,7 @@ ARRIVED = 1795676965
 
 @pytest.fixture(name="repeats", scope="module")
 def fixture_repeats(load):
-    return load("node/bin/postfix-repeats")
+    return load("node/ha_mail_repeats/service.py")
 
 
 def record(kind, text):

@@ -6,6 +6,7 @@ import random
 import types
 
 import pytest
+
 from ha_mail_replicator import election, membership
 from ha_mail_replicator.election import BEHIND, FAULT, READY, SENDING, SERVING, Inputs, Role, State, View
 

@@ -7,6 +7,7 @@ import random
 import shutil
 
 import pytest
+
 from ha_mail_replicator import index, index_writer
 
 FIXTURE = pathlib.Path(__file__).parent / "fixtures/dovecot_index"

@@ -13,12 +13,13 @@ import urllib.request
 from unittest import mock
 
 import pytest
+from replicator_copies import NAME, Copy
+
 from ha_mail import Problem
 from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail_replicator.election import Role
 from ha_mail_replicator.service import Service
 from ha_mail_replicator.settings import Settings
-from replicator_copies import NAME, Copy
 
 SEATS = {"s1": ["a", "b"], "s2": ["c", "b"]}
 

@@ -9,8 +9,9 @@ import struct
 import time
 
 import pytest
-from ha_mail_replicator import disk, index, index_writer, scrub
 from test_replicator_sync import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
+
+from ha_mail_replicator import disk, index, index_writer, scrub
 
 
 def full_scrub(primary, other, expire=False):

@@ -10,9 +10,10 @@ import shutil
 from unittest import mock
 
 import pytest
+from replicator_copies import NAME, Copy, message_file
+
 from ha_mail_replicator import disk, index, observe, peer_api, quarantine, sync
 from ha_mail_replicator.mailbox import sync_token
-from replicator_copies import NAME, Copy, message_file
 
 M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
 

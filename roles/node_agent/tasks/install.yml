@@ -1,4 +1,3 @@
-# No Debian packages are needed: Ansible itself already needs Python on the node.
 - name: Install the maintenance program, which is also the agent
   ansible.builtin.import_role:
     name: node_library

@@ -16,7 +16,7 @@
     state: link
     force: true
 
-# Before the units that start this program.
+# Before the units that start them.
 - name: Install the Python programs
   ansible.builtin.import_role:
     name: node_library

@@ -1,0 +1,1 @@
+"""The maintenance switch, and the agent that reports it to load balancers."""

@@ -1,0 +1,1 @@
+"""Limits the size of the folder of recently deleted mail."""

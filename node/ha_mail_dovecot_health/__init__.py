@@ -1,0 +1,1 @@
+"""The health service of Dovecot."""

@@ -1,0 +1,210 @@
+"""dovecot-health SECONDS: answers PING with PONG while Dovecot is of use on this node, else with what is wrong, over a socket from systemd.
+
+Dovecot is of use while it starts processes (it has to start one that says PONG) and its auth service denies an account that cannot exist, which
+only a working directory can. The mail store has a probe of its own, with more patience: it stalls on all nodes for seconds when one is lost,
+and Dovecot still proxies to whoever has a store.
+
+Balancers and keepalived ask several times a second. So there is one check at a time, its success counts for SECONDS after it began, and a
+failure for nothing but those who waited for it. The journal has the reason too.
+
+Slow is not dead. A machine whose processors are overloaded, by all the mail that waited for it for instance, answers late, and whoever takes its
+work is overloaded next. So while processes wait for a processor nearly all the time, the last success counts for longer.
+"""
+import asyncio
+import math
+import socket
+import sys
+import time
+
+CHECK = "/run/dovecot/health-check"
+AUTH = "/run/dovecot/auth-health"
+QUESTION = b"USER\t1\tnobody@health.invalid\tprotocol=health\n"
+# Seconds.
+DEADLINE = 2
+PATIENCE = 120  # longer than the longest lookup, which Dovecot ends after 60
+OVERLOADED = 15  # for so long the last success counts on a machine that is overloaded
+RELOAD = 0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
+
+PRESSURE = "/proc/pressure/cpu"
+WAITING = 0.8  # share of the time in which a process waits for a processor, above which the machine is overloaded
+
+
+class Late(str):
+    """A fault of somebody who has said nothing yet."""
+
+
+def moment() -> tuple[float, float]:
+    """Now, and for how many seconds processes have waited for a processor so far: none where the kernel does not count them."""
+    try:
+        with open(PRESSURE, encoding="ascii") as file:
+            waited = int(file.readline().rpartition("total=")[2]) / 1_000_000
+    except (OSError, ValueError):
+        waited = 0.0
+    return time.monotonic(), waited
+
+
+async def connected(path: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+    """A connection to a service of Dovecot."""
+    until = time.monotonic() + RELOAD
+    while True:
+        try:
+            return await asyncio.open_unix_connection(path)
+        except (ConnectionRefusedError, FileNotFoundError):
+            if time.monotonic() > until:
+                raise
+            await asyncio.sleep(0.01)
+
+
+async def word() -> bytes:
+    """What a process says that Dovecot starts for this; nothing where it ended before."""
+    reader, writer = await connected(CHECK)
+    try:
+        return (await reader.read(100)).strip()
+    except ConnectionResetError:
+        return b""
+    finally:
+        writer.close()
+
+
+async def start() -> str:
+    """Have Dovecot start a process; return what is wrong."""
+    try:
+        async with asyncio.timeout(DEADLINE):
+            # When Dovecot reads its configuration anew, it ends its processes with whatever they had to do. The next one answers.
+            answer = await word() or await word()
+    except TimeoutError:
+        return Late(f"no process started within {DEADLINE} s")
+    except OSError as error:
+        return f"no process can be started ({error.strerror or error})"
+    return "" if answer == b"PONG" else "a process that was started ended without a word"
+
+
+async def denied() -> str | None:
+    """Whether the auth service knows that there is no such account; what is wrong otherwise, or None where it ended before.
+
+    A lookup over a connection whose database has just gone fails once, and each worker has such a connection.
+    """
+    reader, writer = await connected(AUTH)
+    try:
+        writer.write(b"VERSION\t1\t0\n" + QUESTION)
+        failures = 0
+        async for line in reader:
+            if line.startswith(b"NOTFOUND\t"):
+                return ""
+            if line.startswith(b"USER\t"):
+                return "the directory knows nobody@health.invalid"
+            if line.startswith(b"FAIL\t"):
+                failures += 1
+                if failures == 5:
+                    return "directory lookups fail"
+                writer.write(QUESTION)
+    except ConnectionResetError:
+        pass
+    finally:
+        writer.close()
+    return None
+
+
+async def lookup() -> str:
+    """Have an account looked up, however long it takes; return what is wrong."""
+    try:
+        async with asyncio.timeout(PATIENCE):
+            found = await denied()
+            if found is None:
+                found = await denied()
+    except TimeoutError:
+        return f"no answer from the auth service within {PATIENCE} s"
+    except (OSError, ValueError) as error:
+        return f"the auth service does not answer ({getattr(error, 'strerror', '') or error})"
+    return "the auth service closed the connection" if found is None else found
+
+
+class Directory:
+    """One lookup at a time. Dovecot 2.4.1's auth process dies of a client that leaves the userdb socket before its answer came: a lookup is
+    waited for however late it is, while those who asked are told in time."""
+
+    def __init__(self) -> None:
+        self.under_way: asyncio.Future[str] | None = None
+
+    async def fault(self) -> str:
+        """What is wrong, within DEADLINE; a lookup of before does not count, it is waited for."""
+        try:
+            async with asyncio.timeout(DEADLINE):
+                if self.under_way and not self.under_way.done():
+                    await asyncio.shield(self.under_way)
+                self.under_way = asyncio.ensure_future(lookup())
+                return await asyncio.shield(self.under_way)
+        except TimeoutError:
+            return Late(f"no answer from the auth service within {DEADLINE} s")
+
+
+class Health:
+    """What was found last, and the check that is under way."""
+
+    def __init__(self, memory: float) -> None:
+        self.memory = memory
+        self.directory = Directory()
+        self.good_until = -math.inf
+        self.told = -math.inf  # when the journal was told last that the processors are overloaded
+        self.known: str | None = None  # the last verdict
+        self.under_way: asyncio.Future[str] | None = None
+
+    async def fault(self) -> str:
+        """What is wrong with Dovecot."""
+        if time.monotonic() < self.good_until:
+            return ""
+        if self.under_way is None:
+            self.under_way = asyncio.ensure_future(self.find_out())
+        # Whoever leaves meanwhile takes no check with him.
+        check = asyncio.shield(self.under_way)
+        asked = moment()
+        # Those who ask wait at least twice as long as a success counts (timers of mail_objectives).
+        await asyncio.wait([check], timeout=1.5 * self.memory)
+        return "" if not check.done() and self.overloaded(*asked) else await check
+
+    def overloaded(self, since: float, waited_then: float) -> bool:
+        """Whether the processors were overloaded since that moment, so that the last success counts still."""
+        now, waited = moment()
+        if now > self.good_until + OVERLOADED or waited - waited_then < WAITING * (now - since):
+            return False
+        if now > self.told + 60:
+            self.told = now
+            print(f"<5>Dovecot answers late, because the processors of this machine are overloaded. It counts as healthy for up to {OVERLOADED} s more",
+                  file=sys.stderr, flush=True)
+        return True
+
+    async def find_out(self) -> str:
+        """Check, remember a success, and say what has changed."""
+        started, waited = moment()
+        try:
+            faults = await asyncio.gather(start(), self.directory.fault())
+        finally:
+            self.under_way = None
+        fault = ", ".join(filter(None, faults))
+        if not fault:
+            self.good_until = started + self.memory
+        elif all(isinstance(found, Late) for found in faults if found) and self.overloaded(started, waited):
+            return ""
+        if fault != self.known and (fault or self.known):
+            print(f"<4>Dovecot is of no use here: {fault}" if fault else "<5>Dovecot is of use again", file=sys.stderr, flush=True)
+        self.known = fault
+        return fault
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        """Answer one client."""
+        try:
+            async with asyncio.timeout(DEADLINE):
+                question = await reader.readline()
+            if question.strip() == b"PING":
+                writer.write((await self.fault() or "PONG").encode() + b"\n")
+                await writer.drain()
+        except (ConnectionError, TimeoutError, ValueError):
+            pass  # it has left, says nothing, or more than a line
+        finally:
+            writer.close()
+
+
+async def main(memory: float) -> None:
+    """Serve on the socket that systemd has opened."""
+    async with await asyncio.start_server(Health(memory).serve, sock=socket.socket(fileno=3)) as server:
+        await server.serve_forever()

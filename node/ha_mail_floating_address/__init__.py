@@ -1,0 +1,1 @@
+"""Routes a hosting provider's floating addresses to the VRRP master."""

@@ -1,0 +1,1 @@
+"""Dovecot's authentication policy server, which slows down password guessing."""

@@ -1,0 +1,1 @@
+"""Tells Postfix which deliveries may be repeats."""

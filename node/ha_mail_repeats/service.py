@@ -1,0 +1,154 @@
+"""postfix-repeats: tells Postfix's LMTP client which messages it may have delivered before, over a socket from systemd (socketmap_table(5)).
+
+Dovecot may have stored a message though Postfix never saw the answer: the connection, a node or Postfix itself died (RFC 1047). Postfix
+sends such a message again without a word. The key is "QUEUE-ID DATE" of its Received header; the answer for one that comes again is a
+header that says so, for Dovecot to look whether it is stored already. It comes again if
+
+- its queue file was last touched well after it arrived: Postfix keeps the time of the next try there (qmgr(8)). Each delivery touches it too, so
+  this does not count for a message that is known to be in the active queue for the first time;
+- or it arrived before this Postfix was started, or before this node was frozen: another node may have replayed it meanwhile;
+- or several of its recipients are the same mailbox: whoever is on two lists gets one copy.
+
+In doubt it comes again. Only when nothing can be known at all the answer is "try later".
+"""
+import asyncio
+import contextlib
+import ctypes
+import datetime
+import functools
+import os
+import socket
+import struct
+import sys
+import time
+
+QUEUE = "/var/spool/postfix"
+# Seconds. Both times are whole ones; Postfix waits longer before it tries again (postfix_retry_first).
+TOUCHED = 3
+# Of a key; Postfix cuts lines far below that.
+LONGEST = 10000
+# inotify(7).
+EVENT = struct.Struct("iIII")
+IN_MOVED_FROM, IN_MOVED_TO, IN_DELETE, IN_Q_OVERFLOW = 0x40, 0x80, 0x200, 0x4000
+# A pause of this process for so long means that the node was frozen. replay-journal.yml accepts a node as lost after twice this time.
+FROZEN_SECONDS = 10
+
+
+class History:
+    """What this process has seen itself: which messages have never left the active queue, and when the node was last frozen."""
+
+    def __init__(self, queue: str = QUEUE) -> None:
+        self.first_pass: set[str] = set()
+        self.updated = time.time()
+        self.thawed = 0.0
+        self.last_cookie = 0
+        libc = ctypes.CDLL(None, use_errno=True)
+        self.events = libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC)
+        self.incoming, self.active = (libc.inotify_add_watch(self.events, os.fsencode(f"{queue}/{stage}"), IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE)
+                                      for stage in ("incoming", "active"))
+        if min(self.incoming, self.active) < 0:
+            print(f"{queue} cannot be watched ({os.strerror(ctypes.get_errno())}), so more deliveries are marked than necessary", file=sys.stderr)
+
+    def _apply(self, watch: int, mask: int, cookie: int, name: str) -> None:
+        if mask & IN_Q_OVERFLOW:
+            self.first_pass.clear()
+        elif watch == self.incoming and mask & IN_MOVED_FROM:
+            self.last_cookie = cookie
+        elif watch == self.incoming and mask & IN_MOVED_TO and cookie == self.last_cookie:
+            # A new file gets its queue id by a rename within this directory.
+            self.first_pass.add(name)
+        elif mask & (IN_MOVED_FROM | IN_DELETE):
+            self.first_pass.discard(name)
+
+    def update(self) -> None:
+        """Take in everything that has happened up to now."""
+        now = time.time()
+        if now - self.updated > FROZEN_SECONDS:
+            self.thawed = now
+        self.updated = now
+        with contextlib.suppress(BlockingIOError):
+            while min(self.incoming, self.active) >= 0:
+                data, place = os.read(self.events, 1 << 16), 0
+                while place < len(data):
+                    watch, mask, cookie, length = EVENT.unpack_from(data, place)
+                    place += EVENT.size + length
+                    self._apply(watch, mask, cookie, os.fsdecode(data[place - length:place].rstrip(b"\0")))
+
+
+def comes_again(queue_id: str, date: str, queue: str = QUEUE, history: History | None = None) -> bool:
+    """Whether the message may have been delivered before.
+
+    :param date: of the Received header (RFC 5322)
+    :raises OSError: there is no Postfix
+    """
+    started = os.stat(f"{queue}/pid/master.pid").st_mtime
+    if history:
+        history.update()
+        started = max(started, history.thawed)
+    try:
+        arrived = datetime.datetime.strptime(date, "%d %b %Y %H:%M:%S %z").timestamp()
+        touched = os.stat(f"{queue}/active/{queue_id}").st_mtime
+        retried = touched >= arrived + TOUCHED and not (history and queue_id in history.first_pass)
+        return retried or started >= arrived or same_mailbox_twice(f"{queue}/active/{queue_id}")
+    except (OSError, ValueError):
+        return True
+
+
+@functools.lru_cache(maxsize=1000)
+def same_mailbox_twice(path: str) -> bool:
+    """Whether a message in the queue has one recipient several times, reached by different addresses.
+
+    A queue file begins with the envelope: records of a letter, a length (7 bits a byte, the lowest first) and a text. R is a recipient, D one who has
+    the message already, and M begins the message itself.
+    """
+    recipients = []
+    with open(path, "rb") as file:
+        while (kind := file.read(1)) not in (b"M", b""):
+            length = shift = 0
+            while (byte := file.read(1)[0]) & 0x80:
+                length |= (byte & 0x7F) << shift
+                shift += 7
+            text = file.read(length | byte << shift)
+            if kind in b"RD":
+                recipients.append(text.lower())
+    return len(set(recipients)) < len(recipients)
+
+
+def reply(request: str, queue: str = QUEUE, history: History | None = None) -> str:
+    """The answer to the content of a netstring, ``NAME KEY``, without its frame."""
+    _name, _space, key = request.partition(" ")
+    queue_id, _space, date = key.partition(" ")
+    if not queue_id.isalnum():
+        return f"PERM expected a queue id and a date, found {key!r}"
+    try:
+        return f"OK PREPEND X-HA-Mail-Repeated: {queue_id}" if comes_again(queue_id, date, queue, history) else "NOTFOUND "
+    except OSError as error:
+        return f"TEMP {error}"
+
+
+async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, history: History | None = None) -> None:
+    """Answer one client, which stays."""
+    try:
+        while True:
+            length = int((await reader.readuntil(b":"))[:-1])
+            if length > LONGEST:
+                raise ValueError(f"a netstring of {length} bytes")
+            request = (await reader.readexactly(length + 1))[:-1].decode(errors="replace")
+            answer = reply(request, history=history).encode()
+            writer.write(b"%d:%s," % (len(answer), answer))
+            await writer.drain()
+    except (asyncio.IncompleteReadError, ConnectionError):
+        pass  # it has left
+    except (ValueError, asyncio.LimitOverrunError) as error:
+        print(f"a client does not speak socketmap: {error}", file=sys.stderr)
+    finally:
+        writer.close()
+
+
+async def main() -> None:
+    """Serve on the socket that systemd has opened."""
+    history = History()
+    async with await asyncio.start_unix_server(functools.partial(serve, history=history), sock=socket.socket(fileno=3)):
+        while True:
+            await asyncio.sleep(1)
+            history.update()

@@ -1,0 +1,1 @@
+"""Keeps a reserve of space on the mail disk."""
