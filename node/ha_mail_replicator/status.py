@@ -78,8 +78,8 @@ def metrics(status: Status) -> str:
         "unprotected_writes": "Writes that were acknowledged before the peer had them.",
     }.items():
         for kind, group in (("peer", "peers"), ("further", "further")):
-            values = {(name,): peer[key] for name, peer in status[group].items()}
-            gauges.add(f"{kind}_{key}", description, ["peer"], values)
+            gauges.add(f"{kind}_{key}", description, ["peer"],
+                       {(name,): peer[key] for name, peer in status[group].items()})
     gauges.add("peer_copied_within", "Changes that were replicated within so many seconds.", ["peer", "seconds"], {
         (name, bound): count
         for name, peer in status["peers"].items() for bound, count in peer["within"].items()})

@@ -93,6 +93,7 @@ def install(root: Path, params: dict[str, t.Any], check_mode: bool) -> dict[str,
     if check_mode and params['previewed']:
         changes.switch, changes.remove = False, []
         changes.write = [name for name in changes.write if name in params['programs']]
+        changes.link = [name for name in changes.link if name != 'ha_mail']
     diff = installation.diff(root, changes, old, new)
     if not check_mode:
         installation.apply(root, changes, new)
