@@ -4,7 +4,8 @@
 #   -e drill_target=mail2              on which host; by default the one where it does most harm
 #   -e drill_hold=30                   for how many seconds; by default calculated from the predicted times
 #   -e ledger_from=HOST                the host that sends the test mails; by default `outside`
-# Results are in .cache/drills/<time>-<fault>/, and one line in .cache/drills/history.jsonl. The fault is repaired even if this process dies.
+# Results are in mail_state_dir/drills/<time>-<fault>/, and one line in mail_state_dir/drills/history.jsonl.
+# The fault is repaired even if this process dies.
 - name: Drill
   hosts: localhost
   gather_facts: false

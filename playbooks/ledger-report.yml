@@ -1,4 +1,4 @@
-# Compares a stopped ledger with every mailbox, removes its mail, and fetches the report to .cache/ledger/NAME/: report.html for people,
+# Compares a stopped ledger with every mailbox, removes its mail, and fetches the report to mail_state_dir/ledger/NAME/: report.html for people,
 # report.json, report.xml (JUnit), and the ledger itself. Fails if mail was lost, or duplicated without a known reason.
 # Takes -e ledger_name and -e ledger_from, as ledger-start.yml does, and
 #   -e ledger_events=FILE      JSON lines {time, kind, text} on the control node: what was done to the service, for the time line
@@ -20,7 +20,7 @@
   hosts: "{{ ledger_from | default('outside') }}"
   gather_facts: false
   vars:
-    __ledger_results: "{{ playbook_dir }}/../.cache/ledger/{{ __ledger_name }}/"
+    __ledger_results: "{{ mail_state_dir }}/ledger/{{ __ledger_name }}/"
   tasks:
     - name: Look for the ledger
       ansible.builtin.stat:

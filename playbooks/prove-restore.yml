@@ -1,7 +1,7 @@
 # Proves now that the backups can be restored: some mailboxes and the directory come back for real, on the backup host, and are compared with the service.
 # The backup hosts do that by themselves every night.
 #   ansible-playbook -i inventories/mysite playbooks/prove-restore.yml
-# The result is in .cache/backups/HOST.html, as JSON in HOST.json and as JUnit in HOST.xml.
+# The result is in mail_state_dir/backups/HOST.html, as JSON in HOST.json and as JUnit in HOST.xml.
 - name: Prove that backups can be restored
   hosts: backups:!mailservers:!databases
   gather_facts: false
@@ -28,7 +28,7 @@
 
     - name: Create the directory for results
       ansible.builtin.file:
-        path: "{{ playbook_dir }}/../.cache/backups"
+        path: "{{ mail_state_dir }}/backups"
         state: directory
         mode: '0700'
       delegate_to: localhost
@@ -37,7 +37,7 @@
     - name: Save it
       ansible.builtin.copy:
         content: "{{ item.content }}"
-        dest: "{{ playbook_dir }}/../.cache/backups/{{ inventory_hostname }}.{{ item.type }}"
+        dest: "{{ mail_state_dir }}/backups/{{ inventory_hostname }}.{{ item.type }}"
         mode: '0600'
       loop:
         - {type: html, content: "{{ lookup('ansible.builtin.template', '../roles/backup/templates/proof.html.j2') }}"}

@@ -4,7 +4,7 @@
 #   -e roll_from=HOST       the host that opens the test sessions; should be outside the firewalls (by default the host `outside`, if there is
 #                           one, else this machine)
 #   -e roll_deadline=900    seconds after which a member undoes the change by itself if this run dies
-# It shows what differs, and saves the old configuration of both members in .cache/firewalls/, with the time in the file names.
+# It shows what differs, and saves the old configuration of both members in mail_state_dir/firewalls/, with the time in the file names.
 - name: 1. Check the pair and compare the policy
   hosts: firewalls
   connection: mail.ha.netmiko
@@ -39,7 +39,7 @@
   gather_facts: false
   any_errors_fatal: true
   vars:
-    __roll_saved: "{{ playbook_dir }}/../.cache/firewalls"
+    __roll_saved: "{{ mail_state_dir }}/firewalls"
   tasks:
     - name: Create the directory for the old configurations
       ansible.builtin.file:

@@ -147,7 +147,7 @@
           vars:
             run_playbook: site.yml
             run_playbook_limit: ["--limit=databases:mailservers", "--tags=directory,{{ __upgrade_conversion_roles | join(',') }}"]
-            run_playbook_log: .cache/upgrade/conversion.log
+            run_playbook_log: upgrade/conversion.log
       rescue:
         - name: Give the result to the next job
           ansible.builtin.set_stats:

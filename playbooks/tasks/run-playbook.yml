@@ -1,7 +1,7 @@
 # Runs run_playbook in a child process, with this run's options and passwords: some of its hosts may become
 # unreachable, and this play has to go on.
 #   run_playbook_vars, run_playbook_limit     its variables, and arguments such as --limit=mail2
-#   run_playbook_log                          where its output is saved; .cache/upgrade/NAME.log unless given
+#   run_playbook_log                          its log, relative to mail_state_dir; upgrade/NAME.log unless given
 #   run_playbook_tries, run_playbook_pause    once unless given; seconds between two tries
 #   run_playbook_nice                         its niceness
 - name: Run playbooks/{{ run_playbook }}
@@ -9,11 +9,11 @@
     playbooks: ["{{ playbook_dir }}/{{ run_playbook }}"]
     options: "{{ run_playbook_limit | default([]) }}"
     variables: "{{ run_playbook_vars | default({}) }}"
-    log: "{{ [playbook_dir | dirname, __run_playbook_log] | path_join }}"
+    log: "{{ [mail_state_dir, __run_playbook_log] | path_join }}"
     nice: "{{ run_playbook_nice | default(0) }}"
   vars:
     __run_playbook_log: >-
-      {{ run_playbook_log | default('.cache/upgrade/' ~ run_playbook | splitext | first ~ '.log') }}
+      {{ run_playbook_log | default('upgrade/' ~ run_playbook | splitext | first ~ '.log') }}
   timeout: 0 # --task-timeout applies to each task of the child
   register: __run_playbook
   until: __run_playbook is not failed

@@ -59,7 +59,8 @@ class Project:
         self.command = [str(PROGRAMS / "ansible-playbook"), "-i", "hosts.yml", "playbooks/outer.yml"]
         local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
         hosts = {"localhost": local, "node": local, "remote": {"ansible_host": "127.0.0.1"}}
-        self.write("hosts.yml", yaml.safe_dump({"all": {"hosts": hosts}}))
+        state = {"mail_state_dir": f"{directory}/.cache"}
+        self.write("hosts.yml", yaml.safe_dump({"all": {"hosts": hosts, "vars": state}}))
         self.write("programs/sudo", SUDO).chmod(0o755)
         self.write("programs/ssh", SSH).chmod(0o755)
         self.write("vault-password", VAULT_PASSWORD)

@@ -5,6 +5,7 @@ __settable:
   # Paths on the control node.
   certificates_authority_dir: all
   drill_evidence_dir: all
+  mail_state_dir: all
   # Passwords. Set them before the first run of site.yml, because the databases are created with them.
   backup_archive_key: all
   directory_reader_password: all

@@ -1,12 +1,13 @@
 # A cluster is set up again from the inventory and its secrets, so they have to survive the control node.
 - name: Back up the inventory and its secrets, for those who may open them
-  when: backup_recipients | length > 0
+  # An AWX job has a fresh clone, and would replace the archive with one that lacks the saved firewall configurations.
+  when: backup_recipients | length > 0 and awx_job_id is not defined
   vars:
-    __backup_packed: "{{ playbook_dir }}/../.cache/backups/control-node.tar.age"
+    __backup_packed: "{{ mail_state_dir }}/backups/control-node.tar.age"
   block:
     - name: Create the directory for the packed files
       ansible.builtin.file:
-        path: "{{ playbook_dir }}/../.cache/backups"
+        path: "{{ mail_state_dir }}/backups"
         state: directory
         mode: '0700'
       delegate_to: localhost

@@ -31,7 +31,7 @@
 
 - name: Copy the report to the evidence
   ansible.builtin.copy:
-    src: "{{ playbook_dir }}/../.cache/ledger/{{ __drill_name }}/"
+    src: "{{ mail_state_dir }}/ledger/{{ __drill_name }}/"
     dest: "{{ __drill_evidence }}/"
     mode: '0644'
 

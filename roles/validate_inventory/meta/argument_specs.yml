@@ -68,6 +68,11 @@ argument_specs:
         type: bool
         default: false
         description: Whether new secrets are written encrypted with the vault password of the run, which every run then needs.
+      mail_state_dir:
+        type: path
+        description: >-
+          Absolute path of the directory on the control node for saved firewall configurations, drill evidence, reports
+          and logs, outside the inventory. By default state/ in the site's directory, or .cache/ in a checkout.
       mail_overlay_network:
         type: str
         description: >-

@@ -21,7 +21,8 @@ backup_places: "{{ __backup_site.places | default([]) }}"
 backup_upload_rate: "{{ __backup_site.upload_rate | default(0) }}"
 backup_recipients: "{{ __backup_site.recipients | default([]) }}"
 # The last is what roll-firewalls.yml saves before each change.
-backup_control_node: "{{ [inventory_dir, mail_secrets_dir, certificates_authority_dir, playbook_dir ~ '/../.cache/firewalls'] }}"
+backup_control_node: >-
+  {{ [inventory_dir, mail_secrets_dir, certificates_authority_dir, mail_state_dir ~ '/firewalls'] }}
 backup_times: "{{ __backup_site.times | default('hourly') }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).

@@ -20,4 +20,4 @@ drill_own_addresses: >-
 drill_power_commands: "{{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars) | map(attribute='mail_power_commands', default={}))) }}"
 drill_directory_port: "{{ mail_ports.postgresql }}"
 drill_directory_password: "{{ directory_writer_password }}"
-drill_evidence_dir: "{{ playbook_dir }}/../.cache/drills"
+drill_evidence_dir: "{{ mail_state_dir }}/drills"
