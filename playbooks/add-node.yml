@@ -3,18 +3,17 @@
 # They get their share of the work when they are whole, one after the other. If it stops, run it again: it goes on from there.
 - name: 1. Let no other run work on the cluster
   hosts: localhost
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Tell the next job how it went, if this stops
       ansible.builtin.set_stats:
         data: {add_node_result: {done: false}}
 
-    - name: Let no other run work on the cluster
-      ansible.builtin.include_role:
-        name: upgrade
-        tasks_from: lock
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
       vars:
-        __upgrade_what: add-node.yml
+        lock_operation: add-node.yml
 
     - name: Save the time of the start
       ansible.builtin.set_fact:
@@ -114,6 +113,10 @@
         tasks_from: filled
       when: __replicated and inventory_hostname in groups['mailservers'] | intersect(__add_nodes) and not ansible_check_mode
 
+    - name: Confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      when: not ansible_check_mode
+
     - name: Put one after the other in service
       ansible.builtin.include_role:
         name: maintenance_exit
@@ -138,6 +141,10 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      when: not ansible_check_mode
+
     - name: When all are on two mailservers, remove what is left of them elsewhere
       ansible.builtin.include_role:
         name: replicator
@@ -148,6 +155,9 @@
   hosts: localhost
   gather_facts: false
   tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml
+
     - name: Say what was done
       mail.ha.show:
         text: >-

@@ -26,6 +26,16 @@
         fail_msg: "at_once: found '{{ at_once | default(50) }}', expected a number of accounts from 1 to 999; 50 for instance."
         quiet: true
 
+- name: Lock the cluster
+  hosts: localhost:mailservers
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_operation: migrate-store.yml
+
 - name: 2. Find a database node to work from
   hosts: databases
   gather_facts: false
@@ -121,3 +131,11 @@
              else (__migrate_all | rejectattr('moved', 'equalto', not __migrate_back) | length ~ ' mailboxes are left. Run this again without accounts.') }}
       run_once: true
       when: not ansible_check_mode
+
+- name: Unlock the cluster
+  hosts: localhost:mailservers
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml

@@ -5,6 +5,7 @@
 # It gets its share of the work when it is whole. If it stops, run it again: it goes on from there.
 - name: 1. Check what is asked for
   hosts: localhost
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     __rebuild_nodes: "{{ (cluster_gate_nodes | list + groups['firewalls'] | default([])) | unique }}"
@@ -19,12 +20,12 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ __rebuild_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
-    - name: Let no other run work on the cluster
-      ansible.builtin.include_role:
-        name: upgrade
-        tasks_from: lock
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
       vars:
-        __upgrade_what: rebuild-node.yml
+        lock_operation: rebuild-node.yml of {{ node }}
+        lock_skip_node: "{{ node }}" # its host key is not checked yet
+        lock_needs_majority: "{{ not accept_degraded | default(false) | bool }}"
 
     - name: Save the time of the start
       ansible.builtin.set_fact:
@@ -91,6 +92,10 @@
         tasks_from: filled
       when: __replicated and inventory_hostname == node and node in groups['mailservers'] and not ansible_check_mode
 
+    - name: Confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      when: not ansible_check_mode
+
     - name: Put it in service, and wait until the cluster is at full strength
       ansible.builtin.include_role:
         name: maintenance_exit
@@ -110,6 +115,9 @@
   hosts: localhost
   gather_facts: false
   tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml
+
     - name: Say what was done
       mail.ha.show:
         text: >-

@@ -5,6 +5,7 @@
 # If it stops, run it again: it goes on from there.
 - name: 1. Check what is asked for
   hosts: localhost
+  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     __remove_nodes: &nodes "{{ (node | default('')).split(',') | map('trim') | select | list }}"
@@ -62,12 +63,10 @@
         quiet: true
       when: groups['databases'] | default([]) | intersect(__remove_nodes) | length > 0
 
-    - name: Let no other run work on the cluster
-      ansible.builtin.include_role:
-        name: upgrade
-        tasks_from: lock
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
       vars:
-        __upgrade_what: remove-node.yml
+        lock_operation: remove-node.yml of {{ node }}
 
 - name: 2. Let the others take over
   hosts: loadbalancers:mailservers:databases:monitors:backups
@@ -105,6 +104,10 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
+    - name: Confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      when: not ansible_check_mode
+
     - name: Stop keepalived, for the others will not hear it any more
       ansible.builtin.systemd_service:
         name: keepalived.service
@@ -147,6 +150,10 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
+    - name: Confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      when: not ansible_check_mode
+
     - name: Leave
       when: inventory_hostname in __remove_nodes and not ansible_check_mode
       block:
@@ -200,6 +207,9 @@
   hosts: localhost
   gather_facts: false
   tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml
+
     - name: Say what is left to do
       mail.ha.show:
         text: >-

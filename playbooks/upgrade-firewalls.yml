@@ -47,15 +47,15 @@
 
 - name: 2. Let no other run take a node out of service
   hosts: localhost
-  connection: local
+  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Take the lock
-      ansible.builtin.include_role:
-        name: upgrade
-        tasks_from: lock
+    # The firewalls may be set up before the nodes behind them.
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
       vars:
-        __upgrade_what: upgrade-firewalls.yml
+        lock_operation: upgrade-firewalls.yml
+        lock_needs_majority: false
       when: not ansible_check_mode
 
 - name: 3. Upgrade one member after the other
@@ -82,6 +82,11 @@
     - name: Upgrade the other one, when this one has taken over
       when: ansible_play_hosts | map('extract', hostvars) | selectattr('__firewalls_turn', 'equalto', 'last') | length > 0
       block:
+        - name: Confirm the cluster lock
+          ansible.builtin.import_tasks: tasks/lock.yml
+          connection: ansible.builtin.ssh
+          when: hostvars['localhost'].__lock is defined
+
         - name: Check that it can take over
           ansible.builtin.include_role: &health
             name: firewall_pair
@@ -104,3 +109,11 @@
     - name: Check that the pair is healthy
       ansible.builtin.include_role: *health
       when: not ansible_check_mode
+
+- name: Unlock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml

@@ -15,6 +15,16 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ cluster_gate_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
+- name: Lock the cluster
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars:
+        lock_operation: upgrade-node.yml of {{ node }}
+
 - name: 2. Take it out of service
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
@@ -82,3 +92,11 @@
         maintenance_exit_node: "{{ node }}"
         maintenance_exit_full: true
         maintenance_exit_patience: 600
+
+- name: Unlock the cluster
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml

@@ -46,6 +46,27 @@
         quiet: true
       when: window | default('') | length > 0
 
+- name: Lock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Take the cluster lock, or tell the next job why not
+      block:
+        - name: Take the cluster lock
+          ansible.builtin.import_tasks: tasks/lock.yml
+          vars:
+            lock_operation: upgrade.yml
+      rescue:
+        - name: Give the result to the next job
+          ansible.builtin.set_stats:
+            data:
+              upgrade_result: {healthy: false, upgraded: [], left: [], first_problem: "{{ ansible_failed_result.msg }}"}
+
+        - name: Stop
+          ansible.builtin.fail:
+            msg: "{{ ansible_failed_result.msg }}"
+
 - name: 2. Find out what there is to do
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
@@ -135,13 +156,6 @@
     - name: Convert the mailservers
       when: __upgrade_converting | length > 0 and not ansible_check_mode
       block:
-        - name: Let no other run work on the cluster
-          ansible.builtin.include_role:
-            name: upgrade
-            tasks_from: lock
-          vars:
-            __upgrade_what: upgrade.yml
-
         - name: Run site.yml for the roles that have to change together
           ansible.builtin.include_tasks: tasks/run-playbook.yml
           vars:
@@ -233,3 +247,11 @@
 - name: 6. Upgrade the firewalls
   import_playbook: upgrade-firewalls.yml
   when: hostvars['localhost'].__upgrade_firewalls == 'yes'
+
+- name: Unlock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml

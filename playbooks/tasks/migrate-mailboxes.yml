@@ -1,4 +1,7 @@
 # One turn of migrate-store.yml: some mailboxes, on all mailservers at the same time.
+- name: Confirm the cluster lock
+  ansible.builtin.import_tasks: lock.yml
+
 - name: Copy messages while people work
   ansible.builtin.command:
     argv: [/usr/local/lib/ha-mail/migrate-mailboxes, copy, "{{ __migrate_goal }}"]

@@ -8,10 +8,13 @@
   mail.ha.run_playbook:
     playbooks: ["{{ playbook_dir }}/{{ run_playbook }}"]
     options: "{{ run_playbook_limit | default([]) }}"
-    variables: "{{ run_playbook_vars | default({}) }}"
+    variables: >-
+      {{ run_playbook_vars | default({})
+         | combine({'__lock_inherited': __run_playbook_lock} if __run_playbook_lock else {}) }}
     log: "{{ [mail_state_dir, __run_playbook_log] | path_join }}"
     nice: "{{ run_playbook_nice | default(0) }}"
   vars:
+    __run_playbook_lock: "{{ hostvars['localhost'].__lock | default({}) }}"
     __run_playbook_log: >-
       {{ run_playbook_log | default('upgrade/' ~ run_playbook | splitext | first ~ '.log') }}
   timeout: 0 # --task-timeout applies to each task of the child

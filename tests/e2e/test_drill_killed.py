@@ -11,8 +11,7 @@ import subprocess
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-DRILLS = ROOT / ".cache/drills"
-LOCK = DRILLS / "lock"
+READ_LEASE = "cat /var/lib/ha-mail-lock/lease.json"
 LAB = os.environ["LAB"]
 TARGET = "mail2"
 HOLD, MARGIN = 12, 5  # seconds that it would last, and after which the node no longer waits for the drill to mend it
@@ -89,7 +88,7 @@ def test_a_drill_that_is_killed(tmp_path):
     killed = time.time()
     # What mends it must not begin to count anew: any package's installation does this.
     on(TARGET, "systemctl daemon-reload")
-    _pid, _start, name = LOCK.read_text(encoding="utf-8").split()
+    name = json.loads(" ".join(on(TARGET, READ_LEASE)))["owner"]["operation"].removeprefix("drill ")
     assert name.endswith("-postfix-frozen") and moment("mended") is None, "the drill was killed too late"
 
     # The ledger goes on. It waits for what stands still on the target.
@@ -102,10 +101,9 @@ def test_a_drill_that_is_killed(tmp_path):
     assert killed < mended <= began + HOLD + MARGIN + SLACK
     assert postfix() and "T" not in postfix()
 
-    # The next drill is let in: the lock, and the gate.
-    run(ROOT / "roles/drill/files/one-drill", "take", LOCK, str(os.getpid()), "next")
-    run(ROOT / "roles/drill/files/one-drill", "free", LOCK, str(os.getpid()))
-    assert not LOCK.exists()
+    # The next run is let in: the lock, and the gate.
+    run("ansible-playbook", "playbooks/site.yml", "--limit=localhost")
+    assert not on(TARGET, READ_LEASE)
     wait(lambda: run("ansible-playbook", "playbooks/check-health.yml", check=False).returncode == 0, WHOLE, lambda: "the cluster is not at full strength")
     run("ansible-playbook", "playbooks/ledger-report.yml", "-e", f"ledger_name={name}", "-e", "ledger_patience=30")
     on(TARGET, "rm -rf /run/ha-mail-drill")  # which the next drill that breaks something here would do

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import json
-import os
-import subprocess
 import time
 
 import pytest
 from test_check_inventory import ROOT, Site, words
 
-LOCK = ROOT / "roles/drill/files/one-drill"
+from ansible_collections.mail.ha.plugins.modules import cluster_lock
 
 
 @pytest.fixture(name="site")
@@ -30,7 +28,8 @@ def passwords(site, *accounts):
 
 
 def drill(site, *arguments, fault="haproxy-frozen"):
-    """Run a drill with its evidence inside the test's own directory."""
+    """Run a drill with its evidence and its lock inside the test's own directory."""
+    arguments += ("-e", json.dumps({"__lock_nodes": ["localhost"], "__lock_dir": f"{site.directory}/lock"}))
     return site.play(ROOT / "playbooks/drill.yml", "-e", f"drill_fault={fault}", "-e", f"drill_evidence_dir={site.directory}/drills", *arguments)
 
 
@@ -119,27 +118,11 @@ def test_accounts_that_take_no_mail_are_no_mailboxes_of_the_ledger(site, setting
 
 
 def test_a_second_drill(site):
-    with subprocess.Popen(["sleep", "60"]) as first:
-        subprocess.run([LOCK, "take", site.directory / "drills/lock", str(first.pid), "20260101T000000Z-mailserver-cut"], check=True)
-        run = drill(site)
-        first.kill()
-    refused(run, site, f"Another drill is running, 20260101T000000Z-mailserver-cut (process {first.pid}); wait for its end.")
-
-
-def test_a_drill_that_was_killed_holds_up_nothing(tmp_path):
-    file = tmp_path / "lock"
-    with subprocess.Popen(["sleep", "60"]) as first:
-        subprocess.run([LOCK, "take", file, str(first.pid), "first"], check=True)
-        first.kill()
-    mine = str(os.getpid())
-    subprocess.run([LOCK, "take", file, mine, "second"], check=True)
-    # The same number with another start is another process.
-    file.write_text(f"{mine} 1 third\n", encoding="utf-8")
-    subprocess.run([LOCK, "take", file, mine, "fourth"], check=True)
-    subprocess.run([LOCK, "free", file, "1"], check=True)
-    assert file.read_text(encoding="utf-8").endswith(" fourth\n"), "somebody else has freed it"
-    subprocess.run([LOCK, "free", file, mine], check=True)
-    assert not file.exists()
+    owner = {"user": "anna", "location": "AWX job 17", "operation": "drill one", "since": "03:00",
+             "process": {"machine": "another"}}
+    request = {"state": "acquired", "id": "first", "owner": owner, "seconds": 3600, "force": False}
+    cluster_lock.update(site.directory / "lock/lease.json", request, check_mode=False)
+    refused(drill(site), site, "The cluster is locked by anna (AWX job 17) for drill one since 03:00.")
 
 
 @pytest.mark.parametrize("fault, rehearsed, ledger", [
@@ -168,7 +151,7 @@ exit 2
     assert called == ["check-health.yml", "ledger-start.yml rehearsed" if rehearsed else "ledger-start.yml"]
     history = json.loads((site.directory / "drills/history.jsonl").read_text(encoding="utf-8"))
     assert (history["ok"], history["fault"], history["ledger"]) == (False, fault, ledger)
-    assert not (site.directory / "drills/lock").exists()
+    assert not list((site.directory / "lock").iterdir())
 
 
 def test_a_cluster_that_cannot_be_asked_is_not_broken_further(site):
@@ -180,7 +163,7 @@ def test_a_cluster_that_cannot_be_asked_is_not_broken_further(site):
     assert "Break the cluster" not in run.stdout and "Start the fault" not in run.stdout
     history = (site.directory / "drills/history.jsonl").read_text(encoding="utf-8")
     assert '"ok": false' in history and '"fault": "haproxy-frozen"' in history
-    assert not (site.directory / "drills/lock").exists()
+    assert not list((site.directory / "lock").iterdir())
     assert time.monotonic() - started < 100
 
 

@@ -48,7 +48,5 @@
       ansible.builtin.fail:
         msg: "{{ __drill_failure }}"
   always:
-    - name: Release the lock
-      ansible.builtin.command:
-        argv: ["{{ role_path }}/files/one-drill", free, "{{ drill_evidence_dir }}/lock", "{{ __drill_process }}"]
-      changed_when: true
+    - name: Release the cluster lock
+      ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/unlock.yml"

@@ -12,6 +12,9 @@
     __drill_moment: before run {{ __drill_run_number }}
   when: __drill_run_number > 1
 
+- name: Confirm the cluster lock
+  ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/lock.yml"
+
 - name: Read the fault of this run
   ansible.builtin.import_tasks: read.yml
 

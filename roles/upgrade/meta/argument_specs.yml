@@ -17,8 +17,8 @@ argument_specs:
         description: What this run was asked for, as extra variables by name; the nodes are upgraded by playbooks that take the same.
       upgrade_lock:
         type: path
-        default: "{{ playbook_dir }}/../.cache/upgrade/lock"
-        description: File on the control node that lets only one run at a time take nodes out of service.
+        default: ''
+        description: Accepted for older inventories, and ignored. The lock is in the cluster; see mail_lock_seconds.
       upgrade_window:
         type: str
         default: ''

@@ -1,8 +1,3 @@
-- name: Let no other run take a node out of service
-  ansible.builtin.import_tasks: lock.yml
-  vars:
-    __upgrade_what: upgrade.yml
-
 - name: Begin to count
   ansible.builtin.set_fact:
     __upgrade_done: []

@@ -73,6 +73,18 @@ argument_specs:
         description: >-
           Absolute path of the directory on the control node for saved firewall configurations, drill evidence, reports
           and logs, outside the inventory. By default state/ in the site's directory, or .cache/ in a checkout.
+      mail_lock_seconds:
+        type: int
+        default: 600
+        description: >-
+          Seconds, 10 or more, until the cluster lock of a failed or killed run expires. A live run renews it five times
+          in this period. The control node of the failed run does not have to wait.
+      mail_lock_force:
+        type: bool
+        default: false
+        description: >-
+          Takes the cluster lock from its holder, and continues even if most database nodes are down. Give it with -e
+          for one run, after making sure that no other run is active.
       mail_overlay_network:
         type: str
         description: >-

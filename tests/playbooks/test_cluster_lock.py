@@ -1,0 +1,111 @@
+"""playbooks/tasks/lock.yml with real ansible-playbook. A node is a directory; ssh is a program that always fails."""
+
+import json
+import os
+import socket
+import time
+
+import pytest
+import yaml
+from test_run_playbook import ROOT, Project
+
+NODES = ["db1", "db2", "db3"]
+LOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/lock.yml"), "vars": {"lock_operation": "a test"}}
+UNLOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/unlock.yml")}
+CHILD = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"), "run_once": True,
+         "vars": {"run_playbook": "inner.yml"}}
+WORK = {"ansible.builtin.debug": {"msg": "work was done"}}
+
+
+class Cluster(Project):
+    def __init__(self, directory, down=()):
+        super().__init__(directory)
+        self.write("programs/ssh", "#!/bin/sh\necho No route to host >&2\nexit 255\n")
+        self.write("hosts.yml", yaml.safe_dump({
+            "all": {"vars": {"__lock_dir": f"{directory}/{{{{ __lock_node }}}}", "mail_state_dir": str(directory),
+                             "ansible_python_interpreter": "{{ ansible_playbook_python }}"}},
+            "databases": {"hosts": {
+                node: {"ansible_host": "127.0.0.1", "ansible_connection": "ssh" if node in down else "local"}
+                for node in NODES}}}))
+
+    def tasks(self, *tasks):
+        self.playbook("outer", *tasks, hosts="localhost:databases")
+
+    def leases(self):
+        return {node: json.loads(text) for node in NODES if (text := self.read(f"{node}/lease.json"))}
+
+    def shell(self, command):
+        return {"ansible.builtin.raw": f"cd {self.directory}; {command}", "run_once": True}
+
+    def move_holder_to_another_machine(self, **changes):
+        for node, lease in self.leases().items():
+            lease["owner"]["process"]["machine"] = "another"
+            self.write(f"{node}/lease.json", json.dumps(lease | changes))
+
+
+@pytest.fixture(name="cluster")
+def fixture_cluster(tmp_path):
+    return Cluster(tmp_path)
+
+
+def test_a_long_task_keeps_the_lock_and_a_killed_run_is_resumed_at_once(tmp_path):
+    cluster = Cluster(tmp_path, down=["db1"])
+    cluster.tasks(LOCK, cluster.shell("touch waiting; for i in $(seq 900); do [ -e end ] || sleep 1; done"))
+    with cluster.start("-e", "mail_lock_seconds=30") as first:
+        try:
+            while not (tmp_path / "waiting").exists():
+                assert first.poll() is None, first.stdout.read()
+                time.sleep(0.2)
+            time.sleep(30)
+            cluster.tasks(LOCK, WORK, UNLOCK)
+            output = cluster.run("--limit=db2,db3", code=2)
+            assert f"({socket.gethostname()}, process {first.pid}) for a test since 20" in output
+            assert "The lock expires in " in output and "work was done" not in output
+        finally:
+            first.kill()
+            cluster.write("end", "")
+    assert "work was done" in cluster.run() and not cluster.leases()
+
+
+def test_a_child_inherits_the_lock_and_does_not_release_it(cluster):
+    cluster.playbook("inner", LOCK, WORK, UNLOCK, hosts="db2")
+    cluster.tasks(LOCK, CHILD, LOCK, UNLOCK)
+    output = cluster.run()
+    assert "work was done" in output and "changed=1" not in output and not cluster.leases()
+
+
+def test_the_lock_of_a_failed_job_elsewhere_holds_until_it_expires_or_is_forced(cluster):
+    cluster.tasks(LOCK)
+    cluster.run("-e", "awx_job_id=17 awx_user_name=anna")
+    cluster.move_holder_to_another_machine()
+    os.remove(cluster.directory / "db1/lease.json")  # a rebuilt node, which grants the lease to the next run
+    before = cluster.leases()
+    assert "The cluster is locked by anna (AWX job 17) for a test" in cluster.run(code=2)
+    assert "WARNING: The cluster is locked by anna" in cluster.run("--check")
+    assert cluster.leases() == before
+    cluster.run("-e", "mail_lock_force=true")
+    cluster.move_holder_to_another_machine(seconds=0)
+    cluster.run()
+
+
+def test_a_run_that_has_lost_the_lock_stops(cluster):
+    cluster.tasks(LOCK, cluster.shell("rm db[12]/lease.json"), LOCK, WORK)
+    output = cluster.run(code=2)
+    assert "This run has lost the cluster lock" in output and "work was done" not in output and not cluster.leases()
+
+
+@pytest.mark.parametrize("variables, code", [({}, 2), ({"mail_lock_force": True}, 0),
+                                             ({"lock_needs_majority": False}, 0)])
+def test_without_a_majority(tmp_path, variables, code):
+    cluster = Cluster(tmp_path, down=["db2", "db3"])
+    cluster.tasks(LOCK, UNLOCK)
+    output = cluster.run("-e", json.dumps(variables), code=code)
+    assert "granted by 1 of db1, db2, db3, expected at least 2. db2: " in output and "No route to host" in output
+    assert not cluster.leases()
+
+
+@pytest.mark.parametrize("argument, code", [("--check", 0), ("-email_lock_seconds=0", 2)])
+def test_check_mode_and_a_bad_duration_write_nothing(cluster, argument, code):
+    cluster.tasks(LOCK, LOCK, UNLOCK)
+    assert ("mail_lock_seconds: found '0', expected 10 or more" in cluster.run(argument, code=code)) == bool(code)
+    assert not list(cluster.directory.glob("db*"))
