@@ -1,15 +1,22 @@
 # Takes new machines into the running cluster, while mail goes on: those that are in the inventory and were never set up.
 #   ansible-playbook -i inventories/mysite playbooks/add-node.yml [--check]
 # They get their share of the work when they are whole, one after the other. If it stops, run it again: it goes on from there.
-- name: 1. Let no other run work on the cluster
+- name: 1. Prepare the result
   hosts: localhost
-  strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
     - name: Tell the next job how it went, if this stops
       ansible.builtin.set_stats:
         data: {add_node_result: {done: false}}
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
+- name: Lock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
     - name: Take the cluster lock
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

@@ -26,6 +26,9 @@
         fail_msg: "at_once: found '{{ at_once | default(50) }}', expected a number of accounts from 1 to 999; 50 for instance."
         quiet: true
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Lock the cluster
   hosts: localhost:mailservers
   strategy: ansible.builtin.linear

@@ -2,6 +2,9 @@
 # The backup hosts do that by themselves every night.
 #   ansible-playbook -i inventories/mysite playbooks/prove-restore.yml
 # The result is in mail_state_dir/backups/HOST.html, as JSON in HOST.json and as JUnit in HOST.xml.
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Prove that backups can be restored
   hosts: backups:!mailservers:!databases
   gather_facts: false

@@ -5,7 +5,6 @@
 # It gets its share of the work when it is whole. If it stops, run it again: it goes on from there.
 - name: 1. Check what is asked for
   hosts: localhost
-  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     __rebuild_nodes: "{{ (cluster_gate_nodes | list + groups['firewalls'] | default([])) | unique }}"
@@ -20,6 +19,14 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ __rebuild_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
+- name: Lock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
     - name: Take the cluster lock
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

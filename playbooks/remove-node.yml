@@ -5,7 +5,6 @@
 # If it stops, run it again: it goes on from there.
 - name: 1. Check what is asked for
   hosts: localhost
-  strategy: ansible.builtin.linear
   gather_facts: false
   vars:
     __remove_nodes: &nodes "{{ (node | default('')).split(',') | map('trim') | select | list }}"
@@ -25,9 +24,9 @@
     # Three copies, on the first three mailservers (role mail_store).
     - name: Check that none of them has a copy of the mail
       ansible.builtin.assert:
-        that: groups['mailservers'][:3] | intersect(__remove_nodes) | length == 0
+        that: __mailserver_order[:3] | intersect(__remove_nodes) | length == 0
         fail_msg: >-
-          {{ groups['mailservers'][:3] | select('in', __remove_nodes) | first | default('') }} has one of the three copies of the mail, which engine
+          {{ __mailserver_order[:3] | select('in', __remove_nodes) | first | default('') }} has one of the three copies of the mail, which engine
           glusterfs keeps on the first three mailservers of the inventory. Expected a mailserver after them. To replace the machine, use rebuild-node.yml.
         quiet: true
       when: __remove_engine == 'glusterfs'
@@ -63,6 +62,14 @@
         quiet: true
       when: groups['databases'] | default([]) | intersect(__remove_nodes) | length > 0
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
+- name: Lock the cluster
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
     - name: Take the cluster lock
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:

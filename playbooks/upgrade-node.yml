@@ -15,6 +15,9 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ cluster_gate_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear

@@ -46,6 +46,9 @@
         quiet: true
       when: window | default('') | length > 0
 
+- name: Refuse to run over a newer format
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Lock the cluster
   hosts: localhost
   strategy: ansible.builtin.linear
@@ -100,12 +103,6 @@
         get_checksum: false
       register: __upgrade_begun
 
-    - name: Read which configuration it has
-      ansible.builtin.slurp:
-        src: /etc/ha-mail/configuration
-      register: __upgrade_configuration
-      failed_when: false
-
     - name: See whether the mailservers have to be converted, and check that no seat would get other holders
       ansible.builtin.include_role:
         name: replicator
@@ -113,6 +110,10 @@
       vars:
         __replicator_run_roles: &conversion [dovecot, replicator, queue_journal, postfix]
       when: __replicated and (__upgrade_only | length == 0 or __upgrade_only | intersect(groups['mailservers']) | length > 0)
+
+    - name: Compare its configuration with this release and the inventory
+      mail.ha.node_configuration:
+      register: __upgrade_configuration
 
     - name: See how the cluster is, and who carries what
       ansible.builtin.include_role:
@@ -131,8 +132,7 @@
     __upgrade_verdict: "{{ hostvars[cluster_gate_nodes | first].cluster_gate_verdict }}"
     __upgrade_results: {upgrades: __upgrade_node, begun: __upgrade_begun, configuration: __upgrade_configuration}
     __upgrade_words: {reboot: "{{ reboot | default('auto') }}", only: "{{ (only | default('')).split(',') | map('trim') | select | list }}",
-                      most: "{{ stop_after | default(0) | int }}",
-                      checksum: "{{ __configuration_checksum }}"}
+                      most: "{{ stop_after | default(0) | int }}"}
   tasks:
     - name: Plan
       ansible.builtin.set_fact:
@@ -204,7 +204,7 @@
       ansible.builtin.assert:
         that: __upgrade_verdict.healthy or __upgrade_plan.turns[0].begun and __upgrade_plan.turns[0].node in __upgrade_verdict.can_lose
         fail_msg: >-
-          The cluster is not at full strength, so no node is taken out of service: {{ __upgrade_verdict.problems | join(' ') }}
+          The cluster is not fully redundant, so no node is taken out of service: {{ __upgrade_verdict.problems | join(' ') }}
           playbooks/check-health.yml shows all of it.
         quiet: true
       when: __upgrade_plan.turns | length > 0 and not ansible_check_mode

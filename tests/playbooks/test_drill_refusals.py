@@ -137,7 +137,7 @@ def test_a_ledger_that_cannot_be_started(site, fault, rehearsed, ledger):
 for word; do case $word in */playbooks/*) playbook=${{word##*/}} ;; esac; done
 case "$*" in *'"ledger_rehearse": true'*) playbook="$playbook rehearsed" ;; esac
 echo "$playbook" >>{calls}
-case $playbook in check-health.yml) exit 0 ;; esac
+case $playbook in check-release.yml | check-health.yml) exit 0 ;; esac
 echo "[ERROR]: Task failed: Action failed: A ledger is already running on outside; stop it with playbooks/ledger-stop.yml first."
 exit 2
 """, encoding="utf-8")
@@ -148,7 +148,8 @@ exit 2
     assert "playbooks/ledger-start.yml failed, A ledger is already running on outside; stop it with playbooks/ledger-stop.yml first." in words(run)
     assert not site.touched.exists(), site.touched.read_text(encoding="utf-8")
     called = list(dict.fromkeys(calls.read_text(encoding="utf-8").splitlines()))  # what fails is tried again
-    assert called == ["check-health.yml", "ledger-start.yml rehearsed" if rehearsed else "ledger-start.yml"]
+    assert called == ["check-release.yml", "check-health.yml",
+                      "ledger-start.yml rehearsed" if rehearsed else "ledger-start.yml"]
     history = json.loads((site.directory / "drills/history.jsonl").read_text(encoding="utf-8"))
     assert (history["ok"], history["fault"], history["ledger"]) == (False, fault, ledger)
     assert not list((site.directory / "lock").iterdir())

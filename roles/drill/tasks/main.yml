@@ -23,6 +23,12 @@
           + ansible_failed_result.results | default([]) | selectattr('failed', 'defined') | selectattr('failed')
           | map(attribute='stderr', default='') | select | list) | join(': ') | regex_replace('\s+', ' ') }}
   block:
+    - name: Refuse to run over a newer format
+      ansible.builtin.include_tasks: "{{ __drill_run_playbook }}"
+      vars:
+        run_playbook: check-release.yml
+        run_playbook_log: "{{ __drill_evidence }}/check-release.log"
+
     - name: Check that the cluster is at full strength
       ansible.builtin.include_tasks: gate.yml
       vars:

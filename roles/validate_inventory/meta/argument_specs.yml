@@ -85,6 +85,15 @@ argument_specs:
         description: >-
           Takes the cluster lock from its holder, and continues even if most database nodes are down. Give it with -e
           for one run, after making sure that no other run is active.
+      mail_host_order:
+        type: dict
+        description: >-
+          The order of hosts where it matters: it sets VRRP priorities, and the first three mail servers hold the
+          GlusterFS bricks. AWX does not keep the inventory's order, so set this if a group is not sorted by name.
+          Hosts that are not listed follow, sorted by name.
+        options:
+          loadbalancers: {type: list, elements: str, description: Names of the load balancers.}
+          mailservers: {type: list, elements: str, description: Names of the mail servers.}
       mail_overlay_network:
         type: str
         description: >-

@@ -5,8 +5,8 @@ backup_writer_password: "{{ directory_writer_password }}"
 backup_replicator_port: "{{ mail_ports.replicator_backups if __replicated and not __moving else 0 }}"
 # Defaults of role dovecot, which a site sets for its mailservers.
 backup_deleted_folder: >-
-  {{ hostvars[groups['mailservers'] | first].dovecot_deleted_folder | default('Recently deleted')
-     if hostvars[groups['mailservers'] | first].dovecot_deleted_days | default(14) | int else '' }}
+  {{ hostvars[groups['mailservers'] | sort | first].dovecot_deleted_folder | default('Recently deleted')
+     if hostvars[groups['mailservers'] | sort | first].dovecot_deleted_days | default(14) | int else '' }}
 backup_replication_password: "{{ postgresql_replication_password }}"
 backup_dovecot_password: "{{ dovecot_backup_password }}"
 backup_dovecot_port: "{{ mail_ports.doveadm }}"
