@@ -10,13 +10,14 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.callback import CallbackBase
-from ansible.vars.hostvars import HostVars
 
 from ansible_collections.mail.ha.plugins.callback.screen import REPORTS
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import check as inventory_check
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import installation, preflight
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory, playbook_path
 
 PLAYBOOKS = pathlib.Path(__file__).resolve().parents[1]
-CHECK = "check-inventory.yml"
+CHECK = "check-inventory"
 HERE = ("localhost", "127.", "::1")
 
 
@@ -33,7 +34,8 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """Once in a run, before the first playbook that may touch a host."""
-        name = pathlib.Path(playbook._file_name).name
+        preflight.check_control_node()
+        name = installation.playbook_name(playbook_path(playbook))
         plays = playbook.get_plays()
         if self._checked or not plays or not (name == CHECK or needs_check(name, plays)):
             return
@@ -42,31 +44,31 @@ class CallbackModule(CallbackBase):
             findings = check(plays[0])
         except Exception as error:  # pylint: disable=broad-exception-caught  # Ansible would go on without a check
             self._display.error(error if isinstance(error, AnsibleError) else repr(error))
-            inventory_check.end("The inventory could not be checked; no host was touched.")
+            preflight.end("The inventory could not be checked; no host was touched.")
         if name == CHECK or not name.startswith(REPORTS):
             for warning in inventory_check.warnings(findings):
                 self._display.warning(warning)
         errors = inventory_check.errors(findings)
         if errors:
-            inventory_check.end(inventory_check.list_errors(errors))
+            preflight.end(inventory_check.list_errors(errors))
         if name == CHECK:
-            plays[0]._variable_manager._inventory.subset(None)  # it runs here, and is about all hosts
+            Inventory(plays[0]).manager.subset(None)  # it runs here, and is about all hosts
 
 
 def needs_check(name: str, plays: list[t.Any]) -> bool:
     """Not where no host is touched, where the lab is made or removed, whatever its inventory, and in a test where one host plays a whole site."""
-    sources = plays[0]._variable_manager._inventory._sources
+    sources = Inventory(plays[0]).sources
     in_tests = any(PLAYBOOKS.parent / "tests" in pathlib.Path(source).resolve().parents for source in sources)
     return not name.startswith("lab-") and not in_tests and any(map(reaches_hosts, plays))
 
 
 def check(play: t.Any) -> list[dict[str, t.Any]]:
     """All findings, with the variables that hosts have in our playbooks."""
-    loader, variables = play._loader, play._variable_manager
+    loader = play.get_loader()
     before = loader.get_basedir()
     loader.set_basedir(str(PLAYBOOKS))
     try:
-        return inventory_check.check(HostVars(variables._inventory, variables, loader), str(PLAYBOOKS.parent / "roles"), str(PLAYBOOKS / "group_vars/all"))
+        return inventory_check.check(Inventory(play), str(PLAYBOOKS.parent / "roles"), str(PLAYBOOKS / "group_vars/all"))
     finally:
         loader.set_basedir(before)
 
@@ -77,12 +79,12 @@ def reaches_hosts(play: t.Any) -> bool:
         return False
     if "{{" in str(play.hosts):
         return True
-    inventory = play._variable_manager._inventory
-    hosts = inventory.get_hosts(play.hosts, ignore_limits=True)
+    inventory = Inventory(play)
+    hosts = inventory.manager.get_hosts(play.hosts, ignore_limits=True)
     if [host.name for host in hosts] == ["localhost"]:
-        hosts = inventory.get_hosts(ignore_limits=True)  # such a play sends others
+        hosts = inventory.manager.get_hosts(ignore_limits=True)  # such a play sends others
     for host in hosts:
-        variables = play._variable_manager.get_vars(host=host, include_hostvars=False)
+        variables = inventory.hostvars.raw_get(host.name)
         if host.name != "localhost" and variables.get("ansible_connection") != "local" and not str(variables.get("ansible_host", host.name)).startswith(HERE):
             return True
     return False

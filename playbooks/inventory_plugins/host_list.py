@@ -1,15 +1,19 @@
-"""What has to happen before Ansible reads an inventory, for every playbook in the folder above.
+"""Let a checkout's playbooks run by their path from any directory, as cron runs them.
 
-Of what lies beside a playbook this runs first, whatever the settings: Ansible looks here too for its own plugin `host_list`, and asks for that before it
-reads an inventory. It gets it, unchanged. Later would be too late: without our ansible.cfg, passwords beside the hosts are read as hosts.
+Ansible reads ansible.cfg from the current directory, before it loads any plugin, and cannot read another one later.
+So the command is restarted with the checkout's. That has to happen before the inventory is read, or secrets beside the
+hosts file are parsed as hosts. The only code beside a playbook that Ansible loads so early is an inventory plugin that
+is enabled by default: hence this file's name. Ansible gets its own plugin back, unchanged.
+
+A run of mail.ha.NAME does not use this file, and an installed collection never restarts.
 """
 
 from __future__ import annotations
 
-import atexit
 import importlib.util
 import os
 import pathlib
+import shutil
 import stat
 import sys
 
@@ -19,6 +23,7 @@ from ansible.plugins.loader import inventory_loader
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SETTINGS = ROOT / "ansible.cfg"
+INSTALLED = (ROOT / "MANIFEST.json").exists()
 
 InventoryModule = inventory_loader.get("ansible.builtin.host_list", class_only=True)
 
@@ -27,13 +32,16 @@ def found() -> bool:
     """Whether the settings in force lead to the collection and the roles of this project."""
     roles = any((pathlib.Path(path) / "validate_inventory").is_dir() for path in constants.DEFAULT_ROLES_PATH)
     try:
-        return roles and importlib.util.find_spec("ansible_collections.mail.ha") is not None
+        return (roles or INSTALLED) and importlib.util.find_spec("ansible_collections.mail.ha") is not None
     except ImportError:
         return False
 
 
-def start_anew() -> None:
+def restart() -> None:
     """Start the same command again, with our ansible.cfg: Ansible looks for one where it is started, and cron starts it elsewhere."""
+    if INSTALLED:
+        raise AnsibleError(f"{ROOT} is not in Ansible's collections path. No host was touched; set ANSIBLE_CONFIG to "
+                           "the site's ansible.cfg and run the playbook as mail.ha.NAME.")
     reason = ""
     if constants.CONFIG_FILE and pathlib.Path(constants.CONFIG_FILE).resolve() == SETTINGS:
         reason = "something in the environment overrides it: ANSIBLE_ROLES_PATH or ANSIBLE_COLLECTIONS_PATH"
@@ -45,13 +53,13 @@ def start_anew() -> None:
         raise AnsibleError(f"The roles of this project are not found, for {SETTINGS} is not heeded: {reason}. No host was touched; "
                            f"set ANSIBLE_CONFIG={SETTINGS} and unset what overrides it.")
     os.environ["ANSIBLE_CONFIG"] = str(SETTINGS)
-    atexit._run_exitfuncs()  # they remove temporary files
+    shutil.rmtree(constants.DEFAULT_LOCAL_TMP)  # this process's own; Ansible would remove it at exit
     os.execv(sys.executable, sys.orig_argv)
 
 
 if not found():
-    start_anew()
+    restart()
 
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory import named as inventory_named  # noqa: E402  only now it is found
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import preflight  # noqa: E402  only now it is found
 
-inventory_named.begin(ROOT)
+preflight.before_inventory()

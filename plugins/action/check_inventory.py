@@ -9,6 +9,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.check import CERTIFICATE_DAYS, check, errors, list_errors, warnings
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory
 
 
 class ActionModule(ActionBase):
@@ -25,7 +26,7 @@ class ActionModule(ActionBase):
             'wiring_dir': {'type': 'path', 'required': True},
             'certificate_days': {'type': 'int', 'default': CERTIFICATE_DAYS},
         })
-        findings = check((task_vars or {})['hostvars'], **arguments)
+        findings = check(Inventory(self._task), **arguments)
         found = errors(findings)
         result.update(changed=False, warnings=warnings(findings))
         result.update({'failed': True, 'msg': list_errors(found)} if found else {'findings': findings})

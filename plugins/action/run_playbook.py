@@ -12,18 +12,19 @@ import pathlib
 import select
 import signal
 import subprocess
+import sys
 import typing as t
 from collections.abc import Iterator
 
 from ansible import constants as C
 from ansible import context
-from ansible.executor.process import worker
 from ansible.module_utils.common.text.converters import to_bytes
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import child_playbook
 from ansible_collections.mail.ha.plugins.plugin_utils._operations.password_pipe import password_script
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 POLL_SECONDS = 1
@@ -53,13 +54,15 @@ class ActionModule(ActionBase):
                      for path in arguments['playbooks']]
         names = [pathlib.Path(path).name for path in playbooks]
         environment = child_playbook.inherited_environment(os.environ)
+        # cron starts ansible-playbook by its path, from a virtual environment that is not on PATH.
+        environment['PATH'] = os.pathsep.join([*os.get_exec_path(), os.path.dirname(os.path.abspath(sys.argv[0]))])
         with contextlib.ExitStack() as stack:
             # Of several --extra-vars the last one wins.
             command = ['nice', '-n', str(arguments['nice']), 'ansible-playbook',
                        *child_playbook.inherited_options(context.CLIARGS, DEFAULTS), *_password_options(stack),
                        *arguments['options'], *playbooks, '--extra-vars', json.dumps(plain(arguments['variables']))]
             # Unlike --vault-id, this replaces the list in ansible.cfg, which may ask for a prompt.
-            if identities := self._vault_identities(stack):
+            if identities := _vault_identities(stack):
                 environment['ANSIBLE_VAULT_IDENTITY_LIST'] = ','.join(identities)
             code, output = _run(command, environment, arguments['log'], label=' '.join(names))
         changed_hosts = child_playbook.changed_hosts(output)
@@ -71,15 +74,15 @@ class ActionModule(ActionBase):
             result['msg'] = f'{shown} failed, {cause}{where}'
         return result
 
-    def _vault_identities(self, stack: contextlib.ExitStack) -> list[str]:
-        return [f'{label}@{stack.enter_context(password_script(secret.bytes, C.DEFAULT_LOCAL_TMP))}'
-                for label, secret in self._loader._vault.secrets or []]
+
+def _vault_identities(stack: contextlib.ExitStack) -> list[str]:
+    return [f'{label}@{stack.enter_context(password_script(secret.bytes, C.DEFAULT_LOCAL_TMP))}'
+            for label, secret in ansible_internals.vault_passwords()]
 
 
 def _password_options(stack: contextlib.ExitStack) -> list[str]:
-    # The task's own play context has its host's variables mixed in; the worker's has only what the run was given.
-    given = worker.current_worker._play_context
-    passwords = {'--become-password-file': given.become_pass, '--connection-password-file': given.password}
+    become, connection = ansible_internals.login_passwords()
+    passwords = {'--become-password-file': become, '--connection-password-file': connection}
     return [f'{option}={stack.enter_context(password_script(to_bytes(password), C.DEFAULT_LOCAL_TMP))}'
             for option, password in passwords.items() if password]
 

@@ -12,6 +12,7 @@ version_added: 0.12.0
 description:
   - As P(ansible.builtin.default#callback), but of a playbook that only reports (C(check-*), C(show-*), C(lab-summary)) nothing is printed
     but what M(mail.ha.show) shows, warnings, and failures. With C(-v) it is printed like any other.
+  - The same applies when such a playbook is run by its name in the collection, such as C(mail.ha.check_health).
   - A failure whose message has several lines, such as the list of errors in an inventory, is printed as text, once.
   - Other playbooks end with the time that they took, and their slowest tasks.
 extends_documentation_fragment:
@@ -21,12 +22,12 @@ requirements:
   - Set it as C(stdout_callback) in C(ansible.cfg), or in the environment as E(ANSIBLE_STDOUT_CALLBACK), which is what AWX reads.
 '''
 
-import pathlib
 import time
 import typing as t
 
 from ansible import constants as C
-from ansible.plugins.callback.default import CallbackModule as Default
+
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation
 
 REPORTS = ('check-', 'show-', 'trace-', 'lab-summary')
 # Of a run shorter than this many seconds nobody asks where the time went.
@@ -34,7 +35,7 @@ LONG = 30
 SLOWEST = 5
 
 
-class CallbackModule(Default):
+class CallbackModule(ansible_internals.DefaultCallback):
     """The callback; see DOCUMENTATION."""
 
     CALLBACK_VERSION = 2.0
@@ -50,7 +51,9 @@ class CallbackModule(Default):
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """A playbook is a report by its name."""
-        self._report = pathlib.Path(playbook._file_name).name.startswith(REPORTS) and not self._display.verbosity
+        name = installation.playbook_name(ansible_internals.playbook_path(playbook))
+        self._report = name.startswith(REPORTS) and not self._display.verbosity
+        self.task_banners = not self._report
         self._began = time.monotonic()
         self._took = []
         super().v2_playbook_on_start(playbook)
@@ -62,22 +65,21 @@ class CallbackModule(Default):
             self._took.append((now - self._task[1], self._task[0]))
         self._task = (name, now) if name else None
 
-    def _task_start(self, task: t.Any, prefix: str | None = None) -> None:
+    def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
+        """Time the task."""
         self._note(task.get_name().strip())
-        if self._report:
-            self._last_task_name = task.get_name().strip()
-        else:
-            super()._task_start(task, prefix)
-
-    def _print_task_banner(self, task: t.Any) -> None:
         if not self._report:
-            super()._print_task_banner(task)
+            super().v2_playbook_on_task_start(task, is_conditional)
+
+    def v2_playbook_on_handler_task_start(self, task: t.Any) -> None:
+        """Time the handler."""
+        self._note(task.get_name().strip())
+        if not self._report:
+            super().v2_playbook_on_handler_task_start(task)
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         """No banner before a report."""
-        if self._report:
-            self._play = play
-        else:
+        if not self._report:
             super().v2_playbook_on_play_start(play)
 
     def v2_playbook_on_include(self, included_file: t.Any) -> None:
@@ -88,14 +90,14 @@ class CallbackModule(Default):
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """Of a report only the warnings."""
         if self._report:
-            self._handle_warnings(result.result)
+            self.print_warnings(result)
         else:
             super().v2_runner_on_ok(result)
 
     def v2_runner_item_on_ok(self, result: t.Any) -> None:
         """As for a task without a loop."""
         if self._report:
-            self._handle_warnings(result.result)
+            self.print_warnings(result)
         else:
             super().v2_runner_item_on_ok(result)
 
@@ -127,9 +129,8 @@ class CallbackModule(Default):
         if not told or not message or 'results' in result.result or 'rc' in result.result or self._display.verbosity:
             super().v2_runner_on_failed(result, ignore_errors)
             return
-        if self._last_task_banner != result.task._uuid:
-            self._print_task_banner(result.task)
-        self._handle_warnings(result.result)
+        self.print_banner_once(result.task)
+        self.print_warnings(result)
         first = f'fatal: [{self.host_label(result)}]: FAILED!\n'
         if self._report:
             first = '' if result.host.get_name() == 'localhost' else f'{self.host_label(result)}: '

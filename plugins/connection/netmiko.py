@@ -92,6 +92,7 @@ import time
 from ansible.module_utils.connection import Connection as Holder
 from ansible.module_utils.connection import ConnectionError as HolderError
 from ansible_collections.ansible.netcommon.plugins.plugin_utils.connection_base import NetworkConnectionBase
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
 from ansible_collections.mail.ha.plugins.plugin_utils.secret_files import decrypted, is_encrypted_file
 
 
@@ -136,10 +137,10 @@ class Connection(NetworkConnectionBase):
         It would do so for every task, which takes longer than most questions. Where somebody answers, there is a session; options that a later task has
         otherwise do not change it.
         """
-        self._update_connection_state()
-        if self._socket_path and not holder_stays(self._socket_path):
-            self._socket_path, self._connected = None, False
-        return not self._socket_path
+        path = ansible_internals.find_socket(self)
+        if path and not holder_stays(path):
+            ansible_internals.forget_socket(self)
+        return not self.socket_path
 
     def get_options(self, hostvars=None):
         """What the process that holds the session starts with. It has no vault passwords."""

@@ -14,7 +14,9 @@ import tempfile
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext, is_encrypted, match_encrypt_secret
+from ansible.parsing.vault import VaultLib, VaultSecret, is_encrypted, match_encrypt_secret
+
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import vault_passwords
 
 # ansible-core requires the library, but ansible-test imports every plugin without it.
 with contextlib.suppress(ImportError):
@@ -24,14 +26,9 @@ with contextlib.suppress(ImportError):
 CHARACTERS = string.ascii_letters + string.digits
 
 
-def _vault_passwords() -> list[tuple[str, VaultSecret]]:
-    context = VaultSecretsContext.current(optional=True)
-    return context.secrets if context else []
-
-
 def encryption_password() -> tuple[str, VaultSecret]:
     """Vault id and password for new secrets: ANSIBLE_VAULT_ENCRYPT_IDENTITY, or the first one. Raises AnsibleError."""
-    passwords = _vault_passwords()
+    passwords = vault_passwords()
     if not passwords:
         raise AnsibleError('mail_secrets_encrypted is true and no vault password was given, expected one to encrypt '
                            'new secrets with; add --vault-password-file or --ask-vault-pass, or set '
@@ -56,7 +53,7 @@ def decrypted(path: str) -> bytes:
         raise AnsibleError(f"'{path}': {error.strerror}, expected a file that can be read; correct its path or its rights.") from None
     if not is_encrypted(content):
         return content
-    passwords = _vault_passwords()
+    passwords = vault_passwords()
     try:
         return bytes(VaultLib(passwords).decrypt(content))
     except AnsibleError:

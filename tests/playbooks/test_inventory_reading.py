@@ -81,7 +81,7 @@ from check_inventory import needs_check
 loader = DataLoader()
 variables = VariableManager(loader, InventoryManager(loader, sys.argv[1:]))
 for path in sorted(pathlib.Path('playbooks').glob('*.yml')):
-    if not needs_check(path.name, Playbook.load(str(path), variables, loader).get_plays()):
+    if not path.is_symlink() and not needs_check(path.stem, Playbook.load(str(path), variables, loader).get_plays()):
         print(path.name)
 """
 
@@ -97,7 +97,7 @@ def test_what_does_without():
     """What touches no host (check-inventory.yml is the check), the lab's own, and tests in which one host plays a whole site."""
     assert unchecked("inventories/lab/hosts.yml") == {
         "awx.yml", "check-inventory.yml", "lab-down.yml", "lab-summary.yml", "lab-up.yml", "show-firewall-policy.yml",
-        "show-objectives.yml"}
+        "show-objectives.yml", "new-site.yml"}
     assert "firewalls.yml" in unchecked("inventories/lab/shared.yml", "tests/layouts/pair/hosts.yml")
 
 

@@ -6,22 +6,16 @@ from __future__ import annotations
 
 import datetime
 import glob
-import importlib.util
 import os
 import pathlib
 import re
-import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import IGNORED
-from ansible.module_utils.common.text.converters import to_bytes
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.parsing.dataloader import DataLoader
-from ansible.release import __version__ as ansible_version
-from ansible.vars.hostvars import HostVars
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import certificates as inventory_certificates
@@ -29,19 +23,20 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import rules as
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import HOST_ADDRESSES
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin import origin, same
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.overrides import overrides
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory, is_ignored
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.installation import missing_packages
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 Variables = Mapping[str, Any]
 
-_LIBRARIES = ('cryptography', 'passlib')
 _ENTRY_POINTS_OF_SITE = ('site', 'node', 'lab')
 _SECRET_FILE = re.compile(r"'mail\.ha\.secret', mail_secrets_dir ~ '([^']+)'")
 
 
-def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days: int) -> dict[str, Any]:
+def gather(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_days: int) -> dict[str, Any]:
     """What inventory_rules.check_inventory asks for; the directories are those of the module check_inventory."""
-    loader, inventory = hostvars._loader, hostvars._inventory
-    groups = {str(name): [str(host) for host in hosts] for name, hosts in inventory.get_groups_dict().items()}
+    loader, hostvars = inventory.loader, inventory.hostvars
+    groups = {str(name): [str(host) for host in hosts] for name, hosts in inventory.manager.get_groups_dict().items()}
     names = groups.get('all', [])
     raw = {name: hostvars.raw_get(name) for name in names}
     options = _options(loader, roles_dir)
@@ -50,7 +45,7 @@ def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days
     roles = {name: option for role in options.values() for name, option in role.items()}
     computed = _computed(loader, wiring_dir)
     reader = _Reader(hostvars)
-    given = set(hostvars._variable_manager.extra_vars)
+    given = set(inventory.extra_vars)
     known = set(site) | set(lab) | set(roles) | set(computed)
 
     of_groups = {name: [group for group in groups if name in groups[group] and group not in ('all', 'ungrouped')] for name in names}
@@ -82,7 +77,7 @@ def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days
         'role_options': roles,
         # What is given with -e, each role judges itself, for it is more often about one run than about the site.
         'role_values': list(_role_values(raw, set(roles) - given, computed, reader)),
-        'overrides': list(overrides(hostvars, groups, raw, computed)),
+        'overrides': list(overrides(inventory, groups, raw, computed)),
         'precedence': constants.VARIABLE_PRECEDENCE,
         'config_file': constants.CONFIG_FILE or '',
         'known': known | _read_by_playbooks(given - known, os.path.dirname(os.path.dirname(wiring_dir))),
@@ -90,15 +85,21 @@ def gather(hostvars: HostVars, roles_dir: str, wiring_dir: str, certificate_days
         'certificate': _certificate_files(loader, values),
         'now': datetime.datetime.now(datetime.UTC),
         'certificate_days': certificate_days,
-        'control': {
-            'python': tuple(sys.version_info[:3]),
-            'ansible': tuple(int(part) for part in ansible_version.split('.')[:2]),
-            'libraries': {name: importlib.util.find_spec(name) is not None for name in _LIBRARIES},
-        },
+        'missing_packages': missing_packages(_required_packages(groups, values)),
         'unreadable': reader.unreadable,
         'closed_secret': _closed_secret(computed, values.get('mail_secrets_dir')) or _cannot_encrypt(values),
-        'exposed': _exposed(values.get('mail_secrets_dir'), inventory._sources),
+        'exposed': _exposed(values.get('mail_secrets_dir'), inventory.sources),
     }
+
+
+def _required_packages(groups: Mapping[str, list[str]], values: Variables) -> Iterator[str]:
+    """The Python packages that this site needs on the control node."""
+    yield from ('cryptography', 'libpass')
+    if groups.get('firewalls'):
+        yield 'netmiko'
+    backups = values.get('mail_backups')
+    if groups.get('backups') and isinstance(backups, dict) and backups.get('recipients'):
+        yield 'pyrage'
 
 
 def _options(loader: DataLoader, roles_dir: str) -> dict[str, dict[str, Any]]:
@@ -159,7 +160,7 @@ def _certificate_files(loader: DataLoader, values: Variables) -> dict[str, dict[
 class _Reader:
     """Evaluates single variables of hosts, and remembers what could not be evaluated."""
 
-    def __init__(self, hostvars: HostVars) -> None:
+    def __init__(self, hostvars: Mapping[str, Variables]) -> None:
         self._hostvars = hostvars
         self.unreadable: list[dict[str, str]] = []
         self._cache: dict[str, Variables] = {}
@@ -199,7 +200,7 @@ def _exposed(secrets_dir: object, sources: Iterable[str]) -> list[str]:
     for source in sources:
         directory = os.path.realpath(str(source))
         names = os.path.relpath(path, directory).split(os.sep)
-        if os.path.isdir(directory) and os.path.isdir(path) and '..' not in names and not any(IGNORED.search(to_bytes(name)) for name in names):
+        if os.path.isdir(directory) and os.path.isdir(path) and '..' not in names and not any(map(is_ignored, names)):
             return [directory, names[0]]
     return []
 

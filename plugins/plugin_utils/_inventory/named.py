@@ -12,24 +12,24 @@ import sys
 from ansible import context
 from ansible.utils.display import Display
 
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.check import end, errors, list_errors
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.check import errors, list_errors
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin import near
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.sources import check_given, check_texts
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.installation import ROOT, playbook_name
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.preflight import end
 
 # -i, alone or behind options without a value, and --inventory as far as somebody types it.
 _OPTION = re.compile(r'-[bCDkKv]*i|--i')
 
 
-def begin(root: pathlib.Path) -> None:
-    """Called once, by a playbook of the checkout ``root``."""
+def begin() -> None:
+    """Called once, when ansible-playbook is to run a playbook of this collection."""
     arguments = context.CLIARGS
-    if 'listtasks' not in arguments or arguments['syntax']:
-        return  # no playbook is run
     sources = list(arguments['inventory'])
-    lab = root / 'inventories/lab'
+    lab = ROOT / 'inventories/lab'
     named = 'ANSIBLE_INVENTORY' in os.environ or any(_OPTION.match(word) for word in sys.argv[1:])
     by_default = not named and [os.path.realpath(source) for source in sources] == [str(lab / 'hosts.yml')]
-    playbooks = [pathlib.Path(playbook).name for playbook in arguments['args']]
+    playbooks = [playbook_name(playbook) for playbook in arguments['args']]
     if by_default and not _lab_is_there(lab) and not any(name.startswith('lab-') for name in playbooks):
         end('No inventory was named, and there is no lab on this machine, which would be taken then; name yours, as in: '
             f'ansible-playbook -i inventories/mysite {near(os.path.abspath(arguments["args"][0]))}')

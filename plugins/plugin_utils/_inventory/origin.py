@@ -8,18 +8,13 @@ import os
 
 from ansible.errors import AnsibleError
 
-try:
-    from ansible._internal._datatag._tags import Origin
-except ImportError:  # other versions keep it elsewhere; messages then come without file and line
-    Origin = None
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
 
 
 def origin(value: object) -> str:
     """``file:line`` where something was written, or ''."""
-    tag = Origin.get_tag(value) if Origin is not None else None
-    if tag is None or not tag.path:
-        return ''
-    return f"{near(str(tag.path))}{f':{tag.line_num}' if tag.line_num else ''}"
+    path, line = ansible_internals.source_position(value)
+    return f"{near(str(path))}{f':{line}' if line else ''}" if path else ''
 
 
 def near(path: str) -> str:

@@ -7,28 +7,26 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible.vars.hostvars import HostVars
-from ansible.vars.plugins import get_vars_from_inventory_sources
-
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin import origin, place, same
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.wiring import inputs
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory
 
 Variables = Mapping[str, Any]
 
 
-def overrides(hostvars: HostVars, groups: Mapping[str, list[str]], raw: Mapping[str, Variables], computed: Variables) -> Iterator[dict[str, Any]]:
+def overrides(inventory: Inventory, groups: Mapping[str, list[str]], raw: Mapping[str, Variables], computed: Variables) -> Iterator[dict[str, Any]]:
     """See check_overrides for what comes out.
 
     :param raw: ``{host: its variables, with their templates}``
     :param computed: what the playbooks set, with its templates, and in ``__settable`` what of it a site may set
     """
-    for_all = _set_for_all(hostvars)
-    control_node = hostvars.raw_get('localhost')
+    for_all = inventory.variables_of_all()
+    control_node = inventory.hostvars.raw_get('localhost')
     settable = computed.get('__settable') or {}
     place_in_playbooks = {name: origin(name) for name in computed}
     place_for_all = {name: place(name, value) for name, value in for_all.items()}
     # What is given with -e counts everywhere, and for this run alone.
-    for name in sorted(set(computed) - set(hostvars._variable_manager.extra_vars)):
+    for name in sorted(set(computed) - set(inventory.extra_vars)):
         everywhere = name in for_all and not same(for_all[name], computed[name])
         usual = for_all[name] if everywhere else computed[name]
         hosts = [host for host in raw if name in raw[host] and not same(raw[host][name], usual) and not same(raw[host][name], computed[name])]
@@ -43,13 +41,6 @@ def overrides(hostvars: HostVars, groups: Mapping[str, list[str]], raw: Mapping[
             'differing': _disagreeing(name, {**({'the control node': control_node} if settable.get(name) == 'all' else {}),
                                              **{host: raw[host] for host in groups.get(settable.get(name, ''), [])}}),
         }
-
-
-def _set_for_all(hostvars: HostVars) -> dict[str, Any]:
-    """What the inventory sets for the whole site, whether Ansible heeds it or not."""
-    inventory = hostvars._inventory
-    everybody = inventory.groups['all']
-    return {**everybody.get_vars(), **get_vars_from_inventory_sources(hostvars._loader, inventory._sources, [everybody], 'task')}
 
 
 def _disagreeing(name: str, variables: Mapping[str, Variables]) -> list[str]:

@@ -54,3 +54,10 @@ def check_copies(described: Mapping[str, Collection[str]]) -> list[dict[str, Any
                 result.append(finding(file, f'it describes {enumerate_names(both)}, and so does {other}; Ansible reads both', 'each host in one file',
                                       'keep copies outside of the inventory', severity=WARNING))
     return result
+
+
+def exposed_secrets(directory: str, name: str) -> dict:
+    """Ansible reads every file of an inventory directory as an inventory: the word in a password file becomes a host."""
+    return finding('mail_secrets_dir', f"'{name}' lies in '{directory}', where Ansible reads all files as inventories and takes passwords for hosts",
+                   'a directory that Ansible does not read as an inventory',
+                   f'add ^{name}$ to ignore_patterns in the section [inventory] of ansible.cfg, or name the hosts file with -i')

@@ -31,10 +31,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives import backup_promises, objectives
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.certificates import check_service_certificate
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, finding, finding_from_sentence
-
-# Oldest versions on the control node that the playbooks are tested with.
-PYTHON_MIN = (3, 11)
-ANSIBLE_MIN = (2, 19)
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.places import exposed_secrets
 
 # Each node has its own; nodes of different sites may ask different servers; all other site variables have one value.
 PER_HOST = ('mail_address', 'mail_address6', 'mail_rack', 'mail_firewall_addresses', 'mail_hoster_id',
@@ -66,7 +63,7 @@ def check_inventory(data):
         - ``known``: names of all variables that something reads; ``prefixes``: ours, with underscore
         - ``certificate``: see :func:`check_service_certificate`; ``now``: aware datetime; ``certificate_days``: int
         - ``exposed``: ``[inventory directory, name in it]`` where mail_secrets_dir is read as an inventory, or []
-        - ``control``: ``{'python': (3, 11, 7), 'ansible': (2, 19, 14), 'libraries': {name: bool}}``
+        - ``missing_packages``: ``{Python package that the site needs on the control node: install command}``
 
     :returns: list of findings (see ``inventory_finding.finding``), errors first, each once
     """
@@ -78,7 +75,7 @@ def check_inventory(data):
     options = {name: option for name, option in data['site_options'].items() if name not in PER_HOST + inventory_accounts.LISTS}
     values = inventory_variables.well_formed(options, given)
 
-    result = check_control_node(data['control'])
+    result = check_packages(data['missing_packages'])
     result += inventory_topology.check_groups(groups)
     result += inventory_topology.check_membership(hosts, groups)
     result += inventory_variables.check_names(data['defined'], data['known'], data['prefixes'], sorted(hosts))
@@ -158,23 +155,7 @@ def check_secrets_dir(values):
                     f"write \"{{{{ inventory_dir }}}}/{path}\" for a directory beside the hosts file")]
 
 
-def exposed_secrets(directory, name):
-    """Ansible reads every file of an inventory directory as an inventory: the word in a password file becomes a host."""
-    return finding('mail_secrets_dir', f"'{name}' lies in '{directory}', where Ansible reads all files as inventories and takes passwords for hosts",
-                   'a directory that Ansible does not read as an inventory',
-                   f'add ^{name}$ to ignore_patterns in the section [inventory] of ansible.cfg, or name the hosts file with -i')
-
-
-def check_control_node(control):
-    """Check the versions and the Python libraries of the machine that Ansible runs on."""
-    result = []
-    remedy = 'use the virtual environment that is made from requirements.txt'
-    for name, found, wanted in (('Python', control['python'], PYTHON_MIN), ('ansible-core', control['ansible'], ANSIBLE_MIN)):
-        if tuple(found[:len(wanted)]) < wanted:
-            result.append(finding('control node', f"{name} {'.'.join(str(part) for part in found)}",
-                                  f"{name} {'.'.join(str(part) for part in wanted)} or newer", remedy))
-    for name, present in sorted(control['libraries'].items()):
-        if not present:
-            result.append(finding('control node', f'the Python library {name} is not installed for Ansible\'s Python',
-                                  f'{name}, for certificates and passwords are checked and made with it', remedy))
-    return result
+def check_packages(missing):
+    """Report the Python packages that the site needs and the control node lacks."""
+    return [finding('control node', f'the Python package {name} is not installed', "it in Ansible's Python",
+                    f'run `{command}`') for name, command in sorted(missing.items())]

@@ -11,14 +11,14 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import IGNORED, InventoryManager
-from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import places as inventory_places
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import text as inventory_text
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, WARNING, finding, finding_from_sentence, nearest
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin import near, place, same
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory, is_ignored
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.preflight import INVENTORY_FILE
 
 _DIRECTORIES = {'group': 'group_vars', 'host': 'host_vars'}
 _YAML = ('.yml', '.yaml')
@@ -56,19 +56,20 @@ def check_given(words: Iterable[str]) -> list[dict[str, Any]]:
     return result
 
 
-def check_places(inventory: InventoryManager, loader: DataLoader) -> list[dict[str, Any]]:
+def check_places(inventory: Inventory) -> list[dict[str, Any]]:
     """Check what stands where; see inventory_places."""
     unread: list[dict[str, str]] = []
     twice: list[dict[str, Any]] = []
-    names = {'group': inventory.groups, 'host': inventory.hosts}
-    tops = [(kind, os.path.join(directory, folder)) for directory in _directories(inventory._sources) for kind, folder in _DIRECTORIES.items()]
+    loader = inventory.loader
+    names = {'group': inventory.manager.groups, 'host': inventory.manager.hosts}
+    tops = [(kind, os.path.join(directory, folder)) for directory in _directories(inventory.sources) for kind, folder in _DIRECTORIES.items()]
     for kind, top in tops:
         read = {name: loader.find_vars_files(top, name) for name in names[kind]} if os.path.isdir(top) else {}
         unread += _unread(kind, top, read)
         for name, paths in read.items():
             twice += _twice([names[kind][name].vars] + [loader.load_from_file(path, unsafe=True, trusted_as_template=True) for path in paths])
     described = {near(path): inventory_text.described_hosts(secret_files.decrypted(path))
-                 for source in inventory._sources if os.path.isdir(source) for path in _hosts_files([source]) if path.endswith(_YAML)}
+                 for source in inventory.sources if os.path.isdir(source) for path in _hosts_files([source]) if path.endswith(_YAML)}
     return inventory_places.check_unread(unread, names) + inventory_places.check_twice(twice) + inventory_places.check_copies(described)
 
 
@@ -84,8 +85,8 @@ def _hosts_files(sources: Iterable[str]) -> Iterator[str]:
     """Files that Ansible reads as hosts."""
     for source in sources:
         if os.path.isdir(source):
-            yield from _hosts_files(os.path.join(source, name) for name in sorted(os.listdir(source)) if not IGNORED.search(os.fsencode(name)))
-        elif os.path.isfile(source):
+            yield from _hosts_files(os.path.join(source, name) for name in sorted(os.listdir(source)) if not is_ignored(name))
+        elif os.path.isfile(source) and os.path.basename(source) != INVENTORY_FILE:
             yield source
 
 

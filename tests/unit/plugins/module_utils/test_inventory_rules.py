@@ -115,7 +115,7 @@ def good():
         'certificate': {},
         'now': datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc),
         'certificate_days': 14,
-        'control': {'python': (3, 11, 2), 'ansible': (2, 19), 'libraries': {'cryptography': True, 'passlib': True}},
+        'missing_packages': {},
     }
 
 
@@ -426,14 +426,9 @@ ERRORS = [
      'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, for an account gets its mail without an alias; '
      'remove it, and set forward: [ben@example.net] and keep: false at the account.'),
     # control node
-    ('old Python', change('control.python', (3, 9, 2)),
-     'control node: Python 3.9.2, expected Python 3.11 or newer; use the virtual environment that is made from requirements.txt.'),
-    ('old ansible-core', change('control.ansible', (2, 14)),
-     'control node: ansible-core 2.14, expected ansible-core 2.19 or newer; use the virtual environment that is made from requirements.txt.'),
-    ('missing library', change('control.libraries.cryptography', False),
-     "control node: the Python library cryptography is not installed for Ansible's Python, "
-     'expected cryptography, for certificates and passwords are checked and made with it; '
-     'use the virtual environment that is made from requirements.txt.'),
+    ('missing package', change('missing_packages', {'netmiko': 'pip install netmiko'}),
+     "control node: the Python package netmiko is not installed, expected it in Ansible's Python; "
+     'run `pip install netmiko`.'),
 ]
 
 WARNINGS = [

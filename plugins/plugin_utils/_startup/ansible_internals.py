@@ -1,0 +1,124 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Every use of a private API of ansible-core. tests/unit/test_ansible_internals.py keeps them out of other files.
+
+To support another version, compare this file with its source, run the tests with it, and extend TESTED and
+requires_ansible in meta/runtime.yml.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+import sys
+from typing import Any
+
+from ansible import release
+from ansible.errors import AnsibleError
+from ansible.plugins.callback.default import CallbackModule
+
+TESTED = '2.19'
+
+
+def version_error() -> str:
+    """Why this version of ansible-core is refused, or ''."""
+    if release.__version__.startswith(f'{TESTED}.'):
+        return ''
+    command = shlex.join([sys.executable, '-m', 'pip', 'install', f'ansible-core=={TESTED}.*'])
+    return (f'Found ansible-core {release.__version__}, expected {TESTED}, the only version that mail.ha is tested '
+            f'with; install it: {command}')
+
+
+# An ImportError would make Ansible skip the plugins that report the version, and run the playbook unchecked.
+if not version_error():
+    from ansible._internal._datatag._tags import Origin
+    from ansible.executor.process import worker
+    from ansible.inventory.manager import IGNORED
+    from ansible.parsing.vault import VaultSecretsContext
+    from ansible.vars.hostvars import HostVars
+    from ansible.vars.plugins import get_vars_from_inventory_sources
+
+
+def _require_tested_version() -> None:
+    """For roles and plugins in a site's own playbook, which may run without the preflight checks."""
+    if error := version_error():
+        raise AnsibleError(error)
+
+
+class Inventory:
+    """The parsed inventory of the run that a play or a task belongs to."""
+
+    def __init__(self, play_or_task: Any) -> None:
+        _require_tested_version()
+        variables = play_or_task.get_variable_manager()
+        self.loader = play_or_task.get_loader()
+        self.manager = variables._inventory
+        self.sources: list[str] = self.manager._sources
+        self.extra_vars: dict[str, Any] = variables.extra_vars
+        self.hostvars = HostVars(self.manager, variables, self.loader)
+
+    def variables_of_all(self) -> dict[str, Any]:
+        """What the inventory sets for the group all, even where the playbooks' variables take precedence."""
+        group = self.manager.groups['all']
+        return {**group.get_vars(), **get_vars_from_inventory_sources(self.loader, self.sources, [group], 'task')}
+
+
+def is_ignored(name: str) -> bool:
+    """Whether Ansible skips an entry of this name in an inventory directory."""
+    return bool(IGNORED.search(os.fsencode(name)))
+
+
+def source_position(value: object) -> tuple[str | None, int | None]:
+    """The file and the line from which Ansible read a value."""
+    tag = Origin.get_tag(value)
+    return (tag.path, tag.line_num) if tag else (None, None)
+
+
+def playbook_path(playbook: Any) -> str:
+    """The file of the playbook that a callback is given."""
+    return str(playbook._file_name)
+
+
+def vault_passwords() -> list[tuple[str, Any]]:
+    """The run's vault ids, each with its VaultSecret."""
+    _require_tested_version()
+    context = VaultSecretsContext.current(optional=True)
+    return context.secrets if context else []
+
+
+def login_passwords() -> tuple[str | None, str | None]:
+    """The become password and the connection password that the run was given. For action plugins only."""
+    _require_tested_version()
+    # The task's own play context has its host's variables mixed in; the worker's does not.
+    context = worker.current_worker._play_context
+    return context.become_pass, context.password
+
+
+def find_socket(connection: Any) -> str | None:
+    """Attach a persistent connection to the socket that an earlier task left, if any, and return its path."""
+    connection._update_connection_state()
+    return connection.socket_path
+
+
+def forget_socket(connection: Any) -> None:
+    """Undo find_socket."""
+    connection._socket_path, connection._connected = None, False
+
+
+class DefaultCallback(CallbackModule):
+    """Ansible's default output, with control over task banners and warnings."""
+
+    task_banners = True
+
+    def _print_task_banner(self, task: Any) -> None:
+        if self.task_banners:
+            super()._print_task_banner(task)
+
+    def print_banner_once(self, task: Any) -> None:
+        """Print the banner of a task unless it was the last one printed."""
+        if self._last_task_banner != task._uuid:
+            self._print_task_banner(task)
+
+    def print_warnings(self, result: Any) -> None:
+        """Print the warnings in a task's result."""
+        self._handle_warnings(result.result)

@@ -1,0 +1,130 @@
+"""Playbooks run as mail.ha.NAME: what is checked before them, with and without the site's ansible.cfg."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+from test_check_inventory import ANSIBLE_PLAYBOOK, ROOT, Site
+
+NO_ERRORS = "The inventory has no errors; no host was touched."
+HEALTH = "mail.ha.check_health"
+
+
+class InstalledSite(Site):
+    """A site in its own directory, and a copy of the collection in the layout of an installation."""
+
+    def __init__(self, directory):
+        super().__init__("example", directory / "site")
+        self.collection = directory / "collections/ansible_collections/mail/ha"
+        for name in ("meta", "playbooks", "plugins", "roles"):
+            shutil.copytree(ROOT / name, self.collection / name, symlinks=True)
+        manifest = {"collection_info": yaml.safe_load((ROOT / "galaxy.yml").read_bytes())}
+        (self.collection / "MANIFEST.json").write_text(json.dumps(manifest))
+        self.settings = self.directory / "ansible.cfg"
+        self.settings.write_text(re.sub(r"(?m)^(inventory|\w+_path) = .*", "", (ROOT / "ansible.cfg").read_text()))
+        self.file("00-preflight.yml").write_text("plugin: mail.ha.preflight\n")
+        self.file("secrets").mkdir()
+        self.file("secrets/postgresql_superuser").write_text("hunter2 hunter2\n")
+        del self.environment["ANSIBLE_CONFIG"]
+        self.environment |= {"ANSIBLE_COLLECTIONS_PATH": str(directory / "collections"), "PYTHONPATH": ""}
+
+    def run(self, *arguments, cwd=None, source="", prelude="", program=ANSIBLE_PLAYBOOK):
+        """``prelude`` is Python code that runs in Ansible's process first."""
+        code = f"import sys; {prelude}; from ansible.cli.playbook import main; main()"
+        run = subprocess.run(
+            [*([sys.executable, "-c", code] if prelude else [program]), "-i", self.file(source), *arguments],
+            cwd=cwd or self.directory, env=self.environment, text=True, timeout=900, check=False,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        assert "hunter2" not in run.stdout and not self.touched.exists(), run.stdout
+        return run
+
+    def refusal(self, *arguments, **options):
+        run = self.run(*arguments, **options)
+        assert run.returncode == 2 and "o host was touched" in run.stdout, run.stdout
+        assert "PLAY [" not in run.stdout and "[ERROR]" not in run.stdout, run.stdout
+        return run.stdout
+
+
+@pytest.fixture(name="site")
+def fixture_site(tmp_path):
+    site = InstalledSite(tmp_path)
+    site.without_firewalls()
+    return site
+
+
+@pytest.mark.parametrize("installed", [True, False], ids=["installed", "checkout"])
+def test_the_check_runs_from_any_directory(site, installed):
+    site.environment["ANSIBLE_CONFIG"] = str(site.settings if installed else ROOT / "ansible.cfg")
+    if not installed:
+        del site.environment["ANSIBLE_COLLECTIONS_PATH"]
+        site.file("00-preflight.yml").unlink()
+    run = site.run("mail.ha.check_inventory", "--limit", "mail-a1", cwd="/usr")
+    assert run.returncode == 0 and run.stdout.splitlines() == [f"Inventory: {site.inventory}", NO_ERRORS], run.stdout
+    site.edit("group_vars/all/site.yml", "mail_internal_domain:", "mail_internal_domian:")
+    assert "mail_internal_domain: it is not set" in site.refusal(HEALTH, cwd="/usr")
+
+
+@pytest.mark.parametrize("source", ["", "hosts.yml"], ids=["directory", "file"])
+def test_without_its_settings_a_site_is_refused(site, source):
+    assert f"set ANSIBLE_CONFIG={site.settings}\n" in site.refusal(HEALTH, cwd="/", source=source)
+
+
+def test_other_commands_do_not_list_secrets_as_hosts(site):
+    program = ANSIBLE_PLAYBOOK.with_name("ansible-inventory")
+    assert "add ^secrets$ to ignore_patterns" in site.refusal("--list", cwd="/", program=program)
+
+
+def test_an_installation_that_ansible_does_not_find(site):
+    site.environment["ANSIBLE_COLLECTIONS_PATH"] = str(site.directory)
+    run = site.run(site.collection / "playbooks/site.yml", cwd="/")
+    assert run.returncode != 0 and "is not in Ansible's collections path" in run.stdout, run.stdout
+
+
+@pytest.mark.parametrize("playbook", ["site", "awx"])
+def test_missing_collections(site, playbook):
+    site.environment["ANSIBLE_COLLECTIONS_SCAN_SYS_PATH"] = "false"
+    output = site.refusal(f"mail.ha.{playbook}")
+    assert re.search(r"ansible-galaxy collection install .*'community\.crypto:>=", output)
+    listed = yaml.safe_load((ROOT / "collections/requirements.yml").read_bytes())["collections"]
+    version, = (entry["version"] for entry in listed if entry["name"] == "awx.awx")
+    assert (f"awx.awx:{version}" in output) == (playbook == "awx")
+
+
+def test_python_packages_are_demanded_only_where_they_are_used(tmp_path):
+    site = InstalledSite(tmp_path)
+
+    def demanded(*recipients):
+        output = site.refusal("mail.ha.check_inventory", "-e", json.dumps({"mail_backups": {"recipients": recipients}}),
+                              prelude="sys.modules.update(netmiko=None, pyrage=None, passlib=None)")
+        return re.findall(rf"{re.escape(sys.executable)} -m pip install '(\w+)>=", output)
+
+    assert demanded("age1" + "q" * 58) == ["libpass", "netmiko", "pyrage"]
+    site.without_firewalls()
+    assert demanded() == ["libpass"]
+
+
+@pytest.mark.parametrize("options", [{}, {"cwd": "/", "source": "hosts.yml"}], ids=["settings", "no settings"])
+def test_an_untested_ansible_core(site, options):
+    output = site.refusal(HEALTH, prelude="import ansible.release; ansible.release.__version__ = '2.20.1'", **options)
+    assert "Found ansible-core 2.20.1, expected 2.19" in output and "pip install 'ansible-core==2.19.*'" in output
+
+
+def test_a_child_playbook_stays_with_the_site(site):
+    tasks = {
+        "parent": {"ansible.builtin.include_tasks": "tasks/run-playbook.yml", "vars": {"run_playbook": "child.yml"}},
+        "child": {"mail.ha.show": {"text": "{{ ansible_config_file }} in {{ '.' | realpath }}."}}}
+    for name, task in tasks.items():
+        play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": [task],
+                "roles": ["validate_inventory"] if name == "child" else []}
+        (site.collection / f"playbooks/{name}.yml").write_text(yaml.safe_dump([play]))
+    site.environment |= {"PATH": os.defpath, "PYTHONDONTWRITEBYTECODE": "1"}
+    before = set(site.collection.rglob("*"))
+    run = site.run("mail.ha.parent")
+    assert run.returncode == 0 and f"child.yml | {site.settings} in {site.directory}.\n" in run.stdout, run.stdout
+    assert set(site.collection.rglob("*")) == before
+    assert list(site.directory.rglob("child.log"))
