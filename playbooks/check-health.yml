@@ -1,5 +1,5 @@
-# Shows whether the cluster is fully redundant and which node it could lose now. Checks all nodes, prints one screen, changes nothing.
-# Exit code 0 only if it is fully redundant (FULL STRENGTH). A node that cannot be reached is reported and does not stop the check.
+# Shows whether the cluster is fully redundant and which node it could lose now. Prints one screen, changes nothing.
+# Exit code 0 only for FULL STRENGTH. An unreachable node is reported and does not stop the check.
 #   ansible-playbook -i inventories/mysite playbooks/check-health.yml
 #   ... -e check_health_format=json                              # the verdict as JSON instead of the screen
 #   ... -e check_health_json=/path/file                          # also writes the verdict as JSON to a file on the control node

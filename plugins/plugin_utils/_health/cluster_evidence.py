@@ -35,8 +35,10 @@ def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
         results = cluster.results_of(name)
         if name == 'vrrp':
             summary = _vrrp_line(verdict['holders'])
+        elif results:
+            summary = check.line(results)
         else:
-            summary = check.line(results) if results else 'nothing is known'
+            summary = 'nothing is known'
         lines[name] = f'{len(results)} of {expected} answered; {summary}'
     return lines
 
