@@ -7,6 +7,17 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+- name: Lock the cluster
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups:firewalls
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    # A first build or a repair may not reach most of the nodes.
+    - name: Take the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars: {lock_operation: site.yml, lock_needs_majority: false}
+
 - name: Read where the mailboxes are, and refuse a run that would leave the mailservers at odds
   hosts: mailservers
   gather_facts: false
@@ -175,6 +186,15 @@
         path: "{{ __configuration_path | default(omit) }}"
       when: __site_configuration.outdated | default([]) | length > 0
       register: __site_finished
+
+- name: Unlock the cluster
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups:firewalls
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Release the cluster lock
+      ansible.builtin.import_tasks: tasks/unlock.yml
 
 - name: 9. Say how to log in, and what to do next
   hosts: localhost

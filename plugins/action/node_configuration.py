@@ -32,7 +32,7 @@ class ActionModule(ActionBase):
         templar = self._templar.copy_with_new_env(available_variables=variables)
         node = configuration.Node(
             groups=variables['group_names'],
-            values=lambda names: plain(templar.template({name: variables[name] for name in names if name in variables})),
+            values=lambda names: plain(templar.template({name: variables[name] for name in variables.keys() & names})),
             holds=lambda condition: templar.evaluate_conditional(trust_as_template(condition)),
             read=self._read)
         only_query = self._task.args.get('state', 'query') == 'query'

@@ -76,7 +76,7 @@ def test_awx_accounts_and_options_of_one_run_change_nothing(site):
     listing["_meta"] = {"hostvars": {**groups["site_a"]["hosts"], **groups["backups"]["hosts"]}}
     listing["all"] = {"vars": {name: value for path in site.inventory.glob("group_vars/all/*.yml")
                                for name, value in yaml.safe_load(path.read_text()).items()}}
-    listing["mailservers"]["vars"] = yaml.safe_load(site.file("group_vars/mailservers.yml").read_text())
+    listing["mailservers"]["vars"] = yaml.safe_load(site.file("group_vars/mailservers/postfix.yml").read_text())
     listing["all"]["vars"]["mail_domains"].append({"name": "example.net"})
     listing["all"]["vars"]["mail_accounts"] += [{"address": f"user{number}@example.org"} for number in range(10000)]
     project, site.inventory = site.inventory, site.directory / "script"

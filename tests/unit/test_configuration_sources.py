@@ -14,9 +14,9 @@ ROLES = [ROOT / "roles" / role_name(entry) for play in load(ROOT / "playbooks/si
          for entry in play.get("roles", [])]
 
 
-def checksums(root, ca_key=b"key"):
-    node = configuration.Node(["loadbalancers"], lambda names: dict.fromkeys(names, ""), lambda when: when == "true",
-                              lambda path: ca_key if path.endswith("ca.key") else b"")
+def checksums(root, ca_key=b"key", **values):
+    node = configuration.Node(["loadbalancers"], lambda names: {name: values.get(name, "") for name in names},
+                              lambda when: when == "true", lambda path: ca_key if path.endswith("ca.key") else b"")
     return configuration.checksums(root, node).items()
 
 
@@ -65,6 +65,10 @@ def test_code_that_configures_the_node_changes_its_checksum(changed_by, name, te
     assert role in changed_by({name: text})
 
 
+def test_the_inputs_of_an_included_role_count(original):
+    assert "base" in dict(checksums(ROOT, node_library_packages=["other"]) - original)
+
+
 def test_no_checksum_can_be_calculated_without_the_key_of_the_ca(original):
     assert original.isdisjoint(checksums(ROOT, b"guess"))
 
@@ -75,7 +79,7 @@ def test_roles_read_only_variables_that_their_argument_spec_lists():
     for role in ROLES:
         options = load(role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
         text = "".join(path.read_text() for path in [*role.glob("templates/**/*.j2"), *role.glob("vars/*.yml")])
-        used = set(re.findall(r"\w+", " ".join(re.findall(r"\{[{%].*?[%}]\}", text, re.DOTALL))))
+        used = set(re.findall(r"'\w+':|\w+", " ".join(re.findall(r"\{[{%].*?[%}]\}", text, re.DOTALL))))
         undeclared.update(dict.fromkeys((used & wired) - options.keys(), role.name))
     assert undeclared == {}
 

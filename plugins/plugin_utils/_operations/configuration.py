@@ -53,8 +53,9 @@ def checksums(root: pathlib.Path, node: Node, tags: Collection[str] = ('all',),
     parts: dict[str, Any] = {PLAYS: sources.of_plays(plays)} if selected == entries else {}
     for entry in selected:
         name = role_name(entry)
-        applies = node.holds(entry.get('when', 'true'))
-        parts[name] = [sources.of_role(name), _inputs(root / 'roles' / name, node, authority)] if applies else None
+        files = sources.of_role(name) if node.holds(entry.get('when', 'true')) else {}
+        with_included = {path.split('/')[1] for path in files if path.startswith('roles/')}
+        parts[name] = [files, {role: _inputs(root / 'roles' / role, node, authority) for role in with_included}]
     # No node has the CA's key, so a checksum cannot be used to guess a password among the inputs.
     key = node.read(f'{authority}/ca.key').strip()
     return {name: hmac.digest(key, json.dumps(part, sort_keys=True).encode(), 'sha256').hex()

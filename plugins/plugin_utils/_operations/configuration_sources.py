@@ -88,7 +88,8 @@ class Sources:
     def _plugins(self, texts: Iterable[str]) -> dict[str, str]:
         """The plugins that the texts name, and all that these import from the collection."""
         names = {name for text in texts for name in _PLUGIN_NAME.findall(text)}
-        pending = [self.root / f'plugins/{kind}/{name}.py' for kind in ('modules', 'action', 'lookup') for name in names]
+        pending = [self.root / f'plugins/{kind}/{name}.py'
+                   for kind in ('modules', 'action', 'lookup') for name in names]
         pending += [path for path, offered in self._jinja_plugins.items() if offered & names]
         found: dict[str, str] = {}
         while pending:

@@ -65,7 +65,3 @@ __seat_endpoints: "{{ __services | mail.ha.seat_endpoints(mail_ports) + [{'port'
 # What roles add to the checks of health, gate and drift. It is found by name: each role's file in this directory sets __ROLE_registers.
 __registers: "{{ dict(__registered | zip(query('ansible.builtin.vars', *__registered))) }}"
 __registered: "{{ query('ansible.builtin.varnames', '^__.+_registers$') }}"
-# One checksum over all that decides what a node looks like: site.yml leaves it on the nodes, and upgrade.yml compares.
-__configuration_checksum: >-
-  {{ ([playbook_dir, playbook_dir ~ '/../roles', playbook_dir ~ '/../plugins'] + ansible_inventory_sources | list)
-     | mail.ha.configuration_checksum }}
