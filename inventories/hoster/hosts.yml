@@ -1,5 +1,5 @@
 # Three rented Debian 13 machines without a common network. Each is load balancer, mail server and database.
-# `tools/new-site inventories/NAME` writes such an inventory for three addresses and no free ones.
+# mail.ha.new_site and tools/new-site write such an inventory for three addresses and no free ones.
 # mail_public_address is the machine's address at the hoster, and mail_address its address in the overlay network.
 # Behind 1:1 NAT, add mail_bind_address: the address that the machine's interface has.
 all:

@@ -1,5 +1,5 @@
 # A small site: two load balancers and three mailservers, which have the databases too, all of them freshly installed Debian 13 machines in one network.
-# `tools/new-site inventories/NAME` writes such an inventory for five addresses.
+# mail.ha.new_site and tools/new-site write such an inventory for five addresses.
 all:
   children:
     site_a:

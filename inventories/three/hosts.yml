@@ -1,5 +1,5 @@
 # Three freshly installed Debian 13 machines in one LAN. Each is load balancer, mail server and database.
-# `tools/new-site inventories/NAME` writes such an inventory for three addresses.
+# mail.ha.new_site and tools/new-site write such an inventory for three addresses.
 all:
   children:
     site_a:

@@ -24,5 +24,5 @@
       {{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars)
                                   | map(attribute='mail_public_address6', default=''))) }}
     __next_helo_name: "{{ hostvars[groups['mailservers'] | first].postfix_helo_name }}"
-    __next_command: ansible-playbook -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }} playbooks
+    __next_command: ansible-playbook -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
   when: not ansible_check_mode

@@ -12,31 +12,15 @@ import threading
 import time
 
 import pytest
-from hoster_lab import LAB, NODES, ROOT, address, on, public, run, until
+from hoster_lab import LAB, NODES, ROOT, on, public, run, until
+from stock_site import LAB_SECRETS, USER, answers, create_machines, send_in_and_out, trust_ca
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
-LAB_SECRETS = ROOT / "tests/layouts/hoster/secrets" / LAB / "ssh"
-USER = "postmaster@ha.test"
 # Only options, as a user gives them.
 OPTIONS = ["-i", SITE, "--vault-password-file", VAULT, "--become-password-file", LAB_SECRETS / "sudo",
            "--private-key", LAB_SECRETS / "id_ed25519", f"--ssh-common-args=-o UserKnownHostsFile={KNOWN_HOSTS}"]
 ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ("ANSIBLE_INVENTORY", "LAB", "LAYOUT")}
-# Standard input has the password. Sends a message in and one out if a subject is given; prints the subjects in INBOX.
-CLIENT = """
-import imaplib, smtplib, ssl, sys
-user, password, context = sys.argv[1], input(), ssl.create_default_context(cafile="/root/ca.crt")
-for subject in sys.argv[2:]:
-    with smtplib.SMTP("mail.ha.test", 25, "mx.foreign.test", 30) as smtp:
-        smtp.sendmail("friend@foreign.test", user, f"Subject: {subject}\\r\\n\\r\\nin")
-    with smtplib.SMTP_SSL("mail.ha.test", 465, context=context, timeout=30) as smtp:
-        smtp.login(user, password)
-        smtp.sendmail(user, "friend@foreign.test", f"From: {user}\\r\\nSubject: {subject}\\r\\n\\r\\nout")
-with imaplib.IMAP4_SSL("mail.ha.test", ssl_context=context, timeout=30) as imap:
-    imap.login(user, password)
-    if imap.select()[1] != [b"0"]:
-        print(imap.fetch("1:*", "(BODY.PEEK[HEADER.FIELDS (SUBJECT)])")[1])
-"""
 
 
 def playbook(name, *arguments, check=True):
@@ -51,18 +35,9 @@ def playbook(name, *arguments, check=True):
     return result
 
 
-def client(*subjects):
-    password = run("ansible-vault", "view", "--vault-password-file", str(VAULT), str(SITE / "secrets/accounts" / USER))
-    return run("podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", CLIENT, USER, *subjects,
-               input=password.stdout).stdout
-
-
 def carries_mail(subject):
-    client(subject)
-    until(lambda: subject in client(), 60, "the message is in the mailbox")
-    until(lambda: not on("outside", f"grep -rq '^Subject: {subject}' /var/mail/foreign", check=False).returncode, 60,
-          "the message is at the foreign server")
-    assert client().count("Subject: built") == 1
+    password = run("ansible-vault", "view", "--vault-password-file", str(VAULT), str(SITE / "secrets/accounts" / USER))
+    send_in_and_out(subject, password.stdout)
 
 
 def wait_until_healthy():
@@ -103,18 +78,11 @@ def fixture_machines():
 
 
 def test_new_site():
-    run("lab/down")
-    run("ansible-playbook", "playbooks/lab-up.yml", timeout=1800)
     shutil.rmtree(FOLDER, ignore_errors=True)
     FOLDER.mkdir(parents=True, mode=0o700)
     VAULT.write_text(secrets.token_hex())
-    for node in NODES:  # the control host is only in the management network; the routes go with it
-        run("ip", "route", "replace", public(node), "via", address(node, "eth0"))
-    KNOWN_HOSTS.write_text(run("ssh-keyscan", *map(public, NODES)).stdout)
-    for node in NODES:
-        on(node, "echo PermitRootLogin no >/etc/ssh/sshd_config.d/test.conf; systemctl reload ssh")
-    run("tools/new-site", str(SITE), "domain=HA.test.", f"machines={','.join(map(public, NODES))}", "free=none",
-        "user=admin", "backup=none", "encrypt=yes")
+    KNOWN_HOSTS.write_text(create_machines())
+    run("tools/new-site", str(SITE), *answers(), "encrypt=yes")
     playbook("check-inventory")
 
 
@@ -127,7 +95,7 @@ def test_check_mode_leaves_nothing():
 
 def test_build():
     screen = playbook("site").stdout
-    assert all(text in screen for text in ("ansible-vault view", "ca.crt", "accounts.yml", *map(public, NODES)))
+    assert all(text in screen for text in ("ansible-vault view", "ca.crt", "mail.ha.accounts", *map(public, NODES)))
     assert USER in playbook("accounts").stdout
     assert "Could not match supplied host pattern, ignoring: backups" not in (FOLDER / "site.log").read_text()
     plain = [path.name for path in SITE.glob("secrets/**/*")
@@ -139,7 +107,7 @@ def test_build():
 
 def test_a_message_in_and_out():
     assert "MAIL WORKS" in playbook("check-service").stdout
-    on("outside", "cat >/root/ca.crt", input=(SITE / "secrets/ca/ca.crt").read_text())
+    trust_ca(SITE)
     carries_mail("built")
     wait_until_healthy()
     playbook("check-drift")

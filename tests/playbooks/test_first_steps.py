@@ -38,7 +38,7 @@ class LocalSite(Site):
                                     "tasks: [import_tasks: tasks/show-next-steps.yml]}")
         for name in ("group_vars", "tasks", "templates"):
             (self.playbooks / name).symlink_to(ROOT / "playbooks" / name)
-        for name in ("accounts.yml", "check-service.yml"):
+        for name in ("accounts.yml", "check-release.yml", "check-service.yml"):
             text = (ROOT / "playbooks" / name).read_text().replace("mail.ha.mail_round_trip", "round_trip")
             text = text.replace("/etc/ha-mail-probe", f"{directory}/probe").replace("when: __replicated", "when: false")
             self.write(name, text)
@@ -97,9 +97,9 @@ def test_the_check_uses_a_password_of_the_inventory_and_no_hash(site):
 def test_the_last_screen_of_a_build(site):
     output = site.run("show-last.yml")
     for part in ("IMAP port 993, SSL/TLS", "SMTP port 587, STARTTLS", f"user name {ADDRESS}",
-                 "(accounts.yml generates it;", f"{site.inventory}/secrets/ca/ca.crt",
+                 "(mail.ha.accounts generates it;", f"{site.inventory}/secrets/ca/ca.crt",
                  "mail.example.org. IN A 192.0.2.102", "example.org. IN MX 10 mail.example.org.",
-                 f"ansible-playbook -i {site.inventory} playbooks/accounts.yml"):
+                 f"ansible-playbook -i {site.inventory} mail.ha.accounts"):
         assert part in output
     assert not site.password_file.exists()
 

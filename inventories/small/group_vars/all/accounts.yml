@@ -1,4 +1,5 @@
-# Domains and accounts that playbooks/accounts.yml sets up. An account without a password gets one, stored in mail_secrets_dir.
+# Domains and accounts that mail.ha.accounts sets up.
+# An account without a password gets one, stored in mail_secrets_dir.
 mail_domains: [{name: example.org}]
 # The first one reads what is sent to postmaster@ and abuse@.
 mail_accounts:

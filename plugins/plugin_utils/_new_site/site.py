@@ -1,4 +1,8 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """What is known about the new site, and the rules between its addresses."""
+
+from __future__ import annotations
 
 import dataclasses
 import ipaddress
@@ -31,7 +35,7 @@ class Site:
 
     @property
     def template(self) -> str:
-        """The directory in inventories/ that has this layout."""
+        """The directory in templates/ that has this layout."""
         return "hoster" if self.lan is None else "small" if LOAD_BALANCERS[0] in self.addresses else "three"
 
     @property

@@ -1,16 +1,41 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """The closing text: the steps from this inventory to a running site."""
+
+from __future__ import annotations
 
 import os
 import shlex
+from collections.abc import Callable
 from pathlib import Path
 
-from .inventory import ROOT, SETTINGS
+from .inventory import SETTINGS
 from .site import BACKUP_HOST, Site
 
 
-def text(directory: Path, site: Site) -> str:
-    """Numbered steps, with the commands and options that these answers need."""
-    steps = [_review(directory, site), _log_in(site), _build(directory, site), _dns(site), _keep(directory, site)]
+def for_checkout(directory: Path, site: Site, checkout: Path) -> str:
+    """Numbered steps for an inventory that is used with the playbooks of a checkout."""
+    playbooks = checkout / "playbooks"
+    if checkout.is_relative_to(Path.cwd()):
+        playbooks = Path(os.path.relpath(playbooks))
+    build = _build(site, lambda name: ["-i", str(directory), str(playbooks / f"{name}.yml")])
+    return _numbered(directory, [_review(directory, site), _log_in(site), build, _dns(site), _keep(directory, site)])
+
+
+def for_repository(directory: Path, site: Site, assumed_tarball: str) -> str:
+    """Numbered steps for a site of its own. ``assumed_tarball`` is empty if the user named the release's source."""
+    inventory = Path("inventory")
+    build = _build(site, lambda name: ["-i", str(inventory), f"mail.ha.{name.replace('-', '_')}"])
+    steps = [_review(inventory, site), _log_in(site), build, _dns(site), _keep(inventory, site)]
+    if directory.resolve() != Path.cwd():
+        steps.insert(0, ["Change to the site's directory.", f"    cd {shlex.quote(str(directory.absolute()))}"])
+    if assumed_tarball and not (directory / assumed_tarball).exists():
+        steps.append([f"requirements.yml pins this release as {assumed_tarball}. Put that file beside it,",
+                      "or enter the git URL and the commit that you installed."])
+    return _numbered(directory.absolute(), steps)
+
+
+def _numbered(directory: Path, steps: list[list[str]]) -> str:
     numbered = [f"{number}. " + "\n   ".join(lines) for number, lines in enumerate(steps, 1)]
     return "\n\n".join([f"\n{directory} is written.", *numbered])
 
@@ -29,15 +54,13 @@ def _log_in(site: Site) -> list[str]:
             *(f"    ssh {site.user}@{address} true" for address in site.machines.values())]
 
 
-def _build(directory: Path, site: Site) -> list[str]:
+def _build(site: Site, arguments: Callable[[str], list[str]]) -> list[str]:
     vault = ["--ask-vault-pass"] if site.encrypted else []
     sudo = ["-K"] if site.user != "root" else []
-    playbooks = Path(os.path.relpath(ROOT / "playbooks")) if ROOT.is_relative_to(Path.cwd()) else ROOT / "playbooks"
-    runs = [("check-inventory.yml", vault), ("site.yml", ["--check", *sudo, *vault]),
-            *((name, sudo + vault) for name in ("site.yml", "accounts.yml", "check-service.yml"))]
+    runs = [("check-inventory", vault), ("site", ["--check", *sudo, *vault]),
+            *((name, sudo + vault) for name in ("site", "accounts", "check-service"))]
     lines = ["Check the inventory, do a dry run, build the site, create the accounts, and send a test mail.",
-             *("    " + shlex.join(["ansible-playbook", "-i", str(directory), str(playbooks / name), *options])
-               for name, options in runs)]
+             *("    " + shlex.join(["ansible-playbook", *arguments(name), *options]) for name, options in runs)]
     if sudo:
         lines.append(f"-K asks for the sudo password of {site.user}; leave it out if sudo needs none.")
     if vault:
@@ -49,7 +72,7 @@ def _dns(site: Site) -> list[str]:
     addresses = " and ".join(", ".join(map(str, site.client_addresses)).rsplit(", ", 1))
     translated = " (or those that a router translates to them)" if site.lan else ""
     return [f"In DNS: mail.{site.domain} with the addresses {addresses}{translated},",
-            f"and an MX record of {site.domain} that points to it. site.yml ends with all records, SPF and PTR too."]
+            f"and an MX record of {site.domain} that points to it. The build ends with all records, SPF and PTR too."]
 
 
 def _keep(directory: Path, site: Site) -> list[str]:

@@ -1,13 +1,17 @@
-"""Fill in a template of inventories/ and write it."""
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Fill in the template of an inventory."""
+
+from __future__ import annotations
 
 import re
-import tempfile
 from pathlib import Path
 
 from .site import BACKUP_HOST, Site
 from .values import InputError
 
-ROOT = Path(__file__).resolve().parents[2]
+# Not inventories/, where a fork may have turned an example into its site: a release contains nothing from there.
+TEMPLATES = Path(__file__).with_name("templates")
 HOSTS, SETTINGS = "hosts.yml", "group_vars/all/site.yml"
 FILES = (HOSTS, SETTINGS, "group_vars/all/accounts.yml", "group_vars/mailservers/postfix.yml")
 # The example values in the templates.
@@ -24,6 +28,13 @@ def require_unused(directory: Path) -> None:
                          "name another one, or edit what is there")
 
 
+def read_template(layout: str, path: str) -> str:
+    """The layout's own template of a file, or else the common one."""
+    name = f"{Path(path).name}.in"
+    own = TEMPLATES / layout / name
+    return (own if own.exists() else TEMPLATES / name).read_text(encoding="utf-8")
+
+
 def render(site: Site) -> dict[str, str]:
     """``{relative path: text}`` of the inventory."""
     replacements = _replacements(site)
@@ -32,8 +43,7 @@ def render(site: Site) -> dict[str, str]:
     def replace(match: re.Match[str]) -> str:
         return match[1] + replacements[match[2]] if match[1] else _scalar(replacements[match[2]])
 
-    template = ROOT / "inventories" / site.template
-    files = {name: pattern.sub(replace, (template / name).read_text(encoding="utf-8")) for name in FILES}
+    files = {name: pattern.sub(replace, read_template(site.template, name)) for name in FILES}
     if site.user != "root":
         login = f'ansible_user: "{site.user}"\nansible_become: true\n'
         files[SETTINGS] = files[SETTINGS].replace("ansible_user: root\n", login)
@@ -45,8 +55,7 @@ def render(site: Site) -> dict[str, str]:
             f"mail_public_address: {own}, mail_address: {site.overlay_network()[_BACKUP_OVERLAY_OFFSET]}")
         files[HOSTS] = _add_after(files[HOSTS], "        mail3:", f"        {BACKUP_HOST}: {{{variables}}}")
         files[HOSTS] = files[HOSTS].replace("backups: {}", f"backups:\n      hosts: {{{BACKUP_HOST}: {{}}}}")
-    # A site may live in a repository of its own, where this checkout's .gitignore does not apply.
-    return files | {".gitignore": "/secrets/\n"}
+    return files
 
 
 def _replacements(site: Site) -> dict[str, str]:
@@ -67,17 +76,3 @@ def _scalar(value: str) -> str:
 def _add_after(text: str, start: str, line: str) -> str:
     end = text.index("\n", text.index(f"\n{start}") + 1) + 1
     return f"{text[:end]}{line}\n{text[end:]}"
-
-
-def write(directory: Path, site: Site) -> None:
-    """Write all files aside first, so that a full disk leaves no half of an inventory."""
-    files = render(site)
-    directory.mkdir(parents=True, exist_ok=True)
-    require_unused(directory)  # again: the questions may have taken long
-    with tempfile.TemporaryDirectory(prefix=".new-", dir=directory) as staging:
-        for name, text in files.items():
-            path = Path(staging, name)
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text, encoding="utf-8")
-        for path in list(Path(staging).iterdir()):
-            path.rename(directory / path.name)

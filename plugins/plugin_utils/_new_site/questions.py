@@ -1,10 +1,13 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """The questions, and the dialogue that takes their answers from arguments or from the terminal."""
+
+from __future__ import annotations
 
 import copy
 import dataclasses
 import functools
 import re
-import sys
 from collections.abc import Callable, Mapping
 
 from . import values
@@ -24,10 +27,17 @@ class Question:
     default: str = ""
 
 
+@dataclasses.dataclass(frozen=True)
+class Terminal:
+    """``read`` prompts for a line, and returns None without a terminal. ``option`` precedes NAME=VALUE in a command."""
+
+    read: Callable[[str], str | None]
+    write: Callable[[str], None]
+    option: str = ""
+
+
 def _domain(site: Site, answer: str) -> None:
     site.domain = values.domain(answer)
-    if site.domain != answer:
-        print(f"  The domain is written {site.domain}.")
 
 
 def _machines(site: Site, answer: str) -> None:
@@ -123,44 +133,49 @@ def parse_arguments(arguments: list[str]) -> dict[str, str]:
     return given
 
 
-def ask(given: Mapping[str, str]) -> Site:
+def ask(given: Mapping[str, str], terminal: Terminal) -> Site:
     """Check the answers that are given, and ask for the others."""
     each_address = bool(given.keys() & EACH_ADDRESS)
     questions = DOMAIN | (EACH_ADDRESS if each_address else LAYOUT) | OPTIONS
     # A script that gives each address knows nothing of the options, and must not wait for them at a terminal.
-    if each_address or not sys.stdin.isatty():
+    if each_address:
         given = {name: question.default for name, question in OPTIONS.items()} | dict(given)
-    missing = [name for name in questions if name not in given]
-    if missing and not sys.stdin.isatty():
-        raise InputError(f"found no terminal to ask for {', '.join(missing)}, expected them as arguments; "
-                         f"add {missing[0]}=... and so on")
     site = Site()
     for name, question in questions.items():
         if name in given:
-            try:
-                question.apply(site, given[name] or question.default)
-            except InputError as error:
-                raise InputError(f"{name}: {error}") from None
+            answer = given[name] or question.default
+        elif (typed := _prompt(name, question, site, terminal)) is not None:
+            answer = typed
         else:
-            site = _prompt(name, question, site)
+            missing = [other for other in questions if other not in given and other not in OPTIONS]
+            raise InputError(f"found no terminal to ask for {', '.join(missing)}, expected them as arguments; "
+                             f"add {terminal.option}{name}=... and so on")
+        try:
+            question.apply(site, answer)
+        except InputError as error:
+            raise InputError(f"{name}: {error}") from None
+        if name == "domain" and site.domain != answer:
+            terminal.write(f"  The domain is written {site.domain}.")
     if _SERVER_NAME.fullmatch(given.get("domain", "")):
-        print(f"  Note: addresses will end in @{site.domain}, and clients will connect to mail.{site.domain}.")
+        terminal.write(f"  Note: addresses will end in @{site.domain}, and clients will connect to mail.{site.domain}.")
     return site
 
 
-def _prompt(name: str, question: Question, site: Site) -> Site:
-    """Ask until an answer is valid; a refused one leaves nothing behind."""
+def _prompt(name: str, question: Question, site: Site, terminal: Terminal) -> str | None:
+    """Ask until an answer is valid for the site, and return it. Without a terminal: the default, or None."""
     while True:
-        answer = input(f"{question.prompt}{f' [{question.default}]' if question.default else ''}: ").strip()
-        if not answer and not question.default:
+        line = terminal.read(f"{question.prompt}{f' [{question.default}]' if question.default else ''}: ")
+        if line is None:
+            return question.default or None
+        answer = line.strip() or question.default
+        if not answer:
             continue
-        attempt = copy.deepcopy(site)
         try:
             if name == "domain" and (server := _SERVER_NAME.fullmatch(answer)):
                 raise InputError(f"'{answer}' looks like a server's name, expected the part of your addresses after "
                                  f"the @; answer {server[1]}, or @{answer} if they really end in that")
-            question.apply(attempt, answer or question.default)
+            question.apply(copy.deepcopy(site), answer)
         except InputError as error:
-            print(f"  {error}.")
+            terminal.write(f"  {error}.")
         else:
-            return attempt
+            return answer

@@ -1,4 +1,8 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """Parse single answers. What is unambiguous is normalised; anything else raises InputError with a remedy."""
+
+from __future__ import annotations
 
 import ipaddress
 import re

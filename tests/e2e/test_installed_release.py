@@ -1,0 +1,112 @@
+"""An ordinary user without a checkout installs a release, writes a site, builds it and sends mail.
+
+The tests build on each other. They create and remove the machines of LAYOUT=hoster; KEEP=1 leaves them and the site.
+"""
+
+import os
+import re
+import shutil
+import tempfile
+from pathlib import Path
+
+import pytest
+from hoster_lab import NODES, ROOT, run
+from ordinary_user import OrdinaryUser
+from release_source import build_tarball, commit_working_tree, git
+from stock_site import LAB_SECRETS, USER, answers, create_machines, send_in_and_out, trust_ca
+
+INSTALL = ("ansible-galaxy", "collection", "install", "--offline")
+INSTALLATION = ".ansible/collections/ansible_collections/mail/ha"
+
+
+@pytest.fixture(name="user", scope="module")
+def fixture_user():
+    # Only root may enter pytest's temporary directories.
+    directory = Path(tempfile.mkdtemp(prefix="release-", dir="/var/tmp"))
+    try:
+        yield OrdinaryUser(directory)
+    finally:
+        if os.environ.get("KEEP"):
+            print(f"\nThe user's files are in {directory}")
+        else:
+            shutil.rmtree(directory)
+
+
+@pytest.fixture(name="release", scope="module")
+def fixture_release(user, tmp_path_factory):
+    """A tarball and a bare repository in the user's home."""
+    source, bare = tmp_path_factory.mktemp("source"), user.home / "ha-mail.git"
+    url = commit_working_tree(source).replace(source.as_uri(), bare.as_uri())
+    git(source, "clone", "--quiet", "--bare", ".", bare)
+    tarball = shutil.copy(build_tarball(source), user.home)
+    shutil.rmtree(source)
+    user.own_home()
+    return {"git": url, "tarball": tarball}
+
+
+@pytest.fixture(name="machines", scope="module")
+def fixture_machines(user):
+    try:
+        (user.home / ".ssh").mkdir(mode=0o700)
+        (user.home / ".ssh/known_hosts").write_text(create_machines())
+        shutil.copy(LAB_SECRETS / "id_ed25519", user.home / ".ssh")
+        shutil.copy(LAB_SECRETS / "sudo", user.home)
+        user.own_home()
+        yield
+    finally:
+        if not os.environ.get("KEEP"):
+            run("lab/down")
+
+
+def playbook(user, name):
+    return user.run("ansible-playbook", "-i", "inventory", f"mail.ha.{name}",
+                    "--become-password-file", user.home / "sudo")
+
+
+def carries_mail(user, subject):
+    send_in_and_out(subject, (user.site / "inventory/secrets/accounts" / USER).read_text())
+
+
+def modification_times(directory):
+    return {path: path.stat().st_mtime_ns for path in directory.rglob("*") if path.is_file()}
+
+
+def test_install_the_tarball_without_root_or_checkout(user, release):
+    assert int(user.run("id", "-u")) == user.uid
+    user.run("test", "!", "-e", ROOT / "galaxy.yml")
+    assert user.run("ls", "-A") == ""
+    user.run(*INSTALL, release["tarball"])
+
+
+@pytest.mark.usefixtures("machines")
+def test_a_new_site_carries_mail(user):
+    installed = modification_times(user.home / INSTALLATION)
+    user.run("ansible-playbook", "mail.ha.new_site", *(f"-e{answer}" for answer in answers()))
+    assert "mail.ha.accounts" in playbook(user, "site")
+    assert USER in playbook(user, "accounts")
+    assert "MAIL WORKS" in playbook(user, "check_service")
+    trust_ca(user.site / "inventory")
+    carries_mail(user, "built")
+    assert installed and modification_times(user.home / INSTALLATION) == installed, "a reinstall would lose these"
+
+
+def test_a_reinstall_from_git_keeps_the_state(user, release):
+    # A site without firewalls, backups or drills has no state yet, so write a file where the playbooks would.
+    (user.home / "report").write_text("kept")
+    user.run("ansible", "localhost", "--playbook-dir", user.home / INSTALLATION / "playbooks", "-m", "copy",
+             "-a", "src=~/report dest={{ mail_state_dir }}/")
+    marker = user.home / INSTALLATION / "from-the-tarball"
+    marker.touch()
+    before = modification_times(user.site)
+    user.run(*INSTALL, "--force", release["git"])
+    assert not marker.exists()
+    assert modification_times(user.site) == before and (user.site / "state/report").read_text() == "kept"
+
+
+@pytest.mark.usefixtures("machines")
+def test_the_installation_from_git_changes_nothing(user):
+    screen = playbook(user, "site")
+    changes = dict(re.findall(r"(?m)^(\S+) +: ok=\d+ +changed=(\d+)", screen))
+    changed_tasks = [task for task in screen.split("\n\n") if "\nchanged:" in task]
+    assert set(NODES) <= set(changes) and set(changes.values()) == {"0"}, "\n".join(changed_tasks)
+    carries_mail(user, "reinstalled")

@@ -1,1 +1,0 @@
-"""The parts of tools/new-site. They need only the standard library, so that it runs before tools/environment."""
