@@ -114,6 +114,12 @@ def test_an_untested_ansible_core(site, options):
     assert "Found ansible-core 2.20.1, expected 2.19" in output and "pip install 'ansible-core==2.19.*'" in output
 
 
+@pytest.mark.parametrize("path", ["state", "{{ inventory_dir }}/state"])
+def test_a_state_directory_that_is_relative_or_inside_the_inventory(site, path):
+    site.file("group_vars/all/state.yml").write_text(yaml.safe_dump({"mail_state_dir": path}))
+    assert "state', expected an absolute path outside the inventory" in site.refusal(HEALTH)
+
+
 def test_a_child_playbook_stays_with_the_site(site):
     tasks = {
         "parent": {"ansible.builtin.include_tasks": "tasks/run-playbook.yml", "vars": {"run_playbook": "child.yml"}},

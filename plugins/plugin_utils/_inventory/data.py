@@ -88,6 +88,7 @@ def gather(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_da
         'missing_packages': missing_packages(_required_packages(groups, values)),
         'unreadable': reader.unreadable,
         'closed_secret': _closed_secret(computed, values.get('mail_secrets_dir')) or _cannot_encrypt(values),
+        'state_in_inventory': bool(_exposed(values.get('mail_state_dir'), inventory.sources, must_exist=False)),
         'exposed': _exposed(values.get('mail_secrets_dir'), inventory.sources),
     }
 
@@ -192,15 +193,17 @@ def _defined(raw: Mapping[str, Variables]) -> dict[str, dict[str, Any]]:
     return result
 
 
-def _exposed(secrets_dir: object, sources: Iterable[str]) -> list[str]:
-    """``[directory, name in it]`` where Ansible reads the files of mail_secrets_dir as inventories, or []."""
-    if not isinstance(secrets_dir, str):
+def _exposed(location: object, sources: Iterable[str], *, must_exist: bool = True) -> list[str]:
+    """``[directory, name in it]`` where Ansible reads the files of ``location`` as inventories, or []."""
+    if not isinstance(location, str):
         return []
-    path = os.path.realpath(os.path.expanduser(secrets_dir))
+    path = os.path.realpath(os.path.expanduser(location))
+    if must_exist and not os.path.isdir(path):
+        return []
     for source in sources:
         directory = os.path.realpath(str(source))
         names = os.path.relpath(path, directory).split(os.sep)
-        if os.path.isdir(directory) and os.path.isdir(path) and '..' not in names and not any(map(is_ignored, names)):
+        if os.path.isdir(directory) and '..' not in names and not any(map(is_ignored, names)):
             return [directory, names[0]]
     return []
 

@@ -15,6 +15,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     addresses as inventory_addresses,
     backups as inventory_backups,
     firewall as inventory_firewall,
+    host_order as inventory_host_order,
     leftovers as inventory_leftovers,
     names as inventory_names,
     overlay as inventory_overlay,
@@ -63,6 +64,7 @@ def check_inventory(data):
         - ``known``: names of all variables that something reads; ``prefixes``: ours, with underscore
         - ``certificate``: see :func:`check_service_certificate`; ``now``: aware datetime; ``certificate_days``: int
         - ``exposed``: ``[inventory directory, name in it]`` where mail_secrets_dir is read as an inventory, or []
+        - ``state_in_inventory``: whether Ansible would read the files in mail_state_dir as inventories
         - ``missing_packages``: ``{Python package that the site needs on the control node: install command}``
 
     :returns: list of findings (see ``inventory_finding.finding``), errors first, each once
@@ -99,6 +101,7 @@ def check_inventory(data):
     result += inventory_names.check_own_names(hosts, values, given.get('mail_domains'))
     result += inventory_names.check_labels(hosts, values)
     result += check_secrets_dir(values)
+    result += check_state_dir(values.get('mail_state_dir'), data['state_in_inventory'])
     result += [finding_from_sentence('mail_secrets_dir', data['closed_secret'])] if data['closed_secret'] else []
     result += inventory_addresses.check_networks(values)
     result += inventory_addresses.check_hosts(hosts, values)
@@ -119,6 +122,7 @@ def check_inventory(data):
     result += inventory_topology.check_redundancy(groups, values, single_points)
     result += inventory_topology.check_seats(groups, values, single_points)
     replicated = inventory_roles.replicated(data['role_values'])
+    result += inventory_host_order.check_host_order(groups, values, replicated)
     result += inventory_topology.check_copies(groups, values, replicated) + inventory_topology.check_further_copies(groups, values, replicated)
     result += inventory_wiring.check_overrides(data['overrides'], set(objectives.derive()['timers']))
     result += inventory_wiring.check_precedence(data['precedence'], data['config_file'], data['overrides'])
@@ -153,6 +157,14 @@ def check_secrets_dir(values):
         return []
     return [finding('mail_secrets_dir', f"found '{path}'", 'an absolute path',
                     f"write \"{{{{ inventory_dir }}}}/{path}\" for a directory beside the hosts file")]
+
+
+def check_state_dir(path, in_inventory):
+    """Check mail_state_dir: Ansible would read logs and reports in an inventory directory as lists of hosts."""
+    if path is None or (os.path.isabs(os.path.expanduser(str(path))) and not in_inventory):
+        return []
+    return [finding('mail_state_dir', f"found '{path}'", 'an absolute path outside the inventory',
+                    'write "{{ inventory_dir | dirname }}/state" for a directory beside the inventory')]
 
 
 def check_packages(missing):

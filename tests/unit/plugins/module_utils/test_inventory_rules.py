@@ -116,6 +116,7 @@ def good():
         'now': datetime.datetime(2026, 1, 1, tzinfo=datetime.timezone.utc),
         'certificate_days': 14,
         'missing_packages': {},
+        'state_in_inventory': False,
     }
 
 
