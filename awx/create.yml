@@ -1,38 +1,4 @@
 # Creates what AWX lacks and changes what differs; for playbooks/awx.yml. The order is that in which objects need each other.
-- name: Check that AWX can find the inventory
-  ansible.builtin.assert:
-    that: ansible_inventory_sources | length == 1 and not __awx_inventory is match('[.][.]')
-    fail_msg: >-
-      Found the inventory {{ ansible_inventory_sources | join(' and ') }}, expected one in {{ playbook_dir | dirname }}, for AWX takes it from the
-      git repository; put it there, commit it, and name it with -i.
-    quiet: true
-
-- name: Check that everything is given
-  ansible.builtin.assert:
-    that: __awx_missing | length == 0
-    fail_msg: >-
-      {{ __awx_missing | join(', ') }}: not set, expected a value; set it in {{ __awx_inventory }}/group_vars/all/awx.yml. The first lines of
-      playbooks/awx.yml say what it is.
-    quiet: true
-  vars:
-    __awx_missing: "{{ __awx_needed | reject('in', query('ansible.builtin.varnames', '^awx_')) }}"
-
-- name: Look for the site's secrets in the repository
-  ansible.builtin.command:
-    argv: [git, ls-files, --, "{{ __awx_secrets_dir }}"]
-    chdir: "{{ playbook_dir | dirname }}"
-  register: __awx_secrets
-  changed_when: false
-  check_mode: false
-
-- name: Check that jobs will find them
-  ansible.builtin.assert:
-    that: __awx_secrets.stdout | length > 0
-    fail_msg: >-
-      {{ __awx_secrets_dir }}: found nothing of it in git, expected the site's secrets, for jobs have only what is in git, and would make new ones; encrypt
-      them with ansible-vault (README.md), then git add --force, commit and push.
-    quiet: true
-
 - name: Create the organisation
   awx.awx.organization:
     name: "{{ __awx_site }}"
@@ -103,7 +69,7 @@
     inventory: "{{ __awx_site }}"
     source: scm
     source_project: "{{ __awx_site }}"
-    source_path: "{{ __awx_source | relpath(playbook_dir | dirname) }}"
+    source_path: "{{ __awx_source | relpath(__awx_root) }}"
     credential: "{{ __awx_site }} secrets"
     execution_environment: "{{ __awx_site }}"
     overwrite: true

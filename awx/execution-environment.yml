@@ -1,6 +1,7 @@
 # The image in which AWX runs the playbooks: what tools/environment puts on a control node, in the versions of requirements.txt. The package `ansible` in
 # there has the collections. With ansible-builder 3, from the top of the repository:
 #   ansible-builder build --file awx/execution-environment.yml --context .cache/awx --tag registry.example.org/ha-mail:1
+# This file is for a site inside a checkout. For an installed site, mail.ha.awx derives a definition from it.
 version: 3
 images:
   base_image: {name: quay.io/centos/centos:stream10}

@@ -1,6 +1,6 @@
 # What AWX does for a site. Each playbook in playbooks/meta/argument_specs.yml has a job template of its name, whose survey asks for what stands there.
 # Here is the rest, as arguments of the modules awx.awx.job_template, awx.awx.workflow_job_template_node and awx.awx.schedule. After a change run
-# playbooks/awx.yml again.
+# playbooks/awx.yml again. A site makes its own changes in the variable awx_site_jobs.
 awx_jobs:
   templates:
     accounts: {ask_job_type_on_launch: true, ask_diff_mode_on_launch: true}
@@ -11,6 +11,7 @@ awx_jobs:
     remove-node: {ask_job_type_on_launch: true}
     migrate-store: {ask_job_type_on_launch: true}
     roll-firewalls: {ask_job_type_on_launch: true, ask_diff_mode_on_launch: true}
+    renew-certificates: {ask_job_type_on_launch: true}
     replay-journal: {ask_job_type_on_launch: true}
     restore: {ask_job_type_on_launch: true}
     site: {ask_job_type_on_launch: true, ask_diff_mode_on_launch: true, ask_limit_on_launch: true, ask_tags_on_launch: true, ask_skip_tags_on_launch: true}
@@ -34,6 +35,9 @@ awx_jobs:
     - name: every quarter of an hour
       unified_job_template: check-health
       rrule: DTSTART:20260101T000000Z RRULE:FREQ=MINUTELY;INTERVAL=15
+    - name: certificate renewal, daily
+      unified_job_template: renew-certificates
+      rrule: DTSTART:20260101T033500Z RRULE:FREQ=DAILY;INTERVAL=1
     - name: drift, daily
       unified_job_template: check-drift
       rrule: DTSTART:20260101T041000Z RRULE:FREQ=DAILY;INTERVAL=1

@@ -114,6 +114,13 @@ argument_specs:
         type: str
         default: outside
         description: The host that sends the test mails.
+  renew-certificates:
+    short_description: Renew the internal certificates that are due
+    options:
+      accept_degraded:
+        type: bool
+        default: false
+        description: Whether to renew although the cluster is degraded.
   roll-firewalls:
     short_description: Change the policy of the firewall pair while traffic flows
     options:

@@ -6,6 +6,8 @@ DOCUMENTATION:
   description:
     - Makes a job template for each playbook that is described, with a survey that asks for what it takes, and adds workflows and schedules.
     - A workflow or schedule that runs a playbook which is not described is left out.
+  notes:
+    - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
   positional: wanted, common
   options:
     _input:
@@ -20,6 +22,15 @@ DOCUMENTATION:
       description: Arguments of every job template. C(organization) is needed.
       type: dict
       required: true
+    changes:
+      description: What a site adds to O(wanted) or changes in it. Schedules are matched by their job and name.
+      type: dict
+      version_added: 1.0.0
+    directory:
+      description: Where the playbooks are in the project.
+      type: str
+      default: playbooks
+      version_added: 1.0.0
 
 EXAMPLES: |
   jobs: "{{ argument_specs | mail.ha.awx_jobs(awx_jobs, {'organization': 'mysite', 'project': 'mysite', 'inventory': 'mysite'}) }}"

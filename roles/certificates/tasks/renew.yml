@@ -1,24 +1,7 @@
-# For upgrade.yml: renews the internal certificates that are due, and changes nothing else. It needs only ssh, so it
+# Renews the internal certificates that are due, and changes nothing else. It needs only ssh, so it
 # also works after they have expired. The daemons reload, and the node stays in service.
-- name: Read the certificates of the node
-  ansible.builtin.slurp:
-    src: "{{ __certificates_dir }}/{{ item }}"
-  loop: "{{ ['ca.crt', 'node.crt', 'reload-pending'] + (['service.crt'] if __certificates_service_issued else []) }}"
-  register: __certificates_read
-  # A node that was never built has none.
-  failed_when: false
-
 - name: Find the certificates that are due
-  ansible.builtin.set_fact:
-    __certificates_files: "{{ __certificates_contents }}"
-    __certificates_due: >-
-      {{ __certificates_contents | dict2items | selectattr('key', 'in', ['node.crt', 'service.crt']) | items2dict
-         | mail.ha.certificates_due(certificates_renew_days) }}
-  vars:
-    __certificates_found: "{{ __certificates_read.results | selectattr('content', 'defined') }}"
-    __certificates_contents: >-
-      {{ dict(__certificates_found | map(attribute='item')
-              | zip(__certificates_found | map(attribute='content') | map('b64decode'))) }}
+  ansible.builtin.import_tasks: due.yml
 
 - name: Prepare the renewal
   when: __certificates_due | length > 0

@@ -1,0 +1,1 @@
+renew-certificates.yml
