@@ -57,7 +57,8 @@
     - name: Wait until the cluster is healthy, or stop (accept_degraded=true overrides this)
       mail.ha.run_playbook: &gate
         playbooks: ["{{ cluster_gate_playbook | default(playbook_dir ~ '/check-health.yml') }}"]
-        variables: {cluster_gate_patience: 120}
+      retries: "{{ __renew_retries | default(3) }}"
+      delay: 20
       timeout: 0
       changed_when: false
       when: __renew_node.due and __renew_gated and 'reload-pending' not in __certificates_files
@@ -85,6 +86,8 @@
 
     - name: Wait until the cluster is healthy
       mail.ha.run_playbook: *gate
+      retries: "{{ __renew_retries | default(3) }}"
+      delay: 20
       run_once: true
       timeout: 0
       changed_when: false

@@ -36,10 +36,10 @@ def create(path, name, days_left, ca_key=None):
 class Site:
     """Node one has nothing due yet; on node two, one certificate is due and the other has expired."""
 
-    def __init__(self, root):
+    def __init__(self, root, days=(("one", 132, 300), ("two", 131, -5))):
         self.root = root
         ca_key = create(root / "ca/ca", CA_NAME, 300)
-        for node, node_days, service_days in (("one", 132, 300), ("two", 131, -5)):
+        for node, node_days, service_days in days:
             create(root / node / "node", node, node_days, ca_key)
             create(root / node / "service", "mail.test", service_days, ca_key)
             shutil.copy(root / "ca/ca.crt", root / node)
@@ -56,11 +56,28 @@ class Site:
             cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False)
         return run.returncode, " ".join((run.stdout + run.stderr).split())
 
-    def play(self, *options, tasks_from="renew"):
-        variables = {
+    def variables(self):
+        return {
             "ansible_python_interpreter": sys.executable, "certificates_authority_dir": str(self.root / "ca"),
             "certificates_node_names": ["{{ inventory_hostname }}"], "certificates_node_addresses": ["192.0.2.1"],
             "certificates_service_names": ["mail.test"], "certificates_service_wanted": True}
+
+    def job(self, *options, healthy):
+        """Run renew-certificates.yml. The expression ``healthy`` replaces the health check."""
+        gate = {"hosts": "localhost", "gather_facts": False,
+                "tasks": [{"ansible.builtin.assert": {"that": healthy, "fail_msg": "The cluster is degraded."}}]}
+        (self.root / "gate.yml").write_text(yaml.safe_dump([gate]))
+        (self.root / "hosts").write_text("[databases]\none ansible_connection=local\ntwo ansible_connection=local\n")
+        (self.root / "vars.yml").write_text(yaml.safe_dump(self.variables() | {
+            "__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}", "__renew_retries": 0,
+            "__release_path": f"{self.root}/release", "cluster_gate_playbook": f"{self.root}/gate.yml",
+            "__lock_nodes": ["localhost"], "__lock_dir": f"{self.root}/cluster/lock",
+            "mail_state_dir": f"{self.root}/cluster/state"}))
+        return self.ansible("ansible-playbook", "-i", self.root / "hosts", "-e", f"@{self.root}/vars.yml",
+                            "playbooks/renew-certificates.yml", *options)
+
+    def play(self, *options, tasks_from="renew"):
+        variables = self.variables()
         task = {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": tasks_from},
                 "vars": {"__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}"}}
         play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
@@ -128,3 +145,29 @@ def test_a_renewed_authority_accepts_the_existing_certificates(site):
     assert code == 0 and site.verifies("one/node.crt", "ca/ca.crt"), output
     code, output = site.play("--limit=two")
     assert code == 0 and site.verifies("two/service.crt", "one/ca.crt"), output
+
+
+def test_the_job_stops_when_the_first_node_degrades_the_cluster(tmp_path):
+    site = Site(tmp_path, days=(("one", 100, 300), ("two", 14, 300)))
+    before = site.files()
+    code, output = site.job(healthy=f"'{tmp_path}/reloaded' is not exists")
+    assert code == 2 and "The cluster is degraded." in output, output
+    assert site.changed_since(before) == ["one/node.crt"]
+
+    code, output = site.job("-e", "accept_degraded=true", healthy="false")
+    assert code == 0 and site.changed_since(before) == ["one/node.crt", "two/node.crt"], output
+
+
+def test_the_job_renews_an_expired_certificate_of_a_degraded_cluster_once(site):
+    before = site.files()
+    for _run in range(2):
+        code, output = site.job(healthy="false")
+        assert code == 0 and site.changed_since(before) == ["two/node.crt", "two/service.crt"], output
+    assert "changed:" not in output and (site.root / "reloaded").read_text() == "two\n"
+
+
+def test_the_job_creates_no_ca(site):
+    shutil.rmtree(site.root / "ca")
+    before = site.files()
+    code, output = site.job(healthy="true")
+    assert code == 2 and "ca/ca.key" in output and site.changed_since(before) == [], output

@@ -105,6 +105,31 @@ def test_times_are_such_as_awx_takes():
         assert re.fullmatch(r"DTSTART:\d{8}T\d{6}Z RRULE:FREQ=(MINUTELY|HOURLY|DAILY|WEEKLY|MONTHLY);INTERVAL=\d+(;BY\w+=\w+)*", schedule["rrule"])
 
 
+def test_certificates_are_renewed_daily():
+    [schedule] = [entry for entry in JOBS["schedules"] if entry["unified_job_template"] == "renew-certificates"]
+    assert "FREQ=DAILY" in schedule["rrule"] and schedule.get("enabled", True) and "extra_data" not in schedule
+
+
+def test_a_site_changes_only_what_it_names():
+    first, *others = JOBS["schedules"]
+    added = {"name": first["name"], "unified_job_template": "backup", "rrule": first["rrule"]}
+    jobs = awx_jobs.jobs(SPECS, WANTED, COMMON, directory="awx", changes={
+        "templates": {"site": {"extra_vars": {"own": 1}}},
+        "schedules": [{"name": first["name"], "unified_job_template": "check-health", "enabled": False}, added]})
+    assert jobs["schedules"] == [first | {"enabled": False}, *others, added | {"organization": "mysite"}]
+    [site] = [template for template in jobs["templates"] if template["name"] == "site"]
+    assert site["extra_vars"] == COMMON["extra_vars"] | {"own": 1}
+    assert site["ask_limit_on_launch"] and site["playbook"] == "awx/site.yml"
+
+
+@pytest.mark.parametrize("changes", [
+    {"typo": {}}, {"templates": {"typo": {}}}, {"schedules": [{"name": "x", "unified_job_template": "typo"}]},
+    {"workflows": {"x": {"nodes": {"x": {"unified_job_template": "typo"}}}}}])
+def test_a_misspelt_change_is_refused(changes):
+    with pytest.raises(ValueError, match="'typo', expected one of"):
+        awx_jobs.jobs(SPECS, WANTED, COMMON, changes)
+
+
 UPGRADE = {"upgrade": {"short_description": "Upgrade", "options": {"stop_after": {"type": "int", "default": 0, "description": "How many."}}}}
 
 

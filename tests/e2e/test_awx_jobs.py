@@ -1,0 +1,52 @@
+"""Jobs in AWX's form on a lab (LAB) that was built from the command line. Renews the certificates of mail2."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "playbooks"))
+from awx_project import ROOT, Project
+
+LAB = os.environ["LAB"]
+INVENTORY = ROOT / "inventories/lab"
+
+
+@pytest.fixture(name="job", scope="module")
+def fixture_job(tmp_path_factory):
+    project = Project(ROOT, INVENTORY / "hosts.yml", tmp_path_factory.mktemp("awx"))
+
+    def run(name, options="", **variables):
+        # Unlike a site, the lab does not derive this directory from inventory_dir.
+        code, output, stats = project.run(f"playbooks/{name}.yml", options,
+                                          mail_secrets_dir=str(INVENTORY / "secrets" / LAB), **variables)
+        print(output)
+        assert code == 0
+        return stats
+    return run
+
+
+def checksums():
+    """{name: checksum} of the certificates and keys of mail2."""
+    command = ["podman", "exec", f"{LAB}-mail2", "sh", "-c", "cd /etc/ha-mail/tls && sha256sum *.crt *.key"]
+    return dict(line.split()[::-1] for line in subprocess.check_output(command, text=True, timeout=90).splitlines())
+
+
+def test_the_upgrade_plan_drains_no_node(job):
+    assert job("upgrade", "--check")["artifact_data"]["upgrade_result"]["left"] == []
+
+
+def test_site_changes_nothing(job):
+    stats = job("site", "--diff")
+    assert stats["ok"]["mail2"] > 50 and stats["changed"] == {}
+
+
+def test_the_renewal_job_renews_only_what_is_due(job):
+    before = checksums()
+    assert job("renew-certificates")["changed"] == {}
+    stats = job("renew-certificates", "--limit=mail2", certificates_renew_days=398)
+    assert stats["artifact_data"]["renew_certificates_result"] == {"due": ["mail2"]}
+    assert {name for name, checksum in checksums().items() if checksum != before[name]} == {"node.crt", "service.crt"}
+    job("check-certificates")
