@@ -37,15 +37,11 @@
       ansible.builtin.set_fact:
         __renew_nodes: "{{ __renew_all | selectattr('due') | map(attribute='name') }}"
         __renew_gated: >-
-          {{ not (ansible_check_mode or accept_degraded | default(false) | bool or __renew_all | selectattr('urgent')) }}
+          {{ not (ansible_check_mode or accept_degraded | default(false) | bool
+                  or __renew_all | selectattr('urgent')) }}
       vars:
         __renew_all: "{{ ansible_play_hosts | map('extract', hostvars, '__renew_node') }}"
       run_once: true
-
-    - name: Take the cluster lock
-      ansible.builtin.import_tasks: tasks/lock.yml
-      vars: {lock_operation: renew-certificates.yml, lock_needs_majority: "{{ __renew_gated }}"}
-      when: __renew_nodes | length > 0
 
 - name: 2. Renew them, one node at a time
   hosts: loadbalancers:mailservers:databases:monitors:backups
@@ -62,6 +58,11 @@
       timeout: 0
       changed_when: false
       when: __renew_node.due and __renew_gated and 'reload-pending' not in __certificates_files
+
+    - name: Take or confirm the cluster lock
+      ansible.builtin.import_tasks: tasks/lock.yml
+      vars: {lock_operation: renew-certificates.yml, lock_needs_majority: "{{ __renew_gated }}"}
+      when: __renew_node.due
 
     - name: Renew the certificates and reload the daemons
       ansible.builtin.include_role:
