@@ -52,6 +52,7 @@ def fixture_collections(tmp_path_factory):
     place = top / "ansible_collections/mail/ha"
     for folder in ("meta", "plugins", "roles"):
         shutil.copytree(ROOT / folder, place / folder)
+    shutil.copy(ROOT / "galaxy.yml", place)
     for check in CHECKS:
         with open(place / "plugins/module_utils/_health/checks" / f"{check}.py", "a", encoding="utf-8") as code:
             code.write(STAND_IN % check)
