@@ -55,8 +55,12 @@ def test_recording_refuses_a_newer_format_and_writes_nothing_in_check_mode(site)
 
 @pytest.mark.parametrize("name", [
     "site", "accounts", "backup", "maintenance", "promote-seat", "replay-journal", "restore", "upgrade", "upgrade-node",
-    "add-node", "remove-node", "rebuild-node", "migrate-store", "drill", "prove-restore"])
+    "add-node", "remove-node", "rebuild-node", "migrate-store", "prove-restore"])
 def test_playbooks_that_change_nodes_check_before_their_first_play_on_nodes(name):
     plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
     position = [play.get("ansible.builtin.import_playbook") for play in plays].index("check-release.yml")
     assert {play.get("hosts", "localhost") for play in plays[:position]} <= {"localhost"}
+
+
+def test_a_drill_checks_in_a_child_playbook():
+    assert "run_playbook: check-release.yml" in (ROOT / "roles/drill/tasks/main.yml").read_text()
