@@ -66,6 +66,7 @@ class Site:
         """Run renew-certificates.yml. The expression ``healthy`` replaces the health check."""
         gate = {"hosts": "localhost", "gather_facts": False,
                 "tasks": [{"ansible.builtin.assert": {"that": healthy, "fail_msg": "The cluster is degraded."}}]}
+        (self.root / "cluster").mkdir(exist_ok=True)
         (self.root / "gate.yml").write_text(yaml.safe_dump([gate]))
         (self.root / "hosts").write_text("[databases]\none ansible_connection=local\ntwo ansible_connection=local\n")
         (self.root / "vars.yml").write_text(yaml.safe_dump(self.variables() | {
