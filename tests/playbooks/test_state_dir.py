@@ -29,7 +29,7 @@ PLAY = """
     (True, "site/inventory", "site/inventory", "site/inventory", {}, "site/state"),
     (True, "site", "site/inventory", "site/inventory", {"mail_state_dir": "/srv/state"}, "/srv/state"),
 ], ids=["checkout", "installed", "nested", "flat", "config elsewhere", "config in inventory", "set"])
-def test_location(tmp_path, installed, config, hosts, source, settings, expected):
+def test_location(tmp_path, *, installed, config, hosts, source, settings, expected):
     playbooks = tmp_path / "collection/playbooks"
     shutil.copytree(ROOT / "playbooks/group_vars", playbooks / "group_vars")
     (playbooks / "play.yml").write_text(PLAY)
