@@ -35,7 +35,8 @@ documentation: ['*.md', 'plugins/filter/*.yml', 'plugins/test/*.yml']
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, .config/requirements.in, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*']
+                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
+                node/pyproject.toml]
 # Every part depends on these.
 common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', tools/run,
          tools/environment, .config/molecule/config.yml, playbooks/group_vars/all/localhost.yml,
@@ -44,28 +45,32 @@ common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', t
          'plugins/*/objectives*', 'plugins/*/client_services.py', 'plugins/*/small_site.py',
          'plugins/*/sizing.py', 'plugins/*/addresses.py', 'plugins/*/asking.py', 'plugins/*/connection.py',
          'plugins/*/origin.py', 'plugins/*/overrides.py', 'plugins/*/plain.py', 'plugins/*/wiring.py',
-         'plugins/*/__init__.py']
+         'plugins/*/__init__.py', 'plugins/*/host_order.py', playbooks/group_vars/all/wiring/state.yml]
 
 # What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
-           'plugins/*.py', playbooks/lab-up.yml]
+           'plugins/*.py', 'node/bin/*', 'node/ha_mail*', playbooks/lab-up.yml]
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
   # What check mode can get wrong. Templates and programs are tried by the core, which runs the same tasks without it.
   tasks: ['roles/*/tasks/*', 'roles/*/handlers/*', 'roles/*/vars/*', 'roles/*/defaults/*', 'roles/*/meta/*']
-  firewall_pair: ['plugins/*/firewall*', 'plugins/*/_firewall/*',
+  firewall_pair: ['node/bin/ha-mail-firewall*',
+                  'plugins/*/firewall*', 'plugins/*/_firewall/*',
                   'plugins/*/netmiko.py', 'playbooks/*firewall*', 'tests/layouts/pair/*', 'tests/firewall/*',
                   'tests/e2e/*firewall*', 'plugins/*/smtp_session_info.py']
   directory: ['plugins/*/mail_account.py', 'plugins/*/mail_alias.py', 'plugins/*/mail_domain.py', 'plugins/*/mail_directory*',
               'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml]
-  replicator: ['plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
+  replicator: ['node/ha_mail_replicator/*', node/bin/replicator, node/bin/migrate-mailboxes,
+               'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
-  mail_store: ['plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
+  mail_store: ['node/bin/mail-store-*', 'node/ha_mail_store_reserve/*',
+               'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
           'playbooks/tasks/run-*', 'plugins/*/*_playbook.py']
-  cluster_gate: ['plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
+  cluster_gate: ['plugins/*/_health/model.py', 'plugins/*/gate.py',
+                 'plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
                  playbooks/check-health.yml, 'plugins/*/commands_info.py', 'plugins/*/access_errors.py',
                  'plugins/*/*_checks.py',
                  'plugins/module_utils/_health/neighbours.py',
@@ -75,22 +80,44 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py']
-  keepalived: ['plugins/*/vrrp*']
-  overlay: ['plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
-  floating_address: [tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
+  keepalived: ['node/bin/vrrp-*', 'plugins/*/vrrp*']
+  overlay: [node/bin/overlay,
+            'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
+  floating_address: [node/bin/floating-address, 'node/ha_mail_floating_address/*',
+                     tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
-  postgresql: ['plugins/*/patroni*']
-  dovecot: ['plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
-  certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py']
+  postgresql: ['node/bin/patroni-*', 'plugins/*/patroni*']
+  dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
+            node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
+            'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',
+            'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
+  certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
   maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
   maintenance_exit: *maintenance
   upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
+  backup: ['node/bin/backup*', 'node/ha_mail_backup/*']
+  base: [node/bin/check-clock]
+  node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
+  node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
+  postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
+  queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*']
+  node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
+  # What a node records about the release and the configuration that it has.
+  node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
+                 'plugins/*configuration*.py']
+  lock: ['playbooks/tasks/*lock.yml', 'plugins/*/cluster_lock.py', 'plugins/*/lock_verdict.py', 'plugins/*/lease.py',
+         'plugins/*/process.py']
+  package: [tools/dist, tools/allow-list, 'plugins/*new_site*', 'playbooks/new?site.yml', tests/e2e/release_source.py,
+            'playbooks/*_node.yml', 'playbooks/check_*', 'playbooks/ledger_*', 'playbooks/show_*',
+            playbooks/collect_journals.yml, playbooks/replay_journal.yml, playbooks/migrate_store.yml,
+            playbooks/promote_seat.yml, playbooks/prove_restore.yml, playbooks/trace_message.yml]
   # Decides for every role whether its daemon needs a restart.
   restarts: ['plugins/*/unit.py', 'plugins/*/unit_outdated_info.py']
   drift: ['plugins/*/drift*', 'plugins/*/twin_state*', playbooks/check-drift.yml]
   ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, 'plugins/*/ledger*']
-  validate_inventory: ['plugins/*/_inventory/*', 'playbooks/*_plugins/*', 'tools/new*', 'plugins/*/check_inventory.py',
+  validate_inventory: ['plugins/inventory/*', 'plugins/*/_startup/*',
+                       'plugins/*/_inventory/*', 'playbooks/*_plugins/*', 'tools/new*', 'plugins/*/check_inventory.py',
                        playbooks/check-inventory.yml]
   reports: ['playbooks/show-*', playbooks/check-redundancy.yml, 'plugins/*/redundancy*', 'plugins/*/show.py',
             'plugins/callback/*', 'plugins/*/backup_promises.py']
@@ -105,9 +132,11 @@ parts:
   lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true, idle: true}
   sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['plugins/*'], idle: true}
   playbooks:
-    run: lab/enter tests/run-unit tests/playbooks --ignore=tests/playbooks/test_{cluster_gate,drill_refusals,compatibility}.py
+    run: >-
+      lab/enter tests/run-unit tests/playbooks
+      --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
-             upgrade, certificates, 'plugins/lookup/*', 'plugins/*/secret_files.py',
+             upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     idle: true
   compatibility:
@@ -123,7 +152,7 @@ parts:
 
   # ---- from bare nodes to a mail carried ----
   unit:
-    run: lab/enter tests/run-unit tests/unit
+    run: lab/enter tests/run-unit tests/unit node/tests
     covers: [tests/run-unit]
     reads: ['*']
     core: true
@@ -131,6 +160,9 @@ parts:
   playbooks-in-time:
     run: lab/enter tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
     covers: [cluster_gate, drill, tests/playbooks/test_cluster_gate.py, tests/playbooks/test_drill_refusals.py]
+  lock-simulated:
+    run: lab/enter tests/run-unit tests/playbooks/test_cluster_lock.py
+    covers: [lock, tests/playbooks/test_cluster_lock.py]
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
   # all at once and beside all else, hence the patience.
   check-mode:
@@ -151,14 +183,14 @@ parts:
     bare: true
   lab:
     run: lab/make-lab
-    covers: [roles, lab, directory, service, playbooks/site.yml, 'inventories/lab/*']
+    covers: [roles, node_programs, lab, directory, service, playbooks/site.yml, 'inventories/lab/*']
     core: true
     lab: cluster
     makes: true
   again:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*',
-             'plugins/*/*_playbook.py']
+             node_programs, node_records, 'plugins/*/*_playbook.py']
     core: true
     lab: cluster
   again-check-mode:
@@ -197,7 +229,7 @@ parts:
     lab: cluster
   lose-mailserver:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k mail1
-    covers: [roles, tests/e2e/test_node_loss.py]
+    covers: [roles, node_programs, tests/e2e/test_node_loss.py]
     core: true
     lab: cluster
   lose-other-mailservers:
@@ -251,6 +283,14 @@ parts:
     covers: [maintenance_exit, playbooks/maintenance.yml]
     together: [role-maintenance_enter]
     lab: cluster
+  lock:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_lock_on_nodes.py
+    covers: [lock, tests/e2e/test_lock_on_nodes.py]
+    lab: cluster
+  awx-jobs:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_awx_jobs.py
+    covers: [awx, certificates, node_records, tests/e2e/test_awx_jobs.py, tests/playbooks/awx_project.py]
+    lab: cluster
   # Before the upgrades, which leave newer packages on some nodes.
   drift: {run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_drift.py, covers: [drift, tests/e2e/test_drift.py], lab: cluster}
   role-backup: {run: lab/enter molecule verify -s backup, covers: [backup], lab: cluster}
@@ -278,7 +318,8 @@ parts:
     lab: cluster
   role-upgrade:
     run: lab/enter molecule test --destroy=never -s upgrade
-    covers: [upgrade, certificates, restarts, maintenance_enter, maintenance_exit, 'plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
+    covers: [upgrade, certificates, restarts, maintenance_enter, maintenance_exit, lock, node_records,
+             'plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
     alters: true
     lab: cluster
   upgrade-goes-wrong:
@@ -392,7 +433,8 @@ parts:
   # Leaves the nodes with another strategy than the inventory has.
   migrate-store:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_migrate_store.py
-    covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/replicator/files/*', 'roles/mail_store/tasks/*',
+    covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/mail_store/tasks/*',
+             'node/ha_mail_replicator/*', node/bin/migrate-mailboxes,
              tests/e2e/test_migrate_store.py, 'plugins/*/mail_mailbox_place.py']
     alters: true
     lab: shared
@@ -456,7 +498,15 @@ parts:
   first-site:
     run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
-             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py]
+             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py,
+             tests/e2e/stock_site.py, 'plugins/*new_site*']
+    bare: true
+  # From the tarball and from git, as an ordinary user who cannot read the checkout.
+  installed-release:
+    run: >-
+      FAST=1 LAYOUT=hoster LAB=release-test
+      lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_installed_release.py
+    covers: [package, tests/e2e/test_installed_release.py, tests/e2e/ordinary_user.py, tests/e2e/stock_site.py]
     bare: true
 
   # ---- sites that earlier versions have built ----
