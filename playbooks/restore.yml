@@ -27,8 +27,10 @@
   gather_facts: false
   vars:
     __restore_kinds: [mail, account, directory, all]
+    # In the inventory's order, not by name: a backup host that was added later may lack the older snapshots.
     __restore_hosts: >-
-      {{ __backups | map(attribute='name') | map('extract', hostvars) | selectattr('__restore_ping.ping', 'defined') | map(attribute='inventory_hostname') }}
+      {{ groups['backups'] | default([]) | map('extract', hostvars) | selectattr('__restore_ping.ping', 'defined')
+         | map(attribute='inventory_hostname') }}
     __restore_program: &program [runuser, -u, ha-mail-backup, --, /usr/local/lib/ha-mail/backup]
     # Each value follows its option after "=", so that none can be taken for an option.
     __restore_common: "{{ (['--at=' ~ at] if at | default('') else []) + (['--look'] if ansible_check_mode else []) }}"
