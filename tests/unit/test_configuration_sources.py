@@ -69,6 +69,10 @@ def test_the_inputs_of_an_included_role_count(original):
     assert "base" in dict(checksums(ROOT, node_library_packages=["other"]) - original)
 
 
+def test_renewing_certificates_early_outdates_no_node(original):
+    assert checksums(ROOT, certificates_renew_days=398) == original
+
+
 def test_no_checksum_can_be_calculated_without_the_key_of_the_ca(original):
     assert original.isdisjoint(checksums(ROOT, b"guess"))
 

@@ -22,6 +22,8 @@ PLAYS = 'site.yml'
 IGNORED_INPUTS = frozenset({
     # Paths on the control node.
     'backup_control_node', 'certificates_authority_dir',
+    # upgrade.yml renews certificates while the node stays in service.
+    'certificates_renew_days',
     # Options of one run.
     'directory_removed_mailbox_days', 'directory_timeout', 'etcd_health_timeout', 'host_firewall_rollback_after',
     'mail_store_compare_patience', 'mail_store_compare_read', 'mail_store_health_timeout', 'mail_store_renew_anyway',
