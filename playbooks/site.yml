@@ -18,7 +18,7 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       vars: {lock_operation: site.yml, lock_needs_majority: false}
 
-- name: Read where the mailboxes are, and refuse a run that would leave the mailservers at odds
+- name: Check that the mailbox placement stays consistent across the mail servers
   hosts: mailservers
   gather_facts: false
   any_errors_fatal: true
@@ -57,10 +57,10 @@
         path: "{{ __configuration_path | default(omit) }}"
       register: __site_configuration
 
-- name: 1. Every node
+- name: 1. Base system
   hosts: loadbalancers:mailservers:databases:monitors:backups
   pre_tasks:
-    - name: Refuse an operating system that this project does not manage
+    - name: Check that the operating system is supported
       ansible.builtin.include_role:
         name: validate_inventory
         tasks_from: host
@@ -79,31 +79,31 @@
     - {role: host_firewall, tags: [host_firewall]}
     - {role: overlay, tags: [overlay], when: __overlay}
 
-- name: 2. etcd, the database and the directory
+- name: 2. etcd, PostgreSQL and the directory
   hosts: databases
   roles:
     - {role: etcd, tags: [etcd]}
     - {role: postgresql, tags: [postgresql]}
     - {role: directory, tags: [directory]}
 
-- name: 3. The agent that tells balancers and keepalived about maintenance and health
+- name: 3. Node agent, which reports maintenance state and health to HAProxy and keepalived
   hosts: loadbalancers:mailservers:databases
   roles:
     - {role: node_agent, tags: [node_agent]}
 
-- name: Begin the conversion of mailservers that have the two-way replicator of an earlier version
+- name: Begin the conversion of mail servers that run the two-way replicator of an earlier release
   hosts: mailservers
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
   tasks:
-    - name: Stop it, and keep the seats where they are
+    - name: Stop the two-way replicator without moving any seat
       ansible.builtin.include_role:
         name: replicator
         tasks_from: convert_begin
       when: __replicator_plan.dsync | default([]) | length > 0
 
-- name: 4. Mail
+- name: 4. Mail servers
   hosts: mailservers
   roles:
     - {role: mail_store, tags: [mail_store]}
@@ -114,7 +114,7 @@
     - {role: postfix, tags: [postfix]}
   tasks:
     # Not imported: the role's handlers would get the condition too, and never run where there is a journal.
-    - name: Remove the journal of accepted mail where the objectives do not ask for it any more
+    - name: Remove queue replication if the objectives no longer require it
       ansible.builtin.include_role:
         name: queue_journal
         tasks_from: remove
@@ -127,7 +127,7 @@
   roles:
     - {role: haproxy, tags: [haproxy]}
 
-- name: 6. Service VIPs and seats, last, when services answer behind them
+- name: 6. Service VIPs and seats (shard VIPs), once their services are running
   hosts: loadbalancers:mailservers
   pre_tasks:
     - name: Refuse to drop a VRRP peer that was not retired
@@ -136,12 +136,12 @@
       tags: [keepalived]
 
     # A mail server that has failed above keeps its old peers, so a seat would have two holders.
-    - name: Check that all mail servers get the new holders of their seats
+    - name: Check that all mail servers get the new seat placement
       ansible.builtin.assert:
         that: __site_dropped | length == 0
         fail_msg: >-
-          {{ __site_dropped | join(', ') }} failed earlier in this run, expected all mail servers while seats get other
-          holders. keepalived was not changed on any mail server. Fix that failure, then run site.yml.
+          {{ __site_dropped | join(', ') }} failed earlier in this run, expected all mail servers while the seat
+          placement changes. keepalived was not changed on any mail server. Fix that failure, then run site.yml.
         quiet: true
       vars:
         __site_dropped: "{{ __seat_mailservers | difference(ansible_play_hosts) }}"
@@ -151,7 +151,7 @@
     - {role: keepalived, tags: [keepalived]}
     - {role: floating_address, tags: [floating_address], when: __is_loadbalancer and __floating | length > 0}
   tasks:
-    - name: Remove the daemon of floating addresses where there are none any more
+    - name: Remove the floating address daemon if no floating address is configured
       ansible.builtin.include_role:
         name: floating_address
         tasks_from: remove
@@ -159,23 +159,23 @@
       when: __overlay and __floating | length == 0
       tags: [floating_address]
 
-- name: Finish the conversion of mailservers
+- name: Finish the conversion of mail servers
   hosts: mailservers
   gather_facts: false
   tags: [always]
   tasks:
-    - name: Wait until the copies are united
+    - name: Wait until the mailbox replicas are merged
       ansible.builtin.include_role:
         name: replicator
         tasks_from: convert_finish
       when: inventory_hostname in __replicator_plan.converting | default([]) and not ansible_check_mode
 
-- name: 7. Backups, on a machine that holds nothing of what it protects
+- name: 7. Backup hosts
   hosts: backups:!mailservers:!databases
   roles:
     - {role: backup, tags: [backup]}
 
-- name: 8. Note which configuration the nodes have, for upgrade.yml
+- name: 8. Record the configuration checksums for upgrade.yml
   hosts: loadbalancers:mailservers:databases:monitors:backups
   gather_facts: false
   tags: [always]
@@ -196,7 +196,7 @@
     - name: Release the cluster lock
       ansible.builtin.import_tasks: tasks/unlock.yml
 
-- name: 9. Say how to log in, and what to do next
+- name: 9. Show login details and next steps
   hosts: localhost
   gather_facts: false
   tasks:

@@ -11,7 +11,7 @@ NODES = ["mail1", "mail2", "mail3"]
 # No order of the hosts gives this one.
 STORED = {"seat1": ["mail3", "mail1"], "seat2": ["mail3", "mail2"], "seat3": ["mail2", "mail1"],
           "seat4": ["mail2", "mail3"], "seat5": ["mail1", "mail3"], "seat6": ["mail1", "mail2"]}
-PLAN, BEGIN, FINISH = plays_of("site.yml", "Read where the mailboxes are", "Begin the conv", "Finish the conv")
+PLAN, BEGIN, FINISH = plays_of("site.yml", "Check that the mailbox", "Begin the conv", "Finish the conv")
 FIRST = {"hosts": "mailservers", "gather_facts": False, "tasks": [
     {"ansible.builtin.ping": None, "failed_when": "inventory_hostname == broken | default('')"}]}
 ROLES = {"hosts": "mailservers", "gather_facts": False, "tasks": [
