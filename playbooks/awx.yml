@@ -86,11 +86,12 @@
           ansible.builtin.import_tasks: ../awx/write.yml
           when: __awx_installed
 
+    # The lookup returns none only if it cannot load that plugin.
     - name: Check that the collection awx.awx is installed
       ansible.builtin.assert:
         that: >-
-          query('ansible.builtin.config', 'return_all', plugin_type='lookup', plugin_name='awx.awx.controller_api',
-                errors='ignore') | length > 0
+          lookup('ansible.builtin.config', 'return_all', plugin_type='lookup', plugin_name='awx.awx.controller_api',
+                 on_missing='skip', errors='ignore') is not none
         fail_msg: >-
           The collection awx.awx is not installed, expected version 24.6.1; run:
           ansible-galaxy collection install awx.awx:24.6.1
