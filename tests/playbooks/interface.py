@@ -17,7 +17,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
 # Sites may run these commits. Add each release.
 SUPPORTED_COMMITS = ("c9baed2", "9194cbd")
-PLUGIN_TYPES = ("module", "filter", "test", "lookup", "callback", "connection")
+PLUGIN_TYPES = ("module", "filter", "test", "lookup", "callback", "connection", "inventory")
 
 
 def export(commit, directory):

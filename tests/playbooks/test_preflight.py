@@ -74,6 +74,19 @@ def test_without_its_settings_a_site_is_refused(site, source):
     assert f"set ANSIBLE_CONFIG={site.settings}\n" in site.refusal(HEALTH, cwd="/", source=source)
 
 
+def test_the_check_runs_when_a_playbook_of_the_site_comes_first(site):
+    (site.directory / "own.yml").write_text("- {hosts: localhost, gather_facts: false}")
+    site.edit("group_vars/all/site.yml", "mail_internal_domain:", "mail_internal_domian:")
+    assert "mail_internal_domain: it is not set" in site.refusal("own.yml", "mail.ha.show_queues")
+
+
+def test_a_host_list_that_is_longer_than_a_file_name(site):
+    hosts = ",".join(f"host{number}.test" for number in range(30))
+    site.environment["ANSIBLE_COLLECTIONS_PATH"] = str(ROOT / "collections")
+    run = site.run("-i", hosts, "--list-hosts", ROOT / "playbooks/new-site.yml", cwd=ROOT)
+    assert run.returncode == 0, run.stdout
+
+
 def test_other_commands_do_not_list_secrets_as_hosts(site):
     program = ANSIBLE_PLAYBOOK.with_name("ansible-inventory")
     assert "add ^secrets$ to ignore_patterns" in site.refusal("--list", cwd="/", program=program)

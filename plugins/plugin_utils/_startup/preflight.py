@@ -12,11 +12,13 @@ No single hook of Ansible is called early enough in every kind of run, so there 
 from __future__ import annotations
 
 import functools
+import os
 import pathlib
 import shlex
 from typing import NoReturn
 
 from ansible import constants, context
+from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.places import exposed_secrets
@@ -39,9 +41,11 @@ def before_inventory() -> None:
     """Run once in a process, for any command that reads an inventory."""
     check_control_node()
     for source in context.CLIARGS.get('inventory') or []:
-        if pathlib.Path(source, 'secrets').is_dir() and not ansible_internals.is_ignored('secrets'):
+        if os.path.isdir(os.path.join(source, 'secrets')) and not ansible_internals.is_ignored('secrets'):
             _refuse(exposed_secrets(source, 'secrets')['message'])
     if any(map(installation.is_ours, _site_playbooks())) and not context.CLIARGS['syntax']:
+        # Ansible loads callbacks once, after parsing the first playbook, which may be one of the site's own.
+        callback_loader.add_directory(str(installation.PLAYBOOKS / 'callback_plugins'))
         # Imported late: it loads all inventory rules, which other commands do not need.
         from ansible_collections.mail.ha.plugins.plugin_utils._inventory import named  # noqa: PLC0415
         named.begin()
