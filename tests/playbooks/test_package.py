@@ -102,6 +102,20 @@ def test_the_package_has_the_product_and_nothing_else(release, user):
         assert {member.name for member in archive if not member.isdir()} == expected
 
 
+def test_the_tarball_lacks_the_target_of_a_link_that_leaves_the_repository(tmp_path):
+    fork = tmp_path / "fork"
+    write(tmp_path / "password", SECRET)
+    write(fork / "playbooks/site.yml", b"")
+    (fork / "playbooks/inside.yml").symlink_to("site.yml")
+    (fork / "playbooks/outside.yml").symlink_to(tmp_path / "password")
+    shutil.copytree(ROOT / "tools", fork / "tools")
+    shutil.copy(ROOT / "galaxy.yml", fork)
+    for command in (["init"], ["add", "."], ["commit", "--message=Links"]):
+        git(fork, *command)
+    with tarfile.open(build_tarball(fork)) as archive:
+        assert {name for name in archive.getnames() if "/" in name} == {"playbooks/site.yml", "playbooks/inside.yml"}
+
+
 def test_requirements_yml_installs_the_same_files_from_the_tarball(release, user, site, tmp_path):
     def installed(collection):
         # The two JSON files depend on the order in which the file system lists directories.
