@@ -1,5 +1,5 @@
 # `make lab` and `make test` run on a fresh Debian 12 or 13 machine as root, with git, make and python3; `make unit`, `make lint` and `make docs` on
-# any Linux or macOS.
+# any Linux.
 # LAB=name chooses the lab (default "lab"); FAST=1 uses mitogen instead of plain ssh; LAYOUT=split takes the inventory of
 # tests/layouts/split instead of the lab's; SHARES=0 lets nodes take processors from each other (lab/vars.yml).
 export LAB ?= $(or $(LAYOUT),lab)

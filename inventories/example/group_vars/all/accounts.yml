@@ -10,7 +10,7 @@ mail_accounts:
   - {address: postmaster@example.org, quota: 1GB}
   # One that keeps its mail and sends a copy on (with `keep: false` it keeps none), and may send under a further address:
   # - {address: anna@example.org, forward: [anna@example.com], send_as: [sales@example.net]}
-  # One that had another address; with `mailbox: previous` one would get back what was removed (roles/directory/README.md):
+  # One that had another address; with `mailbox: previous` one would get back what was removed (docs/accounts.md):
   # - {address: smith@example.org, renamed_from: anna@example.org}
   # A password of your own: in clear but encrypted, from `ansible-vault encrypt_string`, ...
   # - address: sales@example.org

@@ -1,4 +1,4 @@
-# Facts of the site. roles/validate_inventory/README.md has all settings, and inventories/example shows most of them.
+# Facts of the site. docs/settings.md has all settings, and inventories/example shows most of them.
 
 # The name that clients use. In DNS it has the public address of every load balancer, and it is the MX of your domains
 # and the PTR record of each of these addresses.

@@ -1,4 +1,4 @@
-# Facts of the site. All that can be set is in roles/validate_inventory/README.md, and inventories/example shows most of it.
+# Facts of the site. All that can be set is in docs/settings.md, and inventories/example shows most of it.
 
 # The name clients use. In DNS it has both addresses of mail_service_vips, the MX records of your domains point to it, and the address under which
 # your mail leaves has it as its PTR record.
