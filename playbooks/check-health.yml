@@ -5,6 +5,22 @@
 #   ... -e check_health_json=/path/file                          # also writes the verdict as JSON to a file on the control node
 #   ... -e check_health_prometheus=/path/ha-mail.prom            # metrics for the node exporter's text file collector
 #   ... -e check_health_may_lose=mail2                           # exit code 0 if the cluster could lose this node
+- name: Check the command line
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    # Ansible would skip the last play and exit with 0.
+    - name: Refuse a limit that leaves out the verdict
+      ansible.builtin.assert:
+        that: ansible_limit is not defined or 'localhost' in ansible_play_hosts_all
+        fail_msg: >-
+          Found --limit, expected none, because the verdict needs all nodes and localhost; leave it out.
+          To ask about one node, use -e check_health_may_lose=NODE.
+        quiet: true
+      run_once: true
+      any_errors_fatal: true
+
 - name: Check the firewall pair
   hosts: firewalls
   connection: mail.ha.netmiko
