@@ -189,3 +189,13 @@ exit 2
     assert [path.name for path in tmp_path.glob("touched-*")] == ["touched-live1"]
     assert calls.read_text(encoding="utf-8").splitlines() == [
         f'--inventory={tmp_path}/hosts.yml check-health.yml --extra-vars {{"check_health_may_lose": "{name}"}}' for name in ("live1", "live2")]
+
+
+def test_the_batch_gate_finds_check_health_from_a_playbook_elsewhere(play, tmp_path):
+    program = tmp_path / "programs/ansible-playbook"
+    program.parent.mkdir()
+    program.write_text(f'#!/bin/sh\ncmp "$2" {ROOT}/playbooks/check-health.yml\n', encoding="utf-8")
+    program.chmod(0o755)
+    task = {"ansible.builtin.include_role": {"name": "mail.ha.cluster_gate", "tasks_from": "batch"}}
+    result = play({"live1": LIVE}, [{"hosts": "nodes", "gather_facts": False, "tasks": [task]}, behind()])
+    assert result.passed == ["behind"], result

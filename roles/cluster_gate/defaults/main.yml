@@ -8,7 +8,7 @@ cluster_gate_stored_placement: false
 cluster_gate_patience: 0
 cluster_gate_timeout: 60
 cluster_gate_max_waiting: 120
-cluster_gate_playbook: "{{ playbook_dir }}/check-health.yml"
+cluster_gate_playbook: "{{ role_path | dirname | dirname }}/playbooks/check-health.yml"
 cluster_gate_checks: null
 cluster_gate_near: []
 cluster_gate_seats: {}
