@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-"""Fill the tables of variables in roles/*/README.md from the argument specs and defaults of the roles, the table of docs/objectives.md from
-the default objectives, that of the platforms in roles/firewall_pair/README.md from their dialects, and that of all that a site may set for roles in
-roles/validate_inventory/README.md.
+"""Fill the generated tables of the manual.
+
+Variables in roles/*/README.md and docs/settings.md come from the roles' argument specs and defaults, docs/objectives.md
+from the default objectives, and the platforms in roles/firewall_pair/README.md from their dialects.
 
     docs/generate.py           write what has changed
     docs/generate.py --check   write nothing, list what is out of date, exit 1 if anything is
 
 A table stands between two marker lines, `<!-- variables -->` and `<!-- /variables -->`. `<!-- variables NAME -->` takes
-the options of the entry point NAME of the spec; without a name, those of all entry points without a table of their own.
+the options of the entry point NAME of the spec; without a name, those of all entry points without a table of their own,
+on that page or in docs/settings.md.
 """
 
 from __future__ import annotations
@@ -27,6 +29,8 @@ PLATFORMS = re.compile(r"(?<=^<!-- platforms -->\n).*?(?=^<!-- /platforms -->$)"
 SETTINGS = re.compile(r"(?<=^<!-- settings -->\n).*?(?=^<!-- /settings -->$)", re.MULTILINE | re.DOTALL)
 GROUP_VARS = ROOT / "playbooks/group_vars/all"
 LONGEST_DEFAULT = 100
+# Entry points of role validate_inventory that docs/settings.md shows.
+SITE_ENTRIES = ("site", "node")
 
 sys.path.append(str(ROOT / "collections"))
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import platforms as firewall_platforms  # noqa: E402  pylint: disable=wrong-import-position
@@ -104,7 +108,7 @@ def render_objectives(text: str) -> str:
 def render_platforms(text: str) -> str:
     """The page with its table of firewall platforms filled; a page without that table stays as it is."""
     rows = [f"| `{name}` | {dialect.product} | {dialect.tried} | {dialect.rollback} |" for name, dialect in sorted(firewall_platforms.DIALECTS.items())]
-    lines = ["| platform | product | tried on | a change is taken back by |", "|---|---|---|---|", *rows]
+    lines = ["| platform | product | tested on | rollback |", "|---|---|---|---|", *rows]
     return PLATFORMS.sub(lambda _: "\n".join(["", *lines, "", ""]), text)
 
 
@@ -122,7 +126,7 @@ def render_settings(text: str) -> str:
                 if name not in derived and (name in settable or not option.get("required")):
                     meaning = re.split(r"(?<!e\.g)\. ", render_text(option.get("description")))[0].rstrip(".")
                     options[name] = {**option, "required": False, "options": None, "description": f"{meaning}."}
-        rows += [f"| [{role.name}](../{role.name}/README.md) {row}" for row in render_rows(options, load(role / "defaults/main.yml"))]
+        rows += [f"| [{role.name}](../roles/{role.name}/README.md) {row}" for row in render_rows(options, load(role / "defaults/main.yml"))]
     return SETTINGS.sub(lambda _: "\n".join(["", "| Role | Variable | Type | Default | Meaning |", "|---|---|---|---|---|", *rows, "", ""]), text)
 
 
@@ -134,6 +138,9 @@ def main(arguments: list[str]) -> int:
     pages = {ROOT / "docs/objectives.md": render_objectives}
     for readme in sorted(ROOT.glob("roles/*/README.md")):
         specs = load(readme.parent / "meta/argument_specs.yml").get("argument_specs", {})
+        if readme.parent.name == "validate_inventory":
+            site_specs = {entry: specs.pop(entry) for entry in SITE_ENTRIES}
+            pages[ROOT / "docs/settings.md"] = functools.partial(render_readme, specs=site_specs, defaults={})
         pages[readme] = functools.partial(render_readme, specs=specs, defaults=load(readme.parent / "defaults/main.yml"))
     stale = []
     for page, render in pages.items():

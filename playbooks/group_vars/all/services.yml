@@ -4,7 +4,7 @@
 # checks are configured from it. A site does not change this list; its inventory adds services, and switches off those that it does not want:
 #   mail_further_services: [{name: submissions_2525, port: 2525, protocol: submission, tls: implicit}]
 #   mail_services_off: [pop3s]
-# All options of an entry are in roles/validate_inventory/README.md. The next run of site.yml removes a deleted service everywhere.
+# All options of an entry are in docs/settings.md. The next run of site.yml removes a deleted service everywhere.
 mail_services:
   - {name: smtp, port: 25, protocol: smtp, tls: starttls}
   - {name: submissions, port: 465, protocol: submission, tls: implicit}

@@ -43,5 +43,5 @@ def verdict(found: dict[str, dict[str, t.Any]]) -> list[str]:
         if missing >= FEW:
             told.append(f'{host}: its copy of the mail lacks {missing} of {asked} files that the other copies have, in a sample of all files, expected none. '
                         'It is not whole, whatever GlusterFS says. While files wait to be healed, wait for that. Otherwise have it compared and filled, '
-                        'see "Is a copy whole?" in roles/mail_store/README.md.')
+                        'see "Verify a brick" in roles/mail_store/README.md.')
     return told
