@@ -1,9 +1,9 @@
 argument_specs:
   main:
-    short_description: Backups of all mail and of the directory, fetched by a host that the others cannot reach
+    short_description: Backups of all mail and of the directory, pulled by a host to which the nodes have no access
     description:
-      - Each hour it fetches what has changed in the mailboxes, and archives it. The log of the directory is written down without a pause.
-      - Each night some of it is restored for real and compared with the service.
+      - Pulls and archives changed mailboxes every hour, and streams the directory's WAL.
+      - A nightly restore test compares a sample with the live service.
     author: [ha-mail]
     options:
       backup_directory_hosts:
@@ -26,15 +26,15 @@ argument_specs:
       backup_dovecot_password:
         type: str
         required: true
-        description: Password with which mailservers give copies of mailboxes.
+        description: doveadm password for pulling mailboxes.
       backup_dovecot_port:
         type: int
         required: true
-        description: Port at the seats where they give them.
+        description: doveadm port of the seats.
       backup_archive_key:
         type: str
         required: true
-        description: Key of the archive. Without it nothing comes back, so the control node has it too.
+        description: Key of the archive. Nothing can be restored without it, so the control node has it too.
       backup_writer_password:
         type: str
         default: ''
@@ -52,11 +52,14 @@ argument_specs:
         type: list
         elements: str
         default: [restic, dovecot-core, dovecot-sieve, postgresql-17]
-        description: Debian packages. No Dovecot and no PostgreSQL runs here for others; their tools read and prove what is kept.
+        description: >-
+          Debian packages. The tools of Dovecot and PostgreSQL read and verify backups, and serve no clients here.
       backup_path:
         type: path
         default: /srv/mail-backup
-        description: Directory of everything. It needs twice the room of all mail, once more while everything is restored, and more the longer the tiers are.
+        description: >-
+          Directory of the backups. It needs twice the size of all mail, as much again as the mail during a full
+          restore, and more with longer retention.
       backup_tls_dir:
         type: path
         default: /etc/ha-mail/tls
@@ -64,7 +67,7 @@ argument_specs:
       backup_times:
         type: str
         default: hourly
-        description: When backups are made, as systemd.time(7) has it.
+        description: Schedule of the backups, in the format of systemd.time(7).
       backup_keep:
         type: dict
         default: {hourly: 48, daily: 30, weekly: 12, monthly: 12, yearly: 7}
@@ -78,24 +81,25 @@ argument_specs:
       backup_directory_days:
         type: int
         default: 14
-        description: Days for which the directory can be brought back as it was at any moment. Before that it comes back as of each backup.
+        description: Days of point-in-time recovery for the directory. Older states can be restored as of each backup.
       backup_key_kept:
         type: str
         default: ''
-        description: Checksum of the copy of backup_archive_key that somebody keeps elsewhere.
+        description: Checksum of your off-site copy of backup_archive_key.
       backup_places:
         type: list
         elements: dict
         default: []
-        description: Further copies of the archive elsewhere, made after each backup.
+        description: Remote repositories, updated after each backup.
         options:
           name: {type: str, required: true, description: A name for messages.}
-          repository: {type: str, required: true, description: "As restic takes it: sftp:user@host:/path, s3:https://host/bucket, rest:https://host/"}
+          repository: {type: str, required: true, description: "A restic repository: sftp:user@host:/path,
+            s3:https://host/bucket, rest:https://host/"}
           environment: {type: dict, default: {}, no_log: true, description: "What restic needs to log in there, such as AWS_ACCESS_KEY_ID."}
       backup_upload_rate:
         type: int
         default: 0
-        description: KiB a second to such places; 0 for no limit.
+        description: Upload limit for remote repositories in KiB/s; 0 for none.
       backup_workers:
         type: int
         default: 4
@@ -104,7 +108,9 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Public keys (age1..., ssh-ed25519 or ssh-rsa) of those who can open the backup of the control node. Without any it is not backed up.
+        description: >-
+          Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without any it
+          is not backed up.
       backup_control_node:
         type: list
         elements: path

@@ -41,8 +41,9 @@ argument_specs:
         type: list
         elements: str
         description:
-          - Package name prefixes that unattended upgrades must leave alone, because upgrading them restarts a part of the
-            cluster. They are upgraded by rolling maintenance, one node after the other.
+          - >-
+            Package name prefixes that unattended upgrades must leave alone, because upgrading them restarts a part of
+            the cluster. They are upgraded by rolling maintenance, one node at a time.
       base_admin_user:
         type: str
         description: Login of the administrators, with sudo. Created only if C(base_admin_keys) is not empty.

@@ -10,20 +10,22 @@ argument_specs:
         type: str
         required: true
         description:
-          - Directory on the control node that holds the authority (ca.key, ca.crt). Made at the first run. Both may be
+          - >-
+            Directory on the control node that holds the CA (ca.key, ca.crt). Created at the first run. Both may be
             encrypted with ansible-vault.
       certificates_authority_name:
         type: str
-        description: Common name of the authority.
+        description: Common name of the CA.
       certificates_authority_days:
         type: int
-        description: Days for which the authority's certificate is valid.
+        description: Lifetime of the CA's certificate in days.
       certificates_days:
         type: int
         description: Days for which a node's certificate is valid. Browsers accept at most 397.
       certificates_renew_days:
         type: int
-        description: site.yml and upgrade.yml renew a certificate with fewer days left than this; by default a third of its lifetime.
+        description: >-
+          A certificate is renewed when it has fewer days left than this; by default a third of its lifetime.
       certificates_node_names:
         type: list
         elements: str
@@ -44,7 +46,9 @@ argument_specs:
       certificates_service_file:
         type: str
         description:
-          - PEM file on the control node with the public certificate and its chain. If empty, the internal authority issues one.
+          - >-
+            PEM file on the control node with the public certificate and its chain. If empty, the internal CA issues
+            one.
       certificates_service_key_file:
         type: str
         description: PEM file on the control node with the key of C(certificates_service_file); may be encrypted with ansible-vault.

@@ -48,8 +48,8 @@ argument_specs:
         type: int
         default: 120
         description: >-
-          Seconds for which mail to the service's own domains may wait in a queue. It is tried again after 5, 10, 20, 40 and 80 s, so older mail
-          has failed five times. Drills use a lower value at their end, when no more mail is sent.
+          Seconds for which mail to the service's own domains may wait in a queue. It is retried after 5, 10, 20, 40 and
+          80 s, so older mail has failed five times. Drills use a lower value at their end, when no more mail is sent.
       cluster_gate_nodes:
         type: dict
         required: true
@@ -60,8 +60,9 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Members of the firewall pair in the same form, if an earlier play has asked them with tasks_from firewall. Only check-health.yml does
-          that, because they need their own kind of connection; other plays do not check them.
+          Members of the firewall pair in the same form, if an earlier play has asked them with tasks_from firewall.
+          Only mail.ha.check_health does that, because they need their own kind of connection; other plays do not check
+          them.
       cluster_gate_addresses:
         type: list
         elements: dict
@@ -86,10 +87,10 @@ argument_specs:
             description: Names of the hosts that may hold it, the preferred one first.
           vrid:
             type: int
-            description: Not used here; keepalived's business.
+            description: Used only by keepalived.
           prefers:
             type: str
-            description: Not used here; holders already says it.
+            description: Not used here; the order of holders has the preference.
       cluster_gate_stored_placement:
         type: bool
         default: false
@@ -156,7 +157,9 @@ argument_specs:
   batch:
     short_description: The gate for a batch of a serial play
     description:
-      - Runs playbooks/check-health.yml as a separate process, and fails with its output. That process inherits the options and passwords of the run.
+      - >-
+        Runs mail.ha.check_health as a separate process, and fails with its output. That process inherits the options
+        and passwords of the run.
     author: [ha-mail]
     options:
       cluster_gate_may_lose:

@@ -71,8 +71,8 @@ argument_specs:
         type: str
         default: 30s
         description: >-
-          Longest statement of mail_writer, as long as a failover may take. PostgreSQL has no limit for a commit that waits for a replica; there the
-          modules stop waiting by themselves.
+          Longest statement of mail_writer, as long as a failover may take. PostgreSQL has no limit for a commit that
+          waits for a replica; there the modules stop waiting automatically.
       directory_timeout:
         type: int
         default: 60
@@ -81,5 +81,5 @@ argument_specs:
         type: int
         default: 30
         description: >-
-          Days for which playbooks/accounts.yml has the mailbox of a removed account kept. It can be given back until then. A month covers holidays, and the
-          mistakes that are found after them.
+          Days for which the mailbox of a removed account is retained and can be reassigned. A month covers mistakes
+          that are found after a holiday.

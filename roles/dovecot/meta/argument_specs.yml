@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Dovecot on a mailserver
+    short_description: Dovecot on a mail server
     description:
       - IMAP, POP3, LMTP, ManageSieve, Sieve, quota and SASL for Postfix. A user is served by the node that holds the user's seat.
         Every other node passes the session on to the seat's address over verified TLS.
@@ -27,25 +27,29 @@ argument_specs:
         type: path
         required: true
         description: >-
-          Root of the mail store, owned by vmail. The mailbox of the first who has an address is <this>/<domain>/<local part>. Later owners have one with
-          a number; the directory knows which.
+          Root of the mail store, owned by vmail. The mailbox of an address's first owner is <this>/<domain>/<local
+          part>. Later owners have one with a number; the directory knows which.
       dovecot_next_mail_path:
         type: str
-        description: Root of the store to which mailboxes move (playbooks/migrate-store.yml). The directory knows which have.
+        description: Root of the store to which mailboxes move (mail.ha.migrate_store). The directory knows which have.
       dovecot_ports:
         type: dict
         required: true
         description:
-          - Ports by name. Used are imaps, pop3s, sieve, lmtp, quota_status (on the seats' addresses, from other mailservers),
-            proxied_imaps, proxied_pop3s, proxied_sieve (with a PROXY header, from the loadbalancers), doveadm (from backup hosts) and health_dovecot.
+          - >-
+            Ports by name. Used are imaps, pop3s, sieve, lmtp, quota_status (on the seats' addresses, from other mail
+            servers), proxied_imaps, proxied_pop3s, proxied_sieve (with a PROXY header, from the load balancers),
+            doveadm (from backup hosts) and health_dovecot.
       dovecot_services:
         type: list
         elements: dict
-        description: What the node serves to clients through the loadbalancers. A protocol that no service uses is not served at the seats either.
+        description: >-
+          What the node serves to clients through the load balancers. A protocol that no service uses is not served at
+          the seats either.
         options:
           name: {type: str, required: true, description: "The port is proxied_ and this name in dovecot_ports."}
-          protocol: {type: str, required: true, choices: [imap, pop3, sieve], description: What is spoken.}
-          tls: {type: str, required: true, choices: [implicit, starttls], description: Whether TLS begins with the first byte or is asked for.}
+          protocol: {type: str, required: true, choices: [imap, pop3, sieve], description: The protocol.}
+          tls: {type: str, required: true, choices: [implicit, starttls], description: Implicit TLS or STARTTLS.}
       dovecot_seats:
         type: list
         elements: dict
@@ -55,12 +59,12 @@ argument_specs:
           name: {type: str, required: true, description: Name of the seat.}
           address: {type: str, required: true, description: IPv4 or IPv6 address of the seat.}
           vrid: {type: int, description: VRRP id of the seat; not used here.}
-          holders: {type: list, elements: str, description: Who may hold the seat; not used here.}
+          holders: {type: list, elements: str, description: Nodes that may serve the seat; not used here.}
       dovecot_peers:
         type: list
         elements: dict
         required: true
-        description: The site's mailservers, this one included. Dovecot trusts the client address that they forward.
+        description: The site's mail servers, this one included. Dovecot trusts the client address that they forward.
         options:
           name: {type: str, required: true, description: Inventory name.}
           address: {type: str, required: true, description: IPv4 or IPv6 address from which it connects to a seat.}
@@ -69,7 +73,7 @@ argument_specs:
         type: list
         elements: str
         required: true
-        description: Addresses of the loadbalancers. Only they may send a PROXY header.
+        description: Addresses of the load balancers. Only they may send a PROXY header.
       dovecot_directory_sockets:
         type: list
         elements: path
@@ -91,19 +95,19 @@ argument_specs:
       dovecot_address:
         type: str
         description: >-
-          This node's own address, where the other mailservers tell it of wrong passwords. By default that of its entry
+          This node's own address, where the other mail servers tell it of wrong passwords. By default that of its entry
           in dovecot_peers.
       dovecot_guard_secret:
         type: str
         description: >-
-          Secret with which mailservers tell each other of wrong passwords. By default it is derived from
+          Secret with which mail servers tell each other of wrong passwords. By default it is derived from
           dovecot_directory_password, which is the same on all of them.
       dovecot_backup_password:
         type: str
         default: ''
         description: >-
-          With it backup hosts fetch copies of mailboxes, and doveadm on any mailserver asks the one that serves the mailbox. Where it is empty, nothing
-          listens for them.
+          doveadm password, with which backup hosts pull mailboxes and mail servers reach a mailbox's primary. If empty,
+          the listener is disabled.
       dovecot_replicator_port:
         type: int
         default: 0
@@ -136,11 +140,11 @@ argument_specs:
       dovecot_deleted_days:
         type: int
         default: 14
-        description: Days for which people find what they have deleted in dovecot_deleted_folder. It does not count for the quota. 0 keeps nothing.
+        description: Days for which deleted mail stays in dovecot_deleted_folder, outside the quota. 0 keeps nothing.
       dovecot_deleted_folder:
         type: str
         default: Recently deleted
-        description: Name of that folder.
+        description: Name of the folder for deleted mail.
       dovecot_deleted_limit_mb:
         type: int
         default: 0
@@ -182,15 +186,18 @@ argument_specs:
         type: int
         default: 8
         description:
-          - Seconds from a login until the seat must have answered it. A seat moves in under a second, and refused connections are
-            tried again every second within this time. Short enough that a frozen node does not hold the client for long. Long
-            enough for a clustered store that stalls for 3.5 s when a node dies, and for many users who log in again at once.
+          - >-
+            Seconds from a login until the seat must have answered it. A seat moves in under a second, and refused
+            connections are retried every second within this time. Short enough that a frozen node does not hold the
+            client for long. Long enough for a clustered store that stalls for 3.5 s when a node dies, and for many
+            users who log in again at once.
       dovecot_health_memory:
         type: float
         required: true
         description: >-
-          Seconds for which Dovecot's health is answered from the last good check. Balancers and keepalived ask several times in that time, and
-          each new check costs Dovecot a process. A failure is noticed later by up to this time.
+          Seconds for which Dovecot's health is answered from the last good check. Load balancers and keepalived ask
+          several times in that time, and each new check costs Dovecot a process. A failure is noticed later by up to
+          this time.
       dovecot_login_processes:
         type: int
         default: 2
@@ -235,5 +242,7 @@ argument_specs:
         type: int
         default: 10
         description:
-          - Seconds without data before TCP checks whether the other end is still there (then every 2 s, three times), for every
-            connection of the node. It disconnects clients in IDLE whose seat died or moved, so that they connect again. The default of Linux is two hours.
+          - >-
+            Seconds without data before TCP checks whether the other end is still there (then every 2 s, three times),
+            for every connection of the node. It disconnects clients in IDLE whose seat died or moved, so that they
+            reconnect. The default of Linux is two hours.

@@ -2,7 +2,9 @@ argument_specs:
   main:
     short_description: One drill, from the gate to the verdict
     description:
-      - Runs on the control node. Refuses first and touches nothing then; ends in a failure when a promise or a budget was broken.
+      - >-
+        Runs on the control node, and checks its preconditions first. Fails if a guarantee is violated or a budget
+        exceeded.
     author: [ha-mail]
     options:
       drill_fault:
@@ -17,11 +19,12 @@ argument_specs:
       drill_target:
         type: str
         description: >-
-          Host to break it on. Looked up when empty: the active firewall, the holder of the first service VIP, or the database leader, where it hurts most.
+          Host that gets the fault. By default the one with the most impact: the active firewall, the VRRP master of the
+          first service VIP, or the database leader.
       drill_allowed:
         type: bool
         default: false
-        description: Whether this site may be broken on purpose. Off by default, because a drill that nobody expects is an outage.
+        description: Whether drills are allowed on this site. Off by default, because an unexpected drill is an outage.
       drill_failures:
         type: list
         elements: dict
@@ -41,12 +44,12 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: Loadbalancers as `name`, `address` and `fqdn`.
+        description: Load balancers as `name`, `address` and `fqdn`.
       drill_mailservers:
         type: list
         elements: dict
         required: true
-        description: Mailservers as `name`, `address` and `fqdn`.
+        description: Mail servers as `name`, `address` and `fqdn`.
       drill_databases:
         type: list
         elements: dict
@@ -64,7 +67,7 @@ argument_specs:
       drill_service_vip:
         type: str
         required: true
-        description: Address of the first service VIP, whose holder is the loadbalancer to break.
+        description: Address of the first service VIP, whose VRRP master is the load balancer to break.
       drill_own_addresses:
         type: dict
         default: {}
@@ -79,12 +82,11 @@ argument_specs:
       drill_runs:
         type: int
         default: 1
-        description: >-
-          Number of runs under one ledger, each from full strength. The worst one counts.
+        description: Number of runs under one ledger, each from full redundancy. The worst one counts.
       drill_settle:
         type: int
         default: 10
-        description: Seconds of undisturbed mail before the fault, to measure what is usual.
+        description: Seconds of undisturbed mail before the fault, to measure the baseline.
       drill_hold:
         type: int
         default: 0
@@ -102,7 +104,9 @@ argument_specs:
       drill_deadline:
         type: int
         default: 300
-        description: Time limit in seconds until the cluster is at full strength again. A node that boots and catches up needs minutes.
+        description: >-
+          Time limit in seconds until the cluster is fully redundant again. A node that boots and catches up needs
+          minutes.
       drill_allowance:
         type: float
         default: 0
@@ -134,7 +138,7 @@ argument_specs:
       drill_evidence_dir:
         type: path
         required: true
-        description: Directory on the control node for evidence, history and the lock.
+        description: Directory on the control node for evidence and history.
       drill_runner_events:
         type: path
-        description: File with more events for the time line, as JSON lines with `time`, `kind` and `text`.
+        description: File with more events for the timeline, as JSON lines with `time`, `kind` and `text`.

@@ -43,8 +43,8 @@ argument_specs:
         type: str
         default: ha-mail
         description: >-
-          Part of the cluster's id when it is founded, so that members of two clusters never talk to each other by mistake. The addresses are part of
-          it too, so all sites can use the same token.
+          Part of the cluster's id when it is bootstrapped, so that members of two clusters never talk to each other by
+          mistake. The addresses are part of it too, so all sites can use the same token.
       etcd_data_dir:
         type: str
         default: /var/lib/etcd/default
@@ -74,4 +74,4 @@ argument_specs:
       etcd_health_timeout:
         type: int
         default: 90
-        description: Seconds that a start may take until all members are there, on slow disks too.
+        description: Timeout in seconds for all members to start, also on slow disks.

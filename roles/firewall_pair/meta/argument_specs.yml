@@ -25,7 +25,7 @@ argument_specs:
           interfaces of its uplinks in the order of O(firewall_pair_uplinks).
       firewall_pair_deadline:
         type: int
-        description: Seconds after which the device undoes a change unless it was confirmed over a new login.
+        description: Seconds after which the device rolls back a change unless it was confirmed over a new login.
       firewall_pair_state:
         type: str
         choices: [present, armed, confirmed, reverted]
@@ -33,8 +33,9 @@ argument_specs:
       firewall_pair_most_sessions:
         type: int
         description: >-
-          FortiOS only. If the pair carries more sessions than this, its policy is not changed. FortiOS undoes an unconfirmed change by a restart of both
-          members, which ends all sessions and is minutes without traffic. Raise it if you accept that, or make the change when fewer are open.
+          FortiOS only. If the pair carries more sessions than this, its policy is not changed. FortiOS rolls back an
+          unconfirmed change by a restart of both members, which ends all sessions and is minutes without traffic. Raise
+          it if you accept that, or make the change when fewer are open.
       firewall_pair_members:
         type: list
         elements: str
@@ -43,7 +44,9 @@ argument_specs:
       firewall_pair_prober:
         type: str
         required: true
-        description: Host that opens SMTP sessions while roll-firewalls.yml changes the members. It should be outside of the firewalls; otherwise C(localhost).
+        description: >-
+          Host that opens SMTP sessions while mail.ha.roll_firewalls changes the members. It should be outside of the
+          firewalls; otherwise C(localhost).
       firewall_pair_services:
         type: list
         elements: str
@@ -51,8 +54,9 @@ argument_specs:
         description: Addresses of the service to which these sessions are opened, on port 25.
       firewall_pair_patience:
         type: int
-        description: Longest wait for an answer in such a session, in seconds, switchover included. If the servers let unknown clients wait for the
-          banner, it must be longer than that wait.
+        description: >-
+          Timeout in seconds for a reply in the prober's SMTP sessions, including the switchover. It must exceed
+          postscreen's greeting delay.
       firewall_pair_packages:
         type: list
         elements: str
@@ -120,8 +124,9 @@ argument_specs:
             type: list
             elements: str
             description: >-
-              Further addresses, besides the peer's, that are pinged to check whether the network works. Two or more that do not depend on each
-              other. Without them, a member that is cut off cannot know whether only its peer is dead.
+              Additional addresses, besides the peer's, that are pinged to check whether the network works. Two or more
+              that do not depend on each other. Without them, a member that is cut off cannot know whether only its peer
+              is dead.
       firewall_pair_uplinks:
         type: list
         elements: dict

@@ -32,17 +32,18 @@ argument_specs:
         type: list
         elements: str
         required: true
-        description: Addresses of an odd number of nodes. A load balancer acts only while most of them answer it.
+        description: >-
+          Addresses of an odd number of nodes. A load balancer acts only while it reaches a majority of them.
       floating_address_poll_seconds:
         type: int
         default: 60
-        description: >-
-          Seconds between two questions to the hoster while the address is here. APIs limit the rate of requests.
+        description: Polling interval in seconds while the address is routed here. Hosters limit the rate of requests.
       floating_address_retry_seconds:
         type: int
         default: 10
         description: >-
-          Seconds until the next attempt while it is not. The pause doubles up to floating_address_poll_seconds.
+          Retry interval in seconds while the address is not yet routed here. It doubles up to
+          floating_address_poll_seconds.
       floating_address_command_seconds:
         type: int
         default: 120

@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: TCP load balancer in front of the mailservers, on every service VIP
+    short_description: TCP load balancer in front of the mail servers, on every service VIP
     options:
       haproxy_packages:
         type: list
@@ -34,7 +34,7 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: The mailservers.
+        description: The mail servers.
         options:
           name:
             type: str
@@ -98,8 +98,7 @@ argument_specs:
       haproxy_check_timeout:
         type: str
         required: true
-        description: >-
-          Time-out of a health check. It is long, so that a slow server is not taken for one that hangs.
+        description: Timeout of a health check. It is long, so that a slow server is not taken for one that hangs.
       haproxy_check_again:
         type: str
         required: true
@@ -121,17 +120,17 @@ argument_specs:
       haproxy_agent_interval:
         type: str
         required: true
-        description: Time between two questions to a server's node agent (maintenance state).
+        description: Interval of the agent check, which reads a server's maintenance state.
       haproxy_connect_timeout:
         type: str
         required: true
         description: >-
-          Time to wait for a server to accept a connection, before the next try. It is much longer than a round trip inside a site, so that a
-          busy mailserver is not given up too early.
+          Time to wait for a server to accept a connection, before the next try. It is much longer than a round trip
+          inside a site, so that a busy mail server is not given up too early.
       haproxy_retries:
         type: int
         default: 3
-        description: How often a failed connection is tried again. Each new try goes to another server (redispatch).
+        description: How often a failed connection is retried. Each new try goes to another server (redispatch).
       haproxy_smtp_timeout:
         type: str
         default: 11m
@@ -148,9 +147,9 @@ argument_specs:
         type: dict
         default: {idle: 10s, interval: 2s, count: 3}
         description: >-
-          TCP keep-alive towards servers. It ends sessions to a server that lost its power: after idle plus interval times
-          count (16 s) the client is disconnected and connects again. on-marked-down shutdown-sessions is not used, because it leaves some
-          sessions hanging and also ends sessions of a server that only failed a check.
+          TCP keep-alive towards servers. It ends sessions to a server that lost its power: after idle plus interval
+          times count (16 s) the client is disconnected and reconnects. on-marked-down shutdown-sessions is not used,
+          because it leaves some sessions hanging and also ends sessions of a server that only failed a check.
         options: &keepalive
           idle:
             type: str
@@ -176,7 +175,9 @@ argument_specs:
       haproxy_client_unacked:
         type: str
         default: 2m
-        description: The same towards clients. Longer, because phones may lose their network for a while.
+        description: >-
+          Time until a connection is closed when the client does not acknowledge data. Longer than for servers, because
+          phones may lose their network for a while.
       haproxy_old_worker_limit:
         type: str
         default: 12h
@@ -185,16 +186,18 @@ argument_specs:
         type: int
         default: 8000
         description: >-
-          Sessions of all services together, 100 or more. Needs twice as many file descriptors and about 35 kB of memory each. Each service has its
-          part, so that a full one keeps nobody from the others: with the services that every site has, two thirds are for imaps and an eighth for
-          smtp. Above its part, connections wait in the kernel's queue. Connection tracking on balancers and mailservers is sized from this too.
+          Sessions of all services together, 100 or more. Needs twice as many file descriptors and about 35 kB of memory
+          each. Each service has its share, so that a full one does not block the others: with the services that every
+          site has, two thirds are for imaps and an eighth for smtp. Above its share, connections wait in the kernel's
+          queue. Connection tracking on load balancers and mail servers is sized from this too.
       haproxy_source_connections:
         type: int
         default: 500
         description: >-
-          Sessions that one client address (with IPv6, one /64 network) may have open at a service; further ones are reset. 0 means no limit. 500 are
-          enough for an office of a hundred people behind one address, whose programs have four IMAP sessions each and all come back at once
-          after an outage. Nobody gets more than half of a service.
+          Sessions that one client address (with IPv6, one /64 network) may have open at a service; additional ones are
+          reset. 0 means no limit. 500 are enough for an office of a hundred people behind one address, whose clients
+          have four IMAP sessions each and all reconnect at once after an outage. No address gets more than half of a
+          service.
       haproxy_source_rate:
         type: int
         default: 0
@@ -210,4 +213,4 @@ argument_specs:
       haproxy_status_address:
         type: str
         default: ''
-        description: Further address for haproxy_status_port, for monitoring. Empty means none.
+        description: Additional address for haproxy_status_port, for monitoring. Empty means none.

@@ -3,7 +3,7 @@ argument_specs:
     short_description: Packet filter of a node
     description:
       - Drops incoming traffic, except for what the rules allow, answers, loopback, and what IPv4 and IPv6 need to work.
-      - The node undoes changed rules by itself unless Ansible can still connect to it afterwards.
+      - The node rolls back changed rules automatically unless Ansible can still connect to it afterwards.
     author: ha-mail
     options:
       host_firewall_packages:
@@ -15,7 +15,9 @@ argument_specs:
         elements: dict
         description:
           - What may come in. The wiring derives it from the service catalogue, with ssh from the administrators' networks.
-          - Empty by default, which lets nobody in. The node undoes such rules, because Ansible cannot connect either.
+          - >-
+            Empty by default, which allows nothing. The node rolls back such rules, because Ansible cannot connect
+            either.
         options:
           name:
             type: str
@@ -33,7 +35,7 @@ argument_specs:
           sources4:
             type: list
             elements: str
-            description: IPv4 addresses and networks that may connect. No sources of either family means anybody.
+            description: IPv4 addresses and networks that may connect. No sources of either family means any source.
           sources6:
             type: list
             elements: str
@@ -41,7 +43,7 @@ argument_specs:
       host_firewall_extra_rules:
         type: list
         elements: dict
-        description: Further rules of the site, in the same form, for example for a monitoring agent.
+        description: Additional rules of the site, in the same form, for example for a monitoring agent.
         options:
           name:
             type: str
@@ -59,7 +61,7 @@ argument_specs:
           sources4:
             type: list
             elements: str
-            description: IPv4 addresses and networks that may connect. No sources of either family means anybody.
+            description: IPv4 addresses and networks that may connect. No sources of either family means any source.
           sources6:
             type: list
             elements: str
@@ -70,13 +72,17 @@ argument_specs:
       host_firewall_connections:
         type: int
         description:
-          - Connections that the kernel has room to track (C(net.netfilter.nf_conntrack_max)), open ones and those that ended within two minutes. Beyond
-            them it drops new ones, those of health checks too. Each takes about 320 bytes while it is tracked.
-          - The wiring allows eight for each session that a balancer takes (C(haproxy_maxconn)), on balancers and mailservers. A session is two connections
-            at a balancer, and up to three at a mailserver that passes it on to a seat.
-          - The kernel's own number follows the memory (8192 with 1 GB) and is never lowered. With 0 it stays as it is.
+          - >-
+            Size of the conntrack table (C(net.netfilter.nf_conntrack_max)), for open connections and those that ended
+            within two minutes. When it is full, the kernel drops new ones, those of health checks too. Each takes about
+            320 bytes while it is tracked.
+          - >-
+            The wiring allows eight for each session that a load balancer takes (C(haproxy_maxconn)), on load balancers
+            and mail servers. A session is two connections at a load balancer, and up to three at a mail server that
+            passes it on to a seat.
+          - The kernel's default depends on the memory (8192 with 1 GB) and is never lowered. With 0 it stays as it is.
       host_firewall_rollback_after:
         type: int
         description:
-          - Seconds after which the node undoes changed rules unless a new connection has confirmed them.
+          - Seconds after which the node rolls back changed rules unless a new connection has confirmed them.
           - 45 s is enough for a busy control node to connect, and a mistake does not last long.

@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: Service VIPs on load balancers, seats on mailservers, by VRRP
+    short_description: Service VIPs on load balancers, seats on mail servers, by VRRP
     options:
       keepalived_packages:
         type: list
@@ -95,8 +95,8 @@ argument_specs:
         type: list
         elements: str
         description: >-
-          Addresses that are held only where a good copy of something is. /run/ha-mail/copies/NAME says how good: a number that is added to the priority
-          (role replicator).
+          Addresses whose priority depends on the local replica. Role replicator writes the number to add into
+          /run/ha-mail/copies/NAME.
       keepalived_advert_interval:
         type: float
         required: true
@@ -105,9 +105,9 @@ argument_specs:
         type: int
         required: true
         description: >-
-          Adverts that have to be missing until a backup takes over (plus up to one interval that orders the backups). Six where the objectives leave
-          time for it, so that a busy host, or a virtual machine that stands still for a moment, keeps its addresses. Never less than three,
-          as in RFC 9568.
+          Adverts that have to be missing until a backup takes over (plus up to one interval that orders the backups).
+          Six where the objectives leave time for it, so that a busy host, or a virtual machine that is frozen for a
+          moment, keeps its addresses. Never less than three, as in RFC 9568.
       keepalived_startup_delay:
         type: float
         default: 1
@@ -121,13 +121,13 @@ argument_specs:
       keepalived_garp_delay:
         type: int
         default: 1
-        description: Seconds until they are sent again.
+        description: Seconds until the gratuitous ARPs are repeated.
       keepalived_garp_refresh:
         type: int
         default: 5
         description: >-
-          Seconds between further gratuitous ARPs, as long as the address is held. Without them an address can stay unreachable after a
-          partition has healed, until the neighbours' ARP caches expire.
+          Seconds between additional gratuitous ARPs, as long as the address is held. Without them an address can stay
+          unreachable after a partition has healed, until the neighbours' ARP caches expire.
       keepalived_check_interval:
         type: float
         required: true
@@ -178,5 +178,6 @@ argument_specs:
         type: float
         required: true
         description: >-
-          Seconds after which a probe counts as failed; one failure is enough. Must be longer than a replicated file system stalls when another
-          node is lost (GlusterFS 3.5 s), or all remaining nodes would give up their seats at that moment.
+          Seconds after which a probe counts as failed; one failure is enough. Must be longer than a shared file system
+          stalls when another node is lost (GlusterFS 3.5 s), or all remaining nodes would release their seats at that
+          moment.

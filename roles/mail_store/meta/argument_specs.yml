@@ -2,7 +2,8 @@ argument_specs:
   main:
     short_description: The file system that holds the mailboxes
     description:
-      - Gives every mailserver the same directory for mailboxes, protects its mount point, and installs the probe that
+      - >-
+        Gives every mail server the same directory for mailboxes, protects its mount point, and installs the probe that
         keepalived and the health checks use.
     author: ha-mail
     options:
@@ -10,7 +11,8 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: All mailservers, in the same order everywhere. The first three hold the copies of engine C(glusterfs).
+        description: >-
+          All mail servers, in the same order everywhere. The first three hold the bricks of engine C(glusterfs).
         options:
           name:
             type: str
@@ -32,13 +34,15 @@ argument_specs:
         type: str
         choices: [shared, replicated]
         description:
-          - C(shared) is one file system mounted on all mailservers, see C(mail_store_engine).
-          - With C(replicated) each mailbox lies on the disks of two mailservers, and role C(replicator) copies each change from the primary to the replica.
+          - C(shared) is one file system mounted on all mail servers, see C(mail_store_engine).
+          - >-
+            With C(replicated) each mailbox is stored on the disks of two mail servers, and role C(replicator) copies
+            each change from the primary to the replica.
       mail_store_engine:
         type: str
         choices: [glusterfs, mounted]
         description:
-          - C(glusterfs) is deployed on the mailservers themselves, three copies.
+          - C(glusterfs) is deployed on the mail servers themselves, with three bricks.
           - C(mounted) is a file system that the site mounts (NFS, CephFS and the like); it is checked, never managed.
       mail_store_path:
         type: path
@@ -46,8 +50,10 @@ argument_specs:
       mail_store_next_path:
         type: str
         description:
-          - Directory on the disks of the mailservers to which C(playbooks/migrate-store.yml) moves the mailboxes of strategy C(shared). Give it to begin, and
-            take it out at the end, when it becomes C(mail_store_path) of strategy C(replicated).
+          - >-
+            Directory on the disks of the mail servers to which C(mail.ha.migrate_store) moves the mailboxes of strategy
+            C(shared). Give it to begin, and take it out at the end, when it becomes C(mail_store_path) of strategy
+            C(replicated).
       mail_store_user:
         type: str
         description: Owner of all mailboxes.
@@ -97,18 +103,21 @@ argument_specs:
       mail_store_mounted_source:
         type: str
         description:
-          - What is mounted on mail_store_path with engine C(mounted), as "findmnt --nofsroot --output SOURCE" shows it on a mailserver, and the same
-            on all of them; nfs.example.org:/export/mail for instance. Anything else there is refused.
+          - >-
+            What is mounted on mail_store_path with engine C(mounted), as "findmnt --nofsroot --output SOURCE" shows it
+            on a mail server, and the same on all of them; nfs.example.org:/export/mail for instance. Anything else
+            there is refused.
           - Without it only the file system type is checked, and a wrong share of the same server is not noticed.
       mail_store_allow_local:
         type: bool
-        description: Engine C(mounted) accepts any type of file system. Right for a single mailserver, wrong for every cluster.
+        description: >-
+          Engine C(mounted) accepts any type of file system. Right for a single mail server, wrong for every cluster.
       mail_store_gluster_volume:
         type: str
         description: Name of the GlusterFS volume.
       mail_store_gluster_brick_path:
         type: path
-        description: Directory of this node's copy. Use a separate file system (XFS or ext4) to limit its space.
+        description: Directory of this node's brick. Use a separate file system (XFS or ext4) to limit its space.
       mail_store_gluster_ping_timeout:
         type: int
         required: true
@@ -117,40 +126,48 @@ argument_specs:
           - With 3 s, writes stall for 3.5 s when a node is lost; with GlusterFS's own default of 42 s, for more than a minute.
       mail_store_gluster_brick_ports:
         type: str
-        description: First and last TCP port that bricks may take. The host firewall opens this range between the mailservers.
+        description: >-
+          First and last TCP port that bricks may take. The host firewall opens this range between the mail servers.
       mail_store_gluster_options:
         type: dict
-        description: Further volume options, or other values for those that the role sets.
+        description: Additional volume options, or other values for those that the role sets.
       mail_store_remedy_after:
         type: int
         default: 60
         description:
           - Seconds without one successful write after which the client of engine C(glusterfs) is restarted.
-          - Longer than any stall that ends by itself, so that only a client that hangs permanently is restarted.
+          - Longer than any stall that ends automatically, so that only a client that hangs permanently is restarted.
       mail_store_remedy_pause:
         type: int
         default: 300
-        description: Seconds between two such restarts, because a new client does not help while the other copies are missing.
+        description: >-
+          Minimum seconds between restarts of the GlusterFS client, because a restart does not help while the other
+          bricks are down.
       mail_store_renew_copy:
         type: bool
         default: false
         description:
-          - Makes this node's copy of engine C(glusterfs) anew if its directory is empty, and waits until it holds what the others hold.
+          - Rebuilds this node's GlusterFS brick if its directory is empty, and waits until it is in sync.
           - For one run on a node that was rebuilt, never in an inventory. An empty directory may also be a disk that is not mounted.
       mail_store_renew_anyway:
         type: bool
         default: false
         description:
-          - Makes the copy anew although the other two differ. What only one of them has is then copied to both.
-          - Without it a run ends there, because the lost copy may have been the only one of something. Its disk may still be readable.
+          - Rebuilds the brick even if the other two differ. Files that only one of them has are then copied to both.
+          - >-
+            Otherwise the run stops, because the lost brick may have had the only copy of a file. Its disk may still be
+            readable.
       mail_store_compare_read:
         type: str
         choices: [names, ends, all]
         default: ends
         description:
-          - What has to be the same before a copy counts as whole. C(names) compares names and sizes, C(ends) also the first and last 4096 bytes of each
-            file, C(all) reads everything.
+          - >-
+            What must match before a brick counts as in sync. C(names) compares names and sizes, C(ends) also the first
+            and last 4096 bytes of each file, C(all) reads everything.
       mail_store_compare_patience:
         type: int
         default: 300
-        description: Seconds without progress after which copies that differ are given up. As long as a copy is being filled, a run waits.
+        description: >-
+          Seconds without progress after which a comparison of bricks fails. The run waits as long as a brick is being
+          filled.

@@ -2,8 +2,9 @@ argument_specs:
   main:
     short_description: Take one node out of service while the others carry on
     description:
-      - Asks first whether the cluster can do without the node. Then its addresses, the lead of the database and new sessions go to others, sessions that are
-        left end, and those who used the node are asked whether anybody still does.
+      - >-
+        Checks that the cluster can lose the node, moves its VIPs, database leadership and sessions to other nodes, and
+        verifies that it is unused.
     author: [ha-mail]
     options:
       maintenance_enter_node:
@@ -14,12 +15,12 @@ argument_specs:
         type: int
         default: 15
         description: >-
-          Seconds for which running sessions may end by themselves. IMAP sessions last for hours; those that are left are ended, and the clients connect anew,
-          to another node.
+          Grace period in seconds for running sessions. IMAP sessions last for hours, so the remaining ones are closed
+          and their clients reconnect to another node.
       maintenance_enter_patience:
         type: int
         default: 90
-        description: Seconds in which the node has to be free of all work. A database that hands over its lead needs most of it.
+        description: Timeout in seconds for draining the node. A database switchover needs most of it.
       maintenance_enter_switched:
         type: list
         elements: str
@@ -29,7 +30,7 @@ argument_specs:
         type: list
         elements: str
         required: true
-        description: Names of the loadbalancers.
+        description: Names of the load balancers.
       maintenance_enter_floating:
         type: bool
         default: false
@@ -38,4 +39,4 @@ argument_specs:
         type: list
         elements: str
         required: true
-        description: Names of the mailservers.
+        description: Names of the mail servers.

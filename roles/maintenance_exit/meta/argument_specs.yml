@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: Put one node back in service when it is well
+    short_description: Put one node back in service when it is healthy
     description:
       - Waits until the node's own checks find nothing wrong, puts it back in service, and waits until it has its share of addresses and sessions again.
     author: [ha-mail]
@@ -12,11 +12,15 @@ argument_specs:
       maintenance_exit_patience:
         type: int
         default: 120
-        description: Seconds in which the node has to be well, and once more in which it has to have its share. After long work its copies need time.
+        description: >-
+          Timeout in seconds for the node to become healthy, and again for it to get its share of the load. After long
+          maintenance its replicas need time to catch up.
       maintenance_exit_full:
         type: bool
         default: false
-        description: Whether to wait until the whole cluster is at full strength again, which also means that all copies are up to date.
+        description: >-
+          Whether to wait until the whole cluster is fully redundant again, which also means that all copies are up to
+          date.
       maintenance_exit_switched:
         type: list
         elements: str

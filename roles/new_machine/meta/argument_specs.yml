@@ -8,11 +8,13 @@ argument_specs:
       new_machine_host_key:
         type: str
         default: ''
-        description: Fingerprint of the machine's ssh host key, as ssh-keygen -l says it. Needed where another one is known for its address.
+        description: >-
+          Fingerprint of the machine's ssh host key, as ssh-keygen -l prints it. Needed where another one is known for
+          its address.
   begin:
-    short_description: Let it begin out of service
+    short_description: Keep the new machine out of service
     description:
-      - Notes that the machine is being set up, and gives it no work before it is put in service (role maintenance_exit).
+      - Marks the machine as being set up, and keeps it out of service until role maintenance_exit runs.
     author: [ha-mail]
     options:
       new_machine_switched:
@@ -20,6 +22,6 @@ argument_specs:
         required: true
         description: Whether this node has a maintenance switch (role node_agent).
   end:
-    short_description: Note that it is a node like the others
+    short_description: Mark the machine as a regular node
     author: [ha-mail]
     options: {}

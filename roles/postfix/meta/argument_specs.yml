@@ -1,9 +1,11 @@
 argument_specs:
   main:
-    short_description: Postfix on a mailserver, behind HAProxy's PROXY v2
+    short_description: Postfix on a mail server, behind HAProxy's PROXY v2
     description:
-      - Takes mail from the Internet and from users through the loadbalancers, delivers it to the node's Dovecot by LMTP and sends
-        outbound mail. All lookups read the directory. If a lookup gets no answer, the client gets a 4xx, never a 5xx.
+      - >-
+        Takes mail from the Internet and from users through the load balancers, delivers it to the node's Dovecot by
+        LMTP and sends outbound mail. All lookups read the directory. If a lookup gets no answer, the client gets a 4xx,
+        never a 5xx.
     options:
       postfix_hostname:
         type: str
@@ -17,28 +19,29 @@ argument_specs:
         type: list
         elements: str
         required: true
-        description: Addresses (IPv4 or IPv6) of the loadbalancers; they may ask the health port.
+        description: Addresses (IPv4 or IPv6) of the load balancers; they may ask the health port.
       postfix_journal:
         type: bool
-        description: Whether nothing is accepted without a copy on another mailserver, which role queue_journal makes.
+        description: Whether nothing is accepted without a copy on another mail server, which role queue_journal makes.
       postfix_seats:
         type: list
         elements: dict
         required: true
-        description: All seats, each with `name` and `address` (further keys are ignored). One restriction class per seat asks the
-          quota service at the seat's own address, IPv4 or IPv6.
+        description: >-
+          All seats, each with `name` and `address` (additional keys are ignored). One restriction class per seat asks
+          the quota service at the seat's own address, IPv4 or IPv6.
       postfix_ports:
         type: dict
         required: true
-        description: Ports of the service catalogue. Further keys are allowed.
+        description: Ports of the service catalogue. Additional keys are allowed.
       postfix_services:
         type: list
         elements: dict
-        description: Services that clients reach on this node through the loadbalancers.
+        description: Services that clients reach on this node through the load balancers.
         options:
           name: {type: str, required: true, description: "The port is proxied_ and this name in postfix_ports; the log has it too."}
           protocol: {type: str, required: true, choices: [smtp, submission], description: "Mail from other servers, or from users who log in."}
-          tls: {type: str, required: true, choices: [implicit, starttls], description: Whether TLS begins with the first byte or is asked for.}
+          tls: {type: str, required: true, choices: [implicit, starttls], description: Implicit TLS or STARTTLS.}
       postfix_packages:
         type: list
         elements: str
@@ -46,7 +49,7 @@ argument_specs:
       postfix_health_clients:
         type: list
         elements: str
-        description: Further addresses (IPv4 or IPv6, no networks) that may ask the health port, such as monitors.
+        description: Additional addresses (IPv4 or IPv6, no networks) that may ask the health port, such as monitors.
       postfix_directory_sockets:
         type: list
         elements: str
@@ -83,8 +86,9 @@ argument_specs:
           recipient is accepted, because the delivery checks the quota again. So a seat that is moving causes a delay, never a refusal.
       postfix_helo_name:
         type: str
-        description: Name that this node gives in EHLO to foreign servers. If the nodes have no public names, set it to a name that resolves to
-          the address from which foreign servers see their mail.
+        description: >-
+          Name that this node gives in EHLO to remote servers. If the nodes have no public names, set it to a name that
+          resolves to the address from which remote servers see their mail.
       postfix_origin:
         type: str
         description: Domain of mail that the node itself creates (cron, bounces). If the node names are not public, use a public domain.
@@ -125,10 +129,12 @@ argument_specs:
       postfix_senders:
         type: list
         elements: dict
-        description: Senders whose mail from outside is refused, or let pass though a shorter entry refuses it. The address of the envelope counts.
+        description: >-
+          Envelope senders whose inbound mail is rejected, or accepted as an exception to a less specific entry.
         options: &senders
           sender: {type: str, required: true, description: "An address, a domain, or .domain for a domain with all below it."}
-          action: {type: str, required: true, choices: [refuse, accept], description: What becomes of its mail.}
+          action: {type: str, required: true, choices: [refuse, accept], description: "Whether its mail is rejected or
+            accepted."}
           reason: {type: str, description: What the sender is told.}
       postfix_domain_senders:
         type: list
@@ -154,7 +160,8 @@ argument_specs:
       postfix_outbound_tls:
         type: str
         choices: [may, dane, encrypt]
-        description: TLS towards foreign servers. `may` is encryption where offered; `dane` needs a validating resolver on the node.
+        description: >-
+          TLS towards remote servers. `may` is encryption where offered; `dane` needs a validating resolver on the node.
       postfix_retry_first:
         type: int
         description: Seconds until the first retry of a deferred message, and between queue scans. A seat moves in under 5 s, so
@@ -171,7 +178,9 @@ argument_specs:
         description: How long to try to deliver a bounce itself (Postfix notation). Short, because most bounces answer mail with a forged sender.
       postfix_delay_warning:
         type: str
-        description: When senders hear that their mail still waits (Postfix notation). 4 hours spare them a short outage of the other side.
+        description: >-
+          Delay until senders are warned that their mail is still queued (Postfix notation). 4 hours avoid warnings for
+          short remote outages.
       postfix_smtpd_processes:
         type: int
         description: Sessions from the Internet that the node serves at the same time, after postscreen. Each needs about 13 MB.
@@ -181,8 +190,9 @@ argument_specs:
       postfix_lmtp_processes:
         type: int
         description:
-          - Deliveries to Dovecot at once; its LMTP service must allow as many clients. In the lab, 6 store as much mail per second as 40. With more
-            of them each takes longer, until deliveries time out and are sent again, and a moving seat interrupts more of them.
+          - >-
+            Deliveries to Dovecot at once; its LMTP service must allow as many clients. More add no throughput: each
+            takes longer, until deliveries time out and are sent again, and a moving seat interrupts more of them.
       postfix_smtp_processes:
         type: int
-        description: Deliveries to foreign servers at once.
+        description: Deliveries to remote servers at once.

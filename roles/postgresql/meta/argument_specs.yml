@@ -32,15 +32,19 @@ argument_specs:
       postgresql_superuser_password:
         type: str
         required: true
-        description: Password of the database user postgres. Set when the cluster is founded; used by Patroni over the local socket only.
+        description: >-
+          Password of the database user postgres. Set when the cluster is bootstrapped; used by Patroni over the local
+          socket only.
       postgresql_replication_password:
         type: str
         required: true
-        description: Password of the database user replicator. Set when the cluster is founded.
+        description: Password of the database user replicator. Set when the cluster is bootstrapped.
       postgresql_rewind_password:
         type: str
         required: true
-        description: Password of the database user rewind, with which a former leader runs pg_rewind. Set when the cluster is founded.
+        description: >-
+          Password of the database user rewind, with which a former leader runs pg_rewind. Set when the cluster is
+          bootstrapped.
       postgresql_patroni_api_password:
         type: str
         required: true
@@ -54,8 +58,8 @@ argument_specs:
         type: int
         default: 5432
         description: >-
-          TCP port of PostgreSQL, by default the registered one. It is a part of the UNIX socket's name too, so whoever connects over the socket has to
-          give it.
+          TCP port of PostgreSQL, by default the registered one. It is a part of the UNIX socket's name too, so socket
+          clients need it.
       postgresql_patroni_port:
         type: int
         default: 8008
@@ -111,8 +115,9 @@ argument_specs:
         type: int
         default: 604800
         description: >-
-          Seconds for which all members keep the log for one that is away, up to C(postgresql_max_slot_wal_keep_size), so that it can catch up. The default is a
-          week, which a long weekend is shorter than. After that it is copied anew, by itself.
+          Seconds for which all members keep the WAL for one that is down, up to C(postgresql_max_slot_wal_keep_size),
+          so that it can catch up. The default is a week, which covers a long weekend. After that it is reinitialized
+          automatically.
       postgresql_patroni_watchdog_mode:
         type: str
         choices: ['off', 'automatic', 'required']
@@ -132,7 +137,7 @@ argument_specs:
       postgresql_socket_role:
         type: str
         default: mail_reader
-        description: The database user that they are mapped to.
+        description: The database user to which socket users are mapped.
       postgresql_client_addresses:
         type: list
         elements: str
@@ -142,7 +147,9 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Hosts that copy the whole database and its log. All members keep the log for one that is away, up to C(postgresql_max_slot_wal_keep_size).
+        description: >-
+          Hosts that copy the whole database and its log. All members keep the log for one that is down, up to
+          C(postgresql_max_slot_wal_keep_size).
         options:
           name:
             type: str
@@ -158,7 +165,9 @@ argument_specs:
       postgresql_max_connections:
         type: int
         default: 200
-        description: Maximum number of connections. Enough for the lookup processes of several mailservers when they have to use this node.
+        description: >-
+          Maximum number of connections. Enough for the lookup processes of several mail servers when they have to use
+          this node.
       postgresql_shared_buffers:
         type: str
         default: 64MB
@@ -187,11 +196,12 @@ argument_specs:
         type: str
         default: 2GB
         description: >-
-          Maximum size of the log that every member keeps for those that are away, so that it cannot fill their disks. A change of an account takes some kB.
+          Maximum size of the log that every member keeps for those that are down, so that it cannot fill their disks. A
+          change of an account takes some kB.
       postgresql_parameters:
         type: dict
         default: {}
-        description: Further parameters of PostgreSQL for the whole cluster. They override those of the role.
+        description: Additional parameters of PostgreSQL for the whole cluster. They override those of the role.
       postgresql_health_timeout:
         type: int
         default: 180

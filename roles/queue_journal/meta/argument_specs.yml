@@ -1,16 +1,16 @@
 argument_specs:
   main:
-    short_description: A copy of all accepted mail on another mailserver, until it is delivered
+    short_description: A copy of all accepted mail on another mail server, until it is delivered
     description:
-      - Postfix tells a sender that his message was accepted when another mailserver has it on its disk.
-      - What a mailserver had in its queue when it was lost is delivered by the others.
+      - Postfix accepts a message only when another mail server has it on disk.
+      - The peers replay the queue of a lost mail server.
     author: [ha-mail]
     options:
       queue_journal_members:
         type: list
         elements: dict
         required: true
-        description: All mailservers.
+        description: All mail servers.
         options:
           name:
             type: str
@@ -31,12 +31,14 @@ argument_specs:
       queue_journal_port:
         type: int
         required: true
-        description: Port where mailservers bring each other copies. Only who has a certificate of a mailserver gets in.
+        description: Port for queue replication. It requires a mail server's certificate.
       queue_journal_witnesses:
         type: list
         elements: str
         required: true
-        description: Addresses of all other nodes that answer at queue_journal_witness_port. A node that reaches none of them is cut off.
+        description: >-
+          Addresses of all other nodes that answer at queue_journal_witness_port. A node that reaches none of them is
+          partitioned.
       queue_journal_witness_port:
         type: int
         required: true
@@ -45,19 +47,23 @@ argument_specs:
         type: float
         default: 0
         description:
-          - Seconds of mail that is accepted without a copy while no other mailserver answers. With 0 nothing is accepted then, and senders try again.
+          - >-
+            Seconds of mail that is accepted without a copy while no other mail server answers. With 0 nothing is
+            accepted then, and senders retry.
       queue_journal_lost_after:
         type: int
         default: 900
         description:
-          - Seconds without a word of a mailserver after which the others deliver what it had in its queue. A machine that is started again sooner
-            does so itself.
+          - >-
+            Seconds of silence after which the peers replay a mail server's queue. A server that returns sooner delivers
+            its queue itself.
       queue_journal_keep:
         type: int
         default: 0
         description:
-          - Seconds for which copies stay after their messages were delivered. Where each mailbox lies on two mailservers, the second one may not have the mail
-            yet when the first one is lost; then it comes from these copies.
+          - >-
+            Seconds for which copies are retained after delivery. They are replayed if a primary is lost before its
+            replica has the mail.
       queue_journal_reserve:
         type: int
         default: 500000000

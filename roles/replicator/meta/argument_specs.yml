@@ -10,7 +10,7 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: All mailservers.
+        description: All mail servers.
         options:
           name:
             type: str
@@ -32,7 +32,7 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: Seats, each with the two mailservers that have its mailboxes.
+        description: Seats, each with the two mail servers that have its mailboxes.
         options:
           name:
             type: str
@@ -49,12 +49,14 @@ argument_specs:
           further_copies:
             type: list
             elements: str
-            description: Inventory names of other mailservers that have a copy too, and never serve it.
+            description: Inventory names of other mail servers that have a copy too, and never serve it.
       replicator_witnesses:
         type: list
         elements: str
         required: true
-        description: Addresses of all other nodes that answer at replicator_witness_port. A node that reaches none of them is cut off.
+        description: >-
+          Addresses of all other nodes that answer at replicator_witness_port. A node that reaches none of them is
+          partitioned.
       replicator_witness_port:
         type: int
         required: true
@@ -65,7 +67,8 @@ argument_specs:
         description: Directory of the mailboxes.
       replicator_shared_path:
         type: str
-        description: Where the mailboxes lie that have not moved to replicator_mail_path yet (playbooks/migrate-store.yml).
+        description: >-
+          Directory of the mailboxes that have not moved to replicator_mail_path yet (mail.ha.migrate_store).
       replicator_port:
         type: int
         required: true
@@ -73,7 +76,7 @@ argument_specs:
       replicator_copies_port:
         type: int
         required: true
-        description: Port where mailservers bring each other changes. Only who has a certificate of a mailserver gets in.
+        description: Port for mailbox replication. It requires a mail server's certificate.
       replicator_backups_port:
         type: int
         default: 24249
@@ -95,7 +98,8 @@ argument_specs:
         description: Syncs to one mail server at a time. Half of them may be comparisons of whole mailboxes.
       replicator_sync_timeout:
         type: float
-        description: Seconds for which a write waits for the replica before the primary goes on alone. With 0 no write waits.
+        description: >-
+          Seconds for which a write waits for the replica before the primary continues alone. With 0 no write waits.
       replicator_boot_wait:
         type: int
         description: Seconds for which a node that has just booted waits for a silent holder, which may have the newer copy.

@@ -1,6 +1,6 @@
 argument_specs:
   main:
-    short_description: A name server on each node, for itself, that asks all of the site's at once
+    short_description: A local caching resolver that queries all of the site's name servers in parallel
     options:
       resolver_servers:
         type: list
@@ -15,4 +15,4 @@ argument_specs:
       resolver_cache_size:
         type: int
         default: 10000
-        description: Answers that are remembered. Each takes some hundred bytes.
+        description: Number of cached answers. Each takes a few hundred bytes.

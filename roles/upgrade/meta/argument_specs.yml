@@ -1,9 +1,11 @@
 argument_specs:
   main:
-    short_description: Upgrade a running cluster, one node after the other
+    short_description: Upgrade a running cluster, one node at a time
     description:
-      - Runs on the control node. For each turn of the plan it takes the node out of service, upgrades it, puts it back, and waits until the cluster is at full
-        strength again. It stops at the first thing that is not well; that node stays out of service.
+      - >-
+        Runs on the control node. For each turn of the plan it takes the node out of service, upgrades it, puts it back,
+        and waits until the cluster is fully redundant again. It stops at the first failure; that node stays out of
+        service.
     author: [ha-mail]
     options:
       upgrade_turns:
@@ -14,7 +16,7 @@ argument_specs:
       upgrade_words:
         type: dict
         required: true
-        description: What this run was asked for, as extra variables by name; the nodes are upgraded by playbooks that take the same.
+        description: Options of this run, passed as extra variables to the playbooks that upgrade each node.
       upgrade_lock:
         type: path
         default: ''
@@ -22,11 +24,13 @@ argument_specs:
       upgrade_window:
         type: str
         default: ''
-        description: Times of the day such as 22:00-05:00, by the control node's clock. No node begins that would not be ready by the end; empty for any time.
+        description: >-
+          Maintenance window such as 22:00-05:00, by the control node's clock. No node is started that would not finish
+          within it; empty for any time.
   node:
     short_description: Upgrade one node that is out of service
     description:
-      - Upgrades its packages, restarts what runs replaced files, and starts the machine anew where that is needed.
+      - Upgrades its packages, restarts outdated services, and reboots if necessary.
     author: [ha-mail]
     options:
       upgrade_security:
@@ -37,7 +41,7 @@ argument_specs:
         type: str
         choices: [auto, always, never]
         required: true
-        description: Whether the machine is started anew; auto does it for a new kernel and where packages ask for it.
+        description: Whether to reboot; auto does so for a new kernel, or if a package requires it.
       upgrade_reboot_timeout:
         type: int
         default: 900

@@ -12,8 +12,8 @@ argument_specs:
         type: int
         default: 14
         description: >-
-          Days before a service certificate expires from which there is a warning. Two weeks are enough for a renewal by hand, even with
-          a weekend and a mistake.
+          Days before a service certificate expires from which there is a warning. Two weeks are enough for a manual
+          renewal, even with a weekend and a mistake.
       validate_inventory_roles_dir:
         type: path
         description: Directory of the roles. Their argument specs list all known variables. The parent of this role by default.
@@ -52,7 +52,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Further names of the service which its certificate has to cover. None by default.
+        description: Additional names of the service which its certificate has to cover. None by default.
       mail_internal_domain:
         type: str
         required: true
@@ -126,7 +126,7 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: Networks of the site. All addresses of nodes, VIPs and seats lie in one of them.
+        description: Networks of the site. All addresses of nodes, VIPs and seats must be in one of them.
         options:
           name:
             type: str
@@ -145,8 +145,8 @@ argument_specs:
         type: dict
         default: {}
         description: >-
-          Zones of the firewall pair, and what it lets pass besides the mail service; playbooks/show-firewall-policy.yml shows the
-          resulting policy. Leave it out if this project does not manage the site's firewall.
+          Zones of the firewall pair, and what it allows besides the mail service; mail.ha.show_firewall_policy shows
+          the resulting policy. Leave it out if this project does not manage the site's firewall.
         options:
           zones:
             type: list
@@ -300,7 +300,7 @@ argument_specs:
               address:
                 type: str
                 description: >-
-                  The new IPv4 source address. If it is a service VIP, mailservers use the name of the service in HELO.
+                  The new IPv4 source address. If it is a service VIP, mail servers use the name of the service in HELO.
               address6:
                 type: str
                 description: The new IPv6 source address.
@@ -349,8 +349,9 @@ argument_specs:
         elements: dict
         default: []
         description: >-
-          Further client services of the site, besides the built-in ones (mail_services). One entry is enough: balancers, mailservers, host firewalls,
-          the firewall pair and the checks are configured from it. Delete the entry to remove the service everywhere.
+          Additional client services of the site, besides the built-in ones (mail_services). One entry is enough: load
+          balancers, mail servers, host firewalls, the firewall pair and the checks are configured from it. Delete the
+          entry to remove the service everywhere.
         options: &client_service
           name:
             type: str
@@ -374,7 +375,8 @@ argument_specs:
             description: Whether TLS starts at once or after the command STARTTLS. Logins without TLS are refused. Other mail servers use starttls only.
           proxied_port:
             type: int
-            description: Port on the mailservers to which the balancers send the connections. By default port plus 10000.
+            description: >-
+              Port on the mail servers to which the load balancers send the connections. By default port plus 10000.
           from:
             type: list
             elements: str
@@ -384,8 +386,9 @@ argument_specs:
             type: dict
             default: {per_minute: 240, burst: 400}
             description: >-
-              New connections of one source address that the firewall pair lets pass. An office of a hundred people behind one address comes back at once
-              after an outage, with four connections each; what one address may keep open is limited by the balancers.
+              New connections of one source address that the firewall pair allows. An office of a hundred people behind
+              one address reconnects at once after an outage, with four connections each; what one address may keep open
+              is limited by the load balancers.
             options:
               per_minute:
                 type: int
@@ -399,19 +402,22 @@ argument_specs:
             type: str
             choices: [postfix, dovecot, submission]
             description: >-
-              The daemon whose health decides whether a mailserver gets connections. By default the one that serves the protocol; for submission both,
-              because Dovecot checks the passwords.
+              The daemon whose health decides whether a mail server gets connections. By default the one that serves the
+              protocol; for submission both, because Dovecot checks the passwords.
           balance:
             type: str
             choices: [roundrobin, leastconn]
-            description: How connections are spread over the mailservers. By default in turn for Postfix, and to the one with the fewest for Dovecot.
+            description: >-
+              How connections are spread over the mail servers. By default in turn for Postfix, and to the one with the
+              fewest for Dovecot.
           idle:
             type: str
             description: Longest time without data in a session, as in 30m. By default haproxy_smtp_timeout or haproxy_imap_timeout.
           check_certificate:
             type: bool
             default: true
-            description: Whether check-certificates.yml and check-drift.yml ask for the certificate that is served there.
+            description: >-
+              Whether mail.ha.check_certificates and mail.ha.check_drift ask for the certificate that is served there.
       mail_services_off:
         type: list
         elements: str
@@ -430,14 +436,16 @@ argument_specs:
       mail_service_catalogue:
         type: list
         elements: dict
-        description: Who may connect to whom, made of the two above. Do not set it; the firewalls of the hosts and of the site follow it.
+        description: >-
+          The allowed connections, derived from the two above. Do not set it; the firewalls of the hosts and of the site
+          follow it.
       mail_seats:
         type: list
         elements: dict
         required: true
         description: >-
-          Internal addresses over which the users are distributed. Each mailserver holds some of them. With four for each mailserver, the load of
-          a dead one is distributed over all others.
+          Shards of the mailboxes, each with an internal VIP. Each mail server holds some of them. With four for each
+          mail server, the load of a dead one is distributed over all others.
         options:
           name:
             type: str
@@ -446,7 +454,7 @@ argument_specs:
           address:
             type: str
             required: true
-            description: IPv4 or IPv6 address without prefix length, in the mailservers' network.
+            description: IPv4 or IPv6 address without prefix length, in the mail servers' network.
           vrid:
             type: int
             required: true
@@ -454,12 +462,15 @@ argument_specs:
           holders:
             type: list
             elements: str
-            description: Mailservers that may hold it, in order of preference. By default calculated once and then stored (docs/operations.md).
+            description: >-
+              Mail servers that may hold it, in order of preference. By default calculated once and then stored
+              (docs/operations.md).
           further_copies:
             type: list
             elements: str
             description: >-
-              Mailservers that have a copy of its mailboxes beside the two holders, with the strategy replicated. One that is a holder anyway is passed over.
+              Mail servers that keep an additional replica of its mailboxes, with the strategy replicated. A holder in
+              this list is ignored.
       mail_nameservers:
         type: list
         elements: str
@@ -495,7 +506,9 @@ argument_specs:
           senders:
             type: list
             elements: dict
-            description: Senders that this domain refuses or lets pass, in the form of mail_senders, whose entries count for all other domains.
+            description: >-
+              Senders that this domain refuses or allows, in the form of mail_senders, whose entries count for all other
+              domains.
             options: &sender
               sender:
                 type: str
@@ -508,7 +521,7 @@ argument_specs:
                 description: Whether its mail is refused, or accepted where another entry would refuse it.
               reason:
                 type: str
-                description: Why, for people; one line.
+                description: The reason, in one line.
       mail_accounts:
         type: list
         elements: dict
@@ -521,13 +534,17 @@ argument_specs:
             description: Address and login name in lower case, as in anna@example.org.
           password:
             type: str
-            description: The password in clear, encrypted with ansible-vault. One is generated in mail_secrets_dir unless it or password_hash is given.
+            description: >-
+              The password in plain text, encrypted with ansible-vault. One is generated in mail_secrets_dir unless it
+              or password_hash is given.
           password_hash:
             type: str
             description: The password as {SCHEME}hash, as doveadm pw prints it.
           quota:
             type: str
-            description: Size limit of the mailbox with KB, MB, GB or TB, as in 1GB; a number without a unit means bytes, and 0 means none.
+            description: >-
+              Size limit of the mailbox with KB, MB, GB or TB, as in 1GB; a number without a unit means bytes, and 0
+              means no limit.
           seat:
             type: str
             description: Name of the seat that serves the account. By default one is chosen when the account is created.
@@ -543,22 +560,26 @@ argument_specs:
           send_as:
             type: list
             elements: str
-            description: Further addresses of the site's own domains that the account may send mail as. Those of its aliases are among them anyway.
+            description: >-
+              Additional addresses of the site's own domains that the account may send mail as. Those of its aliases are
+              among them anyway.
           forward:
             type: list
             elements: str
-            description: Addresses, here or elsewhere, to which its mail is sent on.
+            description: Local or remote addresses to which its mail is forwarded.
           keep:
             type: bool
             default: true
-            description: Whether mail that is sent on stays in the mailbox as well. Only with C(forward) can it be false.
+            description: Whether forwarded mail stays in the mailbox as well. Only with C(forward) can it be false.
           renamed_from:
             type: str
             description: The address that the account had before. Mail, folders, filters and password stay.
           keep_old_address:
             type: bool
             default: true
-            description: Whether the old address becomes an alias, with which its user can also go on logging in. Only with C(renamed_from).
+            description: >-
+              Whether the old address becomes an alias, with which its user can also continue logging in. Only with
+              C(renamed_from).
           mailbox:
             type: str
             description: A removed mailbox that the account gets back; C(previous) is the last one that its address had. Without it a new one is empty.
@@ -590,7 +611,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Senders that the whole site refuses or lets pass.
+        description: Senders that the whole site refuses or allows.
         options: *sender
       mail_postmaster:
         type: str
@@ -600,14 +621,14 @@ argument_specs:
         type: int
         default: 500
         description: >-
-          Number of accounts that the site is to carry. Connection tracking, processes and memory are sized for it, with one mailserver less than there are.
-          500 suits small machines; the limits grow with it.
+          Number of accounts that the site is sized for. Connection tracking, processes and memory are sized for it,
+          assuming that one mail server is down. 500 suits small machines; the limits grow with it.
       mail_objectives:
         type: dict
         default: {}
         description: >-
-          How fast the service must be back, and how much may be lost, when something fails. All timers are derived from this. Omitted values
-          have their defaults. playbooks/show-objectives.yml shows the resulting times.
+          How fast the service must be back, and how much may be lost, when something fails. All timers are derived from
+          this. Omitted values have their defaults. mail.ha.show_objectives shows the resulting times.
         options:
           rto:
             type: dict
@@ -621,13 +642,16 @@ argument_specs:
                 description: Seconds until mail of users is accepted. 3 by default.
               imap:
                 type: float
-                description: Seconds until users reach their mailboxes. 5 by default, because the store stalls for most of that time when a node is lost.
+                description: >-
+                  Seconds until users reach their mailboxes. 5 by default, because a shared store stalls for most of
+                  that time when a node is lost.
               directory_write:
                 type: float
                 description: Seconds until accounts can be changed. 30 by default; Patroni needs 20 of them to be sure that a leader is gone.
               site:
                 type: float
-                description: Seconds until another site has taken over, which people have to decide. 900 by default.
+                description: >-
+                  Seconds until another site has taken over, including the operator's decision. 900 by default.
           rpo:
             type: dict
             description: Acknowledged changes that may be lost when a machine or, for C(site), all of them are lost.
@@ -635,10 +659,10 @@ argument_specs:
               queue:
                 type: str
                 description: >-
-                  Accepted messages that wait for delivery. C(returns_with_machine), the default, means that they are available again only
-                  when their machine is. With a number nothing is accepted that another mailserver has no copy of, and what a lost one had in its queue is
-                  delivered by the others. C(0) refuses mail while no other mailserver answers (senders try again); any other number is how many seconds of
-                  mail may be without a copy then.
+                  Accepted messages that wait for delivery. With C(returns_with_machine), the default, they are
+                  unavailable while their machine is down. A number enables the queue journal, which copies each message
+                  to another mail server. While no other one answers, C(0) defers new mail, and a higher number accepts
+                  that many seconds of mail without a copy.
               mailbox:
                 type: float
                 description: Seconds of changes in mailboxes. 0 by default; every copy has to have a write before it is acknowledged.
@@ -659,19 +683,22 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Names of hosts, racks and sites, and of dns, zone, ntp, firewall, provider, shared_store, control_node and ca_key, whose failure as a
-          single point is accepted. check-redundancy.yml warns of these and fails on all others that end a service. None by default.
+          Names of hosts, racks and sites, and of dns, zone, ntp, firewall, provider, shared_store, control_node and
+          ca_key, whose failure as a single point is accepted. mail.ha.check_redundancy warns of these and fails on all
+          others that end a service. None by default.
       mail_drills_allowed:
         type: bool
         default: false
-        description: Whether playbooks/drill.yml may break this site on purpose. Off, because a drill that nobody prepared is an outage.
+        description: >-
+          Whether C(mail.ha.drill) may inject faults into this site. Off, because an unexpected drill is an outage.
       mail_backups:
         type: dict
         description: >-
-          How backups are made by the hosts of the group C(backups), as docs/backups.md explains. Without it each hour, and kept for seven years.
+          Settings for the hosts of the group C(backups); see docs/backups.md. By default backups are hourly, and kept
+          for seven years.
         options:
           path: {type: path, default: /srv/mail-backup, description: Directory on the backup hosts.}
-          times: {type: str, default: hourly, description: "When backups are made, as systemd.time(7) has it."}
+          times: {type: str, default: hourly, description: "Schedule of the backups, in the format of systemd.time(7)."}
           keep:
             type: dict
             default: {hourly: 48, daily: 30, weekly: 12, monthly: 12, yearly: 7}
@@ -682,23 +709,27 @@ argument_specs:
               weekly: {type: int, default: 0, description: Weeks.}
               monthly: {type: int, default: 0, description: Months.}
               yearly: {type: int, default: 0, description: Years.}
-          directory_days: {type: int, default: 14, description: Days for which accounts can be brought back as they were at any moment.}
-          key_kept: {type: str, default: '', description: 'Checksum of the copy of the key that you keep elsewhere, as show-backups.yml explains.'}
+          directory_days: {type: int, default: 14, description: Days of point-in-time recovery for accounts.}
+          key_kept: {type: str, default: '', description: "Checksum of the copy of the key that you keep elsewhere, as
+            mail.ha.show_backups explains."}
           places:
             type: list
             elements: dict
             default: []
-            description: Further copies of the archive elsewhere.
+            description: Remote repositories.
             options:
               name: {type: str, required: true, description: A name for messages.}
-              repository: {type: str, required: true, description: "As restic takes it, such as sftp:user@host:/path or s3:https://host/bucket"}
+              repository: {type: str, required: true, description: "A restic repository, such as sftp:user@host:/path
+                or s3:https://host/bucket"}
               environment: {type: dict, default: {}, no_log: true, description: "What restic needs to log in there, such as AWS_ACCESS_KEY_ID."}
-          upload_rate: {type: int, default: 0, description: KiB a second to such places; 0 for no limit.}
+          upload_rate: {type: int, default: 0, description: Upload limit for remote repositories in KiB/s; 0 for none.}
           recipients:
             type: list
             elements: str
             default: []
-            description: Public keys (age1..., ssh-ed25519 or ssh-rsa) of those who can open the backup of the control node. Without any it is not backed up.
+            description: >-
+              Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without
+              any it is not backed up.
       mail_power_commands:
         type: dict
         description: Shell commands on the control node that switch the power of a host (C(inventory_hostname)), for drills.
@@ -721,8 +752,8 @@ argument_specs:
       mail_service_certificate_file:
         type: path
         description: >-
-          PEM file on the control node with the public certificate of the service, followed by its intermediates. By default the internal authority
-          issues one.
+          PEM file on the control node with the public certificate of the service, followed by its intermediates. By
+          default the internal CA issues one.
       mail_service_certificate_key_file:
         type: path
         description: PEM file on the control node with the key of that certificate, without passphrase; it may be encrypted with ansible-vault.
@@ -738,7 +769,7 @@ argument_specs:
         description: The node's own address in a service network, IPv4 or IPv6, without prefix length. VRRP, databases and mail use it.
       mail_address6:
         type: str
-        description: A further IPv6 address of the node, where mail_address is an IPv4 address.
+        description: An additional IPv6 address of the node, where mail_address is an IPv4 address.
       mail_public_address:
         type: str
         description: With mail_overlay_network, the address at which the other machines and clients reach this one.
@@ -754,8 +785,8 @@ argument_specs:
       mail_rack:
         type: str
         description: >-
-          Rack of the node. Nodes that share power, a switch or a virtualisation host are in the same rack. check-redundancy.yml checks
-          the loss of each whole rack. Unknown by default.
+          Rack of the node. Nodes that share power, a switch or a virtualisation host are in the same rack.
+          mail.ha.check_redundancy checks the loss of each whole rack. Unknown by default.
 
   lab:
     short_description: Variables of the lab
@@ -776,7 +807,7 @@ argument_specs:
         description: First three octets of the service network.
       lab_wan_prefix:
         type: str
-        description: First three octets of the network that plays the Internet.
+        description: First three octets of the network that simulates the Internet.
       lab_upa_prefix:
         type: str
         description: First three octets of the network between the firewalls and the provider isp-a, where a layout has one.
@@ -803,7 +834,7 @@ argument_specs:
         description: First four groups of the service network's IPv6 addresses.
       lab_wan_prefix6:
         type: str
-        description: First four groups of the IPv6 addresses of the network that plays the Internet.
+        description: First four groups of the IPv6 addresses of the network that simulates the Internet.
       lab_upa_prefix6:
         type: str
         description: First four groups of the IPv6 addresses between the firewalls and isp-a.
@@ -818,7 +849,7 @@ argument_specs:
         description: Where a node mounts lab_store. By default it is not mounted.
       lab_foreign_domain:
         type: str
-        description: Mail domain that plays the rest of the world.
+        description: Mail domain that simulates the rest of the world.
       lab_sync_prefix:
         type: str
         description: First three numbers of the addresses on the link between the lab's firewalls.
@@ -827,17 +858,17 @@ argument_specs:
         description: Address of a host of the lab's infrastructure in the service network.
       lab_wan_address:
         type: str
-        description: Address of a host of the lab's infrastructure in the network that plays the Internet.
+        description: Address of a host of the lab's infrastructure in the network that simulates the Internet.
       lab_dmz_address6:
         type: str
         description: IPv6 address of a host of the lab's infrastructure in the service network.
       lab_wan_address6:
         type: str
-        description: IPv6 address of a host of the lab's infrastructure in the network that plays the Internet.
+        description: IPv6 address of a host of the lab's infrastructure in the network that simulates the Internet.
       lab_addresses:
         type: list
         elements: str
-        description: Further addresses of a node of the lab. Each is on the network whose prefix it begins with.
+        description: Additional addresses of a node of the lab. Each is on the network whose prefix it begins with.
       lab_routes:
         type: list
         elements: str
