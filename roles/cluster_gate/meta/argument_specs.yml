@@ -168,5 +168,5 @@ argument_specs:
         description: The host that is to be taken out of service. Without it, the cluster must be fully redundant.
       cluster_gate_playbook:
         type: path
-        default: "{{ playbook_dir }}/check-health.yml"
+        default: "{{ role_path | dirname | dirname }}/playbooks/check-health.yml"
         description: The playbook that checks the cluster.
