@@ -23,7 +23,7 @@
     that: __awx_secrets.stdout | length > 0
     fail_msg: >-
       {{ __awx_secrets_dir }}: found nothing of it in git, expected the site's secrets, for jobs have only what is in git, and would make new ones; encrypt
-      them with ansible-vault (README.md), then git add --force, commit and push.
+      them with ansible-vault (docs/first-site.md), then git add --force, commit and push.
     quiet: true
 
 - name: Check that AWX will take the hosts in the same order

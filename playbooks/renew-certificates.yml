@@ -1,5 +1,6 @@
 # Renews the internal certificates that are due, one node at a time. Meant for a daily schedule: nodes stay in service,
 # keys and configuration stay as they are, and no CA is created. --check lists what is due.
+# Dovecot closes open sessions when it reloads; clients reconnect.
 # The cluster has to be healthy before each node, unless a certificate expires within 14 days.
 #   -e accept_degraded=true     renew although the cluster is degraded
 - name: Refuse to run over a newer format
@@ -49,6 +50,22 @@
   gather_facts: false
   serial: 1
   tasks:
+    # The inventory may hold a change that was not applied yet. IPv6 addresses are left out: their spelling varies.
+    - name: Check that the renewal removes no name
+      ansible.builtin.assert:
+        that: __renew_lost | length == 0
+        fail_msg: >-
+          {{ inventory_hostname }}: {{ item }} is valid for {{ __renew_lost | join(', ') }}, expected only names that
+          are in the inventory; apply the changed inventory with site.yml first.
+        quiet: true
+      loop: "{{ __certificates_due | list }}"
+      vars:
+        __renew_lost: >-
+          {{ (__certificates_files[item] | community.crypto.x509_certificate_info).subject_alt_name | default([], true)
+             | map('regex_replace', '^(DNS|IP):', '') | reject('search', ':')
+             | difference(certificates_service_names if item == 'service.crt'
+                          else certificates_node_names + certificates_node_addresses) }}
+
     # An interrupted renewal is finished in any case: until the reload, daemons serve the old certificate.
     - name: Wait until the cluster is healthy, or stop (accept_degraded=true overrides this)
       mail.ha.run_playbook: &gate
@@ -92,4 +109,4 @@
       run_once: true
       timeout: 0
       changed_when: false
-      when: __renew_nodes | length > 0 and __renew_gated
+      when: __renew_nodes | length > 0 and not (ansible_check_mode or accept_degraded | default(false) | bool)

@@ -26,6 +26,8 @@ def create(path, name, days_left, ca_key=None):
     end = NOW + datetime.timedelta(days=days_left, hours=6)
     certificate = x509.CertificateBuilder(issuer, subject, key.public_key(), 1, end - datetime.timedelta(days=397), end)
     certificate = certificate.add_extension(x509.BasicConstraints(ca_key is None, None), critical=True)
+    if ca_key:
+        certificate = certificate.add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
     path.parent.mkdir(parents=True, exist_ok=True)
     path.with_suffix(".crt").write_bytes(certificate.sign(ca_key or key, hashes.SHA256()).public_bytes(PEM))
     path.with_suffix(".key").write_bytes(
@@ -116,6 +118,8 @@ def test_what_is_due_or_expired_is_announced_and_renewed_once(site):
     for name in site.changed_since(before):
         assert site.verifies(name, "one/ca.crt")
         assert (x509.load_pem_x509_certificate(site.files()[name]).not_valid_after_utc - NOW).days in (396, 397)
+        start = x509.load_pem_x509_certificate(site.files()[name]).not_valid_before_utc
+        assert datetime.datetime.now(datetime.UTC) - start > datetime.timedelta(minutes=59)
 
     code, output = site.play()
     assert code == 0 and output.count("changed=0") == 2, output
@@ -161,10 +165,16 @@ def test_the_job_stops_when_the_first_node_degrades_the_cluster(tmp_path):
 
 def test_the_job_renews_an_expired_certificate_of_a_degraded_cluster_once(site):
     before = site.files()
-    for _run in range(2):
+    for expected in (2, 0):  # the first run reports that the cluster is still degraded
         code, output = site.job(healthy="false")
-        assert code == 0 and site.changed_since(before) == ["two/node.crt", "two/service.crt"], output
+        assert code == expected and site.changed_since(before) == ["two/node.crt", "two/service.crt"], output
     assert "changed:" not in output and (site.root / "reloaded").read_text() == "two\n"
+
+
+def test_the_job_does_not_apply_a_changed_name(site):
+    before = site.files()
+    code, output = site.job("-e", '{"certificates_service_names": ["new.test"]}', healthy="true")
+    assert code == 2 and "service.crt is valid for mail.test" in output and site.changed_since(before) == [], output
 
 
 def test_the_job_creates_no_ca(site):

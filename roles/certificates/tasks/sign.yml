@@ -44,6 +44,8 @@
         csr_content: "{{ __certificates_request.csr }}"
         ownca_content: "{{ lookup('mail.ha.secret', __certificates_ca_crt, make=false) }}"
         ownca_privatekey_content: "{{ lookup('mail.ha.secret', __certificates_ca_key, make=false) }}"
+        # The control node's clock may be ahead of the nodes' clocks.
+        ownca_not_before: -1h
         ownca_not_after: "+{{ certificates_days }}d"
         force: "{{ not __certificates_life.valid_at.renewal | default(true) }}"
       register: __certificates_signed

@@ -24,12 +24,12 @@ cluster_gate_ca_file: "{{ '' if __is_loadbalancer and certificates_service_file 
 __certificates_warn_days: "{{ [42, certificates_renew_days | default(42) | int] | min }}"
 __certificates_watched:
   - {path: /etc/ha-mail/tls/ca.crt, warn_days: 365, remedy: roles/certificates/README.md says how to renew the CA.}
-  - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run upgrade.yml to renew it.}
+  - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run renew-certificates.yml.}
   - path: /etc/ha-mail/tls/service.crt
     warn_days: "{{ 21 if certificates_service_file else __certificates_warn_days }}"
     remedy: >-
       {{ 'Replace mail_service_certificate_file, and run site.yml with --tags certificates.' if certificates_service_file
-         else 'Run upgrade.yml to renew it.' }}
+         else 'Run renew-certificates.yml.' }}
 __certificates_registers:
   - groups: [nodes]
     commands:
