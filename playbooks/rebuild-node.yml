@@ -22,8 +22,23 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+# Before the lock: the first attempt usually stops here, and its lease would block the next AWX job.
+- name: Check the host key of the new machine
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Connect to the new machine
+      ansible.builtin.include_role:
+        name: new_machine
+        tasks_from: connect
+      vars:
+        new_machine_host_key: "{{ host_key | default('') }}"
+      when: inventory_hostname == node
+
 - name: Lock the cluster
-  hosts: localhost
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
@@ -31,7 +46,7 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       vars:
         lock_operation: rebuild-node.yml of {{ node }}
-        lock_skip_node: "{{ node }}" # its host key is not checked yet
+        lock_skip_node: "{{ node }}" # it has lost the leases that it granted
         lock_needs_majority: "{{ not accept_degraded | default(false) | bool }}"
 
     - name: Save the time of the start

@@ -66,7 +66,7 @@
   ansible.builtin.import_playbook: check-release.yml
 
 - name: Lock the cluster
-  hosts: localhost
+  hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:

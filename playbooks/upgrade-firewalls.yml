@@ -46,7 +46,7 @@
       when: __firewalls_found.refresh_errors | length > 0
 
 - name: 2. Let no other run take a node out of service
-  hosts: localhost
+  hosts: localhost:firewalls
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
@@ -111,7 +111,7 @@
       when: not ansible_check_mode
 
 - name: Unlock the cluster
-  hosts: localhost
+  hosts: localhost:firewalls
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:

@@ -2,7 +2,7 @@
 # The lock is a lease file on the database nodes and not a key in etcd, which may be broken or not yet installed.
 #   lock_operation         what other runs are told
 #   lock_needs_majority    false to continue with a warning when too few nodes answer and none names another holder
-#   lock_skip_node         a node that must not be contacted yet
+#   lock_skip_node         a node that is not asked
 # The play must not have `connection: local`, which would apply to the database nodes too.
 - name: Hold the cluster lock
   run_once: true

@@ -6,14 +6,16 @@
 #   run_playbook_nice                         its niceness
 - name: Run playbooks/{{ run_playbook }}
   mail.ha.run_playbook:
-    playbooks: ["{{ playbook_dir }}/{{ run_playbook }}"]
+    playbooks: ["{{ __run_playbook_dir }}/{{ run_playbook }}"]
     options: "{{ run_playbook_limit | default([]) }}"
     variables: >-
       {{ run_playbook_vars | default({})
          | combine({'__lock_inherited': __run_playbook_lock} if __run_playbook_lock else {}) }}
-    log: "{{ [mail_state_dir, __run_playbook_log] | path_join }}"
+    log: "{{ [mail_state_dir | default(playbook_dir ~ '/state'), __run_playbook_log] | path_join }}"
     nice: "{{ run_playbook_nice | default(0) }}"
   vars:
+    # A role may be called from a site's own playbook, which has neither our playbooks nor our group_vars beside it.
+    __run_playbook_dir: "{{ (role_path ~ '/../../playbooks') | realpath if role_path is defined else playbook_dir }}"
     __run_playbook_lock: "{{ hostvars['localhost'].__lock | default({}) }}"
     __run_playbook_log: >-
       {{ run_playbook_log | default('upgrade/' ~ run_playbook | splitext | first ~ '.log') }}

@@ -12,7 +12,7 @@ import socket
 import time
 import typing as t
 
-from ansible.errors import AnsibleActionFail, AnsibleError
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import process
@@ -48,7 +48,7 @@ class ActionModule(ActionBase):
             if answer['status'] == 'refused' and process.has_ended(answer['holder']['process']):
                 answer = self._ask({**request, 'replaces': answer['holder']['id']}, variables)
             # Mitogen's connections do not survive a fork. With them, only tasks renew the lease.
-            forkable = not type(self._connection).__module__.startswith('ansible_mitogen')
+            forkable = 'mitogen' not in type(self._connection).__module__
             if answer['status'] == 'held' and not self._task.check_mode and forkable and os.fork() == 0:
                 try:
                     self._detach()
@@ -64,7 +64,7 @@ class ActionModule(ActionBase):
         try:
             answer = self._execute_module('mail.ha.cluster_lock', module_args=dict(request), task_vars=variables)
             self.cleanup(force=True)  # without pipelining, each call needs a temporary directory of its own
-        except (AnsibleError, OSError, _NoAnswer) as error:
+        except (Exception, _NoAnswer) as error:  # Mitogen has its own errors for a node that has died
             answer = {'msg': str(error)}
         finally:
             signal.alarm(0)

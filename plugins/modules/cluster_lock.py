@@ -133,7 +133,7 @@ def store(path: pathlib.Path, record: lease.Record | None) -> None:
 def clock() -> lease.Clock:
     """This moment."""
     boot_id = pathlib.Path('/proc/sys/kernel/random/boot_id').read_text(encoding='ascii').strip()
-    return lease.Clock(boot_id, time.clock_gettime(time.CLOCK_BOOTTIME))
+    return lease.Clock(boot_id, time.clock_gettime(time.CLOCK_BOOTTIME), time.time())
 
 
 def main() -> None:

@@ -7,7 +7,7 @@ import time
 
 import pytest
 import yaml
-from test_run_playbook import ROOT, Project
+from test_run_playbook import MITOGEN, ROOT, Project
 
 NODES = ["db1", "db2", "db3"]
 LOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/lock.yml"), "vars": {"lock_operation": "a test"}}
@@ -109,3 +109,47 @@ def test_check_mode_and_a_bad_duration_write_nothing(cluster, argument, code):
     cluster.tasks(LOCK, LOCK, UNLOCK)
     assert ("mail_lock_seconds: found '0', expected 10 or more" in cluster.run(argument, code=code)) == bool(code)
     assert not list(cluster.directory.glob("db*"))
+
+
+def test_mitogen_is_not_forked(cluster):
+    record_fork = f"open('{cluster.directory}/forked', 'w').close()"
+    cluster.write("site/sitecustomize.py", "import os, sys\nos.register_at_fork(before=lambda: "
+                  f"sys._getframe(1).f_code.co_filename.endswith('action/cluster_lock.py') and {record_fork})\n")
+    cluster.tasks(LOCK, LOCK, UNLOCK)
+    cluster.run(PYTHONPATH=str(cluster.directory / "site"), **MITOGEN)
+    assert not (cluster.directory / "forked").exists() and not cluster.leases()
+
+
+@pytest.mark.parametrize("name, limit", [("upgrade-firewalls", "fw1"), ("remove-node", "db2")])
+def test_a_limit_does_not_skip_the_lock(cluster, name, limit):
+    plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text(encoding="utf-8"))
+    hosts = next(play["hosts"] for play in plays if "tasks/lock.yml" in str(play))
+    cluster.write("firewalls.yml", "firewalls: {hosts: {fw1: {ansible_connection: local}}}")
+    cluster.playbook("outer", LOCK, hosts=hosts)
+    cluster.run("-i", "firewalls.yml", "--limit", limit)
+    assert list(cluster.leases()) == NODES
+
+
+def test_the_upgrade_role_runs_from_a_playbook_of_the_site(cluster):
+    """The child fails, so that the role stops before it changes a node."""
+    cluster.write("hosts.yml", cluster.read("hosts.yml").replace("mail_state_dir", "unused"))
+    cluster.write("programs/ansible-playbook", '#!/bin/sh\necho "$@"\nexit 2\n').chmod(0o755)
+    turns = [{"node": "no-such-node", "configure": True}]
+    role = {"ansible.builtin.include_role": {"name": "mail.ha.upgrade"}}
+    cluster.playbook("outer", role | {"vars": {"upgrade_turns": turns, "upgrade_words": {}}}, hosts="localhost")
+    output = cluster.run(code=2)
+    log = cluster.read("playbooks/state/upgrade/site.log")
+    assert f" {ROOT}/playbooks/site.yml " in log and "__lock_inherited" in log, output
+    cluster.playbook("outer", role | {"vars": {"upgrade_turns": [], "upgrade_words": {}}}, hosts="localhost")
+    cluster.run()
+    assert not cluster.leases()
+
+
+def test_a_rebuild_that_stops_at_the_host_key_leaves_no_lease(tmp_path):
+    cluster = Cluster(tmp_path, down=["db3"])
+    cluster.write("programs/ssh", "#!/bin/sh\necho HOST IDENTIFICATION HAS CHANGED SHA256:new >&2\nexit 255\n")
+    plays = yaml.safe_load((ROOT / "playbooks/rebuild-node.yml").read_text(encoding="utf-8"))
+    cluster.write("playbooks/outer.yml", yaml.safe_dump(plays[2:5]))  # after the checks of arguments and release
+    (tmp_path / "playbooks/tasks").symlink_to(ROOT / "playbooks/tasks")
+    assert "db3 shows the ssh host key SHA256:new" in cluster.run("-e", "node=db3", code=2)
+    assert not cluster.leases()

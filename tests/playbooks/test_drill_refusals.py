@@ -27,10 +27,10 @@ def passwords(site, *accounts):
         (place / account).write_text("x" * 24, encoding="utf-8")
 
 
-def drill(site, *arguments, fault="haproxy-frozen"):
+def drill(site, *arguments, fault="haproxy-frozen", playbook=ROOT / "playbooks/drill.yml"):
     """Run a drill with its evidence and its lock inside the test's own directory."""
     arguments += ("-e", json.dumps({"__lock_nodes": ["localhost"], "__lock_dir": f"{site.directory}/lock"}))
-    return site.play(ROOT / "playbooks/drill.yml", "-e", f"drill_fault={fault}", "-e", f"drill_evidence_dir={site.directory}/drills", *arguments)
+    return site.play(playbook, "-e", f"drill_fault={fault}", "-e", f"drill_evidence_dir={site.directory}/drills", *arguments)
 
 
 def refused(run, site, sentence):
@@ -176,3 +176,16 @@ def test_a_cluster_that_cannot_be_asked_is_not_broken_further(site):
 ])
 def test_faults_that_cannot_share_a_ledger(site, more, sentence):
     refused(drill(site, "-e", f"drill_more_faults={more}"), site, sentence)
+
+
+def test_the_role_runs_from_a_playbook_of_the_site(site):
+    own = site.directory / "own"
+    own.mkdir()
+    (own / "group_vars").symlink_to(ROOT / "playbooks/group_vars")  # the role's inputs
+    (own / "play.yml").write_text("- {hosts: localhost, gather_facts: false, roles: [mail.ha.drill]}")
+    (own / "ansible-playbook").write_text('#!/bin/sh\necho "$@"\nexit 2\n')
+    (own / "ansible-playbook").chmod(0o755)
+    site.environment["PATH"] = f"{own}:{site.environment['PATH']}"
+    run = drill(site, playbook=own / "play.yml")
+    assert run.returncode == 2 and f" {ROOT}/playbooks/check-release.yml " in run.stdout, run.stdout
+    assert not list((site.directory / "lock").iterdir())

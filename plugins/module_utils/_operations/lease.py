@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """The cluster lock: a run holds it while it has the lease on a majority of the lock nodes. Pure functions.
 
-Each node measures the age of its lease with its own uptime, so no two clocks are ever compared.
+Each node measures the age of its lease with its own clocks, so those of two machines are never compared.
 """
 
 from __future__ import annotations
@@ -20,18 +20,23 @@ class Clock(t.NamedTuple):
 
     boot_id: str
     uptime: float
+    wall_time: float
 
 
 def seconds_left(lease: Record, now: Clock) -> int:
-    """0 once it has expired. After a reboot the lease counts from the boot, because its age is unknown."""
-    same_boot = lease['boot_id'] == now.boot_id and lease['renewed'] <= now.uptime
-    return max(0, math.ceil((lease['renewed'] if same_boot else 0) + lease['seconds'] - now.uptime))
+    """0 once it has expired. The wall clock, which can jump, counts only across a reboot."""
+    if lease['boot_id'] == now.boot_id and lease['renewed'] <= now.uptime:
+        age = now.uptime - lease['renewed']
+    else:
+        # By uptime alone, a crash would revive the lease of a run that failed weeks ago, and block the repair.
+        age = max(now.uptime, now.wall_time - lease.get('wall_time', now.wall_time))
+    return max(0, math.ceil(lease['seconds'] - age))
 
 
 def apply(lease: Record | None, request: Record, now: Clock) -> tuple[Record | None, Record]:
     """One node's lease after a request (the options of the module cluster_lock), and the node's answer."""
     own = lease is not None and lease['id'] == request['id']
-    stamp = {'boot_id': now.boot_id, 'renewed': now.uptime}
+    stamp = {'boot_id': now.boot_id, 'renewed': now.uptime, 'wall_time': now.wall_time}
     if lease and own:
         if request['state'] == 'released':
             return None, {'status': 'free'}
@@ -61,7 +66,7 @@ def verdict(answers: list[Record], nodes: list[str], held: Record, needs_majorit
     if by_status['refused']:
         error = lost + _refusal(by_status['refused'][0]['holder'])
     elif held and (len(granted) < lock['needed'] or (not lock['needed'] and by_status['free'])):
-        error = f'{lost}It was confirmed by {count} Run check-health.yml, then the same command again.'
+        error = f'{lost}It was confirmed by {count} Run mail.ha.check_health, then the same command again.'
     elif len(granted) < lock['needed']:
         error = (f'The cluster lock was granted by {count} Nothing was changed. Repair these nodes, or make sure that '
                  f'no other run is active and add {_FORCE}.')

@@ -28,10 +28,11 @@
       ledger_from: "{{ drill_prober }}"
       ledger_events: "{{ __drill_evidence }}/events.jsonl"
       ledger_judge: false
+      __ledger_results: "{{ __drill_ledger_results }}"
 
 - name: Copy the report to the evidence
   ansible.builtin.copy:
-    src: "{{ mail_state_dir }}/ledger/{{ __drill_name }}/"
+    src: "{{ __drill_ledger_results }}"
     dest: "{{ __drill_evidence }}/"
     mode: '0644'
 

@@ -5,7 +5,7 @@
     __drill_verdicts: []
 
 - name: Take the cluster lock
-  ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/lock.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/lock.yml"
   vars:
     lock_operation: drill {{ __drill_name }}
 

@@ -55,4 +55,4 @@
         msg: "{{ __drill_failure }}"
   always:
     - name: Release the cluster lock
-      ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/unlock.yml"
+      ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/unlock.yml"

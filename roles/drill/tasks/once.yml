@@ -13,7 +13,7 @@
   when: __drill_run_number > 1
 
 - name: Confirm the cluster lock
-  ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/lock.yml"
+  ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/lock.yml"
 
 - name: Read the fault of this run
   ansible.builtin.import_tasks: read.yml

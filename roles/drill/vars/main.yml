@@ -1,5 +1,5 @@
 # Runs a playbook as a process of its own.
-__drill_run_playbook: "{{ playbook_dir }}/tasks/run-playbook.yml"
+__drill_run_playbook: "{{ role_path }}/../../playbooks/tasks/run-playbook.yml"
 __drill_faults: "{{ query('ansible.builtin.fileglob', role_path ~ '/vars/faults/*.yml') | map('basename') | map('splitext') | map('first') | sort }}"
 __drill_sequence: "{{ [drill_fault] + (drill_more_faults | regex_findall('[^, ]+') if drill_more_faults is string else drill_more_faults) }}"
 __drill_own_runs: "{{ __drill_done | default([]) | selectattr('fault', 'equalto', __drill_fault) }}"
@@ -23,6 +23,7 @@ __drill_longest: >-
 __drill_writer: "{{ (__drill_database_names | reject('in', __drill_targets | map(attribute='name')) | list + __drill_database_names) | first }}"
 __drill_database_names: "{{ drill_databases | map(attribute='name') | list }}"
 __drill_evidence: "{{ drill_evidence_dir }}/{{ __drill_name }}"
+__drill_ledger_results: "{{ mail_state_dir | default(drill_evidence_dir) }}/ledger/{{ __drill_name }}/"
 __drill_ledger_words:
   ledger_name: "{{ __drill_name }}"
   ledger_from: "{{ drill_prober }}"

@@ -2,6 +2,10 @@
   ansible.builtin.set_fact:
     __upgrade_done: []
     __upgrade_waits: []
+    __upgrade_caller_has_lock: "{{ hostvars['localhost'].__lock | default({}) | length > 0 }}"
+
+- name: Take or confirm the cluster lock
+  ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/lock.yml"
 
 # All databases at once, for the leader changes it. Else the first replica would wait for a leader whose turn is last. What nodes have asked until now is
 # still answered.
@@ -23,3 +27,7 @@
   mail.ha.show:
     text: "The window {{ upgrade_window }} ends before they would be ready, so they wait for the next run: {{ __upgrade_waits | join(', ') }}."
   when: __upgrade_waits | length > 0
+
+- name: Release the cluster lock
+  ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/unlock.yml"
+  when: not __upgrade_caller_has_lock

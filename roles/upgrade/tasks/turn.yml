@@ -12,7 +12,7 @@
     __upgrade_node: "{{ __upgrade_turn.node }}"
   block:
     - name: Confirm the cluster lock
-      ansible.builtin.include_tasks: "{{ playbook_dir }}/tasks/lock.yml"
+      ansible.builtin.include_tasks: "{{ role_path }}/../../playbooks/tasks/lock.yml"
 
     # By this the next run sees who took the node out of service, if this one does not get to its end.
     - name: Create the directory for the mark

@@ -1,2 +1,2 @@
 # Runs a playbook as a process of its own.
-__upgrade_run_playbook: "{{ playbook_dir }}/tasks/run-playbook.yml"
+__upgrade_run_playbook: "{{ role_path }}/../../playbooks/tasks/run-playbook.yml"

@@ -36,7 +36,7 @@ class Simulation:
             yield
             answer = {"status": "unavailable", "msg": "down"}
             if self.random.random() > 0.2:
-                clock = lease.Clock(str(self.booted[node]), self.now - self.booted[node])
+                clock = lease.Clock(str(self.booted[node]), self.now - self.booted[node], self.now)
                 self.leases[node], answer = lease.apply(self.leases[node], request(state, run), clock)
             answers.append({**answer, "node": node, "id": run})
         return answers
@@ -74,13 +74,14 @@ def test_two_runs_never_hold_the_lock_together():
 
 
 @pytest.mark.parametrize("now, options, status", [
-    (("boot", 1599), {}, "refused"), (("boot", 1600), {}, "held"),
-    (("next boot", 599), {}, "refused"), (("next boot", 600), {}, "held"),
-    (("boot", 1001), {"force": True}, "held"),
-    (("boot", 1001), {"replaces": "first"}, "held"), (("boot", 1001), {"replaces": "third"}, "refused"),
+    (("boot", 1599, 10**6), {}, "refused"), (("boot", 1600, 0), {}, "held"),
+    (("next boot", 599, 0), {}, "refused"), (("next boot", 600, 0), {}, "held"),
+    (("next boot", 5, 5599), {}, "refused"), (("next boot", 5, 5600), {}, "held"),
+    (("boot", 1001, 0), {"force": True}, "held"),
+    (("boot", 1001, 0), {"replaces": "first"}, "held"), (("boot", 1001, 0), {"replaces": "third"}, "refused"),
 ])
 def test_when_a_lease_is_replaced(now, options, status):
-    first = lease.apply(None, request("acquired", "first"), lease.Clock("boot", 1000))[0]
+    first = lease.apply(None, request("acquired", "first"), lease.Clock("boot", 1000, 5000))[0]
     assert lease.apply(first, request("acquired", "second", **options), lease.Clock(*now))[1]["status"] == status
     for state in ("renewed", "released"):
         assert lease.apply(first, request(state, "second", **options), lease.Clock(*now))[0] == first
