@@ -72,14 +72,14 @@
       ansible.builtin.assert:
         that: __add_silent | length == 0 and cluster_gate_verdict.strength != 'down'
         fail_msg: >-
-          The cluster does not take new nodes before it is well: {{ __add_silent | map('regex_replace', '$', ' gives no answer.') | join(' ') or
+          The cluster does not take new nodes until it is healthy: {{ __add_silent | map('regex_replace', '$', ' gives no answer.') | join(' ') or
           cluster_gate_verdict.problems | join(' ') }}
         quiet: true
       run_once: true
       vars:
         __add_silent: "{{ ansible_play_hosts | difference(__add_nodes) | difference(cluster_gate_verdict.answered) }}"
 
-    - name: Check that the seats can get their new holders
+    - name: Check that the seats can move to their new nodes
       ansible.builtin.include_role:
         name: replicator
         tasks_from: plan

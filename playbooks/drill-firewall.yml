@@ -10,7 +10,7 @@
         that: drill_firewall_member | default('') in groups['firewalls'] | default([]) and drill_firewall_step | default('') in ['break', 'mend']
         fail_msg: >-
           found drill_firewall_member '{{ drill_firewall_member | default('') }}' and drill_firewall_step '{{ drill_firewall_step | default('') }}',
-          expected a host of the group firewalls, and break or mend; drill.yml is what calls this.
+          expected a host of the group firewalls, and break or mend; run mail.ha.drill, which calls this.
         quiet: true
 
 - name: Break or repair a firewall

@@ -30,7 +30,7 @@
     - name: Check that the ledger is on this host
       ansible.builtin.assert:
         that: __ledger_there.stat.exists
-        fail_msg: There is no ledger {{ __ledger_name }} on {{ inventory_hostname }}; playbooks/ledger-start.yml starts one.
+        fail_msg: There is no ledger {{ __ledger_name }} on {{ inventory_hostname }}; mail.ha.ledger_start starts one.
         quiet: true
 
     - name: Copy the events

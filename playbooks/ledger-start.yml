@@ -36,7 +36,7 @@
     - name: Check that no ledger is running
       ansible.builtin.assert:
         that: __ledger_services.ansible_facts.services['ha-mail-ledger.service'].state | default('') != 'running'
-        fail_msg: A ledger is already running on {{ inventory_hostname }}; stop it with playbooks/ledger-stop.yml first.
+        fail_msg: A ledger is already running on {{ inventory_hostname }}; stop it with mail.ha.ledger_stop first.
         quiet: true
 
     - name: Install the libraries of the prober

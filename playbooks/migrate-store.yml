@@ -87,7 +87,7 @@
         quiet: true
       run_once: true
 
-    - name: Ask where each mailbox lies
+    - name: Ask where each mailbox is stored
       ansible.builtin.command: /usr/local/lib/ha-mail/migrate-mailboxes places
       register: __migrate_places
       changed_when: false
@@ -117,7 +117,7 @@
         label: "{{ __migrate_batch | length }} mailboxes from {{ __migrate_batch[0].address }} on"
       when: not ansible_check_mode
 
-    - name: Ask again where each mailbox lies
+    - name: Ask again where each mailbox is stored
       ansible.builtin.command: /usr/local/lib/ha-mail/migrate-mailboxes places
       register: __migrate_places
       changed_when: false
@@ -127,9 +127,9 @@
     - name: Say what comes next
       mail.ha.show:
         text: >-
-          {{ ('All mailboxes are on the shared store. Take mail_store_next_path out of the inventory and run site.yml.' if __migrate_back else
+          {{ ('All mailboxes are on the shared store. Take mail_store_next_path out of the inventory and run mail.ha.site.' if __migrate_back else
               'All mailboxes are on two mailservers each. Put mail_store_strategy: replicated and mail_store_path: ' ~ dovecot_next_mail_path
-              ~ ' into the inventory, take mail_store_next_path out of it, and run site.yml. Until then -e back=true leads back.')
+              ~ ' into the inventory, take mail_store_next_path out of it, and run mail.ha.site. Until then -e back=true rolls back.')
              if __migrate_all | rejectattr('moved', 'equalto', not __migrate_back) | length == 0
              else (__migrate_all | rejectattr('moved', 'equalto', not __migrate_back) | length ~ ' mailboxes are left. Run this again without accounts.') }}
       run_once: true

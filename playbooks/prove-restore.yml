@@ -5,7 +5,7 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
-- name: Prove that backups can be restored
+- name: Verify that backups can be restored
   hosts: backups:!mailservers:!databases
   gather_facts: false
   tasks:
@@ -60,7 +60,7 @@
       delegate_to: localhost
       become: false
       vars: &result
-        __prove_none: {began: '', seconds: 0, mailboxes: [], problems: [No proof was made yet.]}
+        __prove_none: {began: '', seconds: 0, mailboxes: [], problems: [No restore test has run yet.]}
         __prove_result: "{{ (__prove_shown.stdout | from_json).proof | default(__prove_none) }}"
 
     - name: Tell the next job how it went

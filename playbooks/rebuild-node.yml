@@ -118,7 +118,7 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       when: not ansible_check_mode
 
-    - name: Put it in service, and wait until the cluster is at full strength
+    - name: Put it in service, and wait until the cluster is fully redundant
       ansible.builtin.include_role:
         name: maintenance_exit
       vars:
@@ -143,9 +143,9 @@
     - name: Say what was done
       mail.ha.show:
         text: >-
-          {{ node ~ ' is whole and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).' if not ansible_check_mode
+          {{ node ~ ' is in sync and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).' if not ansible_check_mode
              else node ~ ' is new, and the others can do without it: it would be installed, get what they have, and then its share of the work.'
-             if node in cluster_gate_nodes else node ~ ' would be set up by firewalls.yml, which looks at both members first.' }}
+             if node in cluster_gate_nodes else node ~ ' would be set up by mail.ha.firewalls, which looks at both members first.' }}
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

@@ -27,7 +27,8 @@
         that: __mailserver_order[:3] | intersect(__remove_nodes) | length == 0
         fail_msg: >-
           {{ __mailserver_order[:3] | select('in', __remove_nodes) | first | default('') }} has one of the three copies of the mail, which engine
-          glusterfs keeps on the first three mailservers of the inventory. Expected a mailserver after them. To replace the machine, use rebuild-node.yml.
+          glusterfs keeps on the first three mailservers of the inventory. Expected a mailserver after them. To replace the machine, use
+          mail.ha.rebuild_node.
         quiet: true
       when: __remove_engine == 'glusterfs'
 
@@ -82,7 +83,7 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
-    - name: Check that its seats can get other holders
+    - name: Check that its seats can move to other nodes
       ansible.builtin.include_role:
         name: replicator
         tasks_from: plan
@@ -115,14 +116,14 @@
       ansible.builtin.import_tasks: tasks/lock.yml
       when: not ansible_check_mode
 
-    - name: Stop keepalived, for the others will not hear it any more
+    - name: Stop keepalived, because the other nodes will ignore it
       ansible.builtin.systemd_service:
         name: keepalived.service
         state: stopped
         enabled: false
       when: __replicated and inventory_hostname in __remove_nodes
 
-- name: 4. Have others take the second copies
+- name: 4. Move the replicas to other nodes
   hosts: localhost
   gather_facts: false
   vars: {__remove_nodes: *nodes}
@@ -135,7 +136,7 @@
         run_playbook_vars: {remove_node_leaving: "{{ __remove_nodes }}"}
       when: __replicated and groups['mailservers'] | intersect(__remove_nodes) | length > 0 and not ansible_check_mode
 
-- name: 5. Wait for the second copies
+- name: 5. Wait for the replicas
   hosts: mailservers
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -179,7 +180,8 @@
             that: __remove_queue is skipped or __remove_queue.rc == 0 and __remove_queue.stdout == ''
             fail_msg: >-
               {{ __remove_queue.stdout_lines | length if __remove_queue.rc | default(1) == 0 else 'An unknown number of' }} messages wait in the queue of {{
-              inventory_hostname }}, expected none: they would be lost. show-queues.yml says for whom. It is out of service, and goes on trying; run this
+              inventory_hostname }}, expected none: they would be lost. mail.ha.show_queues lists their destinations.
+              It is out of service, and goes on trying; run this
               again when they are gone.
             quiet: true
 
@@ -221,7 +223,7 @@
       mail.ha.show:
         text: >-
           {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off.' }} Then delete it from the
-          inventory, and run site.yml: the others forget it.
+          inventory, and run mail.ha.site to update the other nodes.
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

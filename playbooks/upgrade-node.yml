@@ -2,7 +2,7 @@
 #   ansible-playbook -i inventories/mysite playbooks/upgrade-node.yml -e node=mail2
 #   -e upgrade=security     security updates only; all by default
 #   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
-#   -e configure=true       also apply this checkout's configuration
+#   -e configure=true       also apply this release's configuration
 # If it stops, the node stays out of service; run it again, or put the node back with maintenance.yml.
 - name: 1. Check what is asked for
   hosts: localhost
@@ -62,7 +62,7 @@
         upgrade_security: "{{ upgrade | default('all') == 'security' }}"
         upgrade_reboot: "{{ reboot | default('auto') }}"
 
-- name: 4. Apply this checkout's configuration
+- name: 4. Apply this release's configuration
   hosts: localhost
   connection: local
   gather_facts: false
@@ -88,7 +88,7 @@
         tasks_from: filled
       when: __replicated and inventory_hostname == node and node in groups['mailservers'] and not ansible_check_mode
 
-    - name: Give it its share again, and wait until the cluster is at full strength
+    - name: Give it its share again, and wait until the cluster is fully redundant
       ansible.builtin.include_role:
         name: maintenance_exit
       vars:

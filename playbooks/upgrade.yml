@@ -13,7 +13,7 @@
   connection: local
   gather_facts: false
   tasks:
-    - name: Check the words
+    - name: Check the options
       ansible.builtin.assert:
         that: item.found in item.expected
         fail_msg: "{{ item.name }}: found '{{ item.found }}', expected {{ item.expected | join(', ') }}; give one of them."
@@ -103,7 +103,7 @@
         get_checksum: false
       register: __upgrade_begun
 
-    - name: See whether the mailservers have to be converted, and check that no seat would get other holders
+    - name: See whether the mailservers have to be converted, and check that no seat would move
       ansible.builtin.include_role:
         name: replicator
         tasks_from: plan
@@ -115,7 +115,7 @@
       mail.ha.node_configuration:
       register: __upgrade_configuration
 
-    - name: See how the cluster is, and who carries what
+    - name: Read the cluster's health and the role of each node
       ansible.builtin.include_role:
         name: cluster_gate
       vars:
@@ -143,7 +143,7 @@
       mail.ha.show:
         text: |-
           First, conversion of {{ __upgrade_converting | join(', ') }} to the one-way replicator, together and while they stay in service:
-            Dovecot, the replicator, the queue journal and Postfix get this checkout's configuration, and copies that differ are united.
+            Dovecot, the replicator, the queue journal and Postfix get this release's configuration, and copies that differ are united.
             Mail clients may have to reconnect. Until the copies are in sync, new changes may be on one disk only.
       when: __upgrade_converting | length > 0
 
@@ -200,12 +200,12 @@
   vars: *planned
   tasks:
     # One that an earlier run has left out of service may be missing.
-    - name: Check that the cluster is at full strength
+    - name: Check that the cluster is fully redundant
       ansible.builtin.assert:
         that: __upgrade_verdict.healthy or __upgrade_plan.turns[0].begun and __upgrade_plan.turns[0].node in __upgrade_verdict.can_lose
         fail_msg: >-
           The cluster is not fully redundant, so no node is taken out of service: {{ __upgrade_verdict.problems | join(' ') }}
-          playbooks/check-health.yml shows all of it.
+          mail.ha.check_health shows the details.
         quiet: true
       when: __upgrade_plan.turns | length > 0 and not ansible_check_mode
 

@@ -53,4 +53,4 @@
 
     - name: Show how long it took
       ansible.builtin.debug:
-        msg: "{{ __converge_rebuilt.stdout | regex_search('lb2 is whole and in service again.*') }}"
+        msg: "{{ __converge_rebuilt.stdout | regex_search('lb2 is in sync and in service again.*') }}"

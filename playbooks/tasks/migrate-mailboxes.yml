@@ -33,7 +33,7 @@
         quiet: true
       when: __queue_copied
 
-- name: Move the mailboxes while nobody has them open
+- name: Move the mailboxes while no client has them open
   block:
     - name: Keep everybody out of them
       mail.ha.mail_pause:
@@ -69,7 +69,7 @@
         that: __migrate_missed | length == 0
         fail_msg: >-
           No mailserver has copied {{ __migrate_missed | join(', ') }}, expected one that serves the seat.
-          They stay where they are. Run check-health.yml, and then this again.
+          They stay where they are. Run mail.ha.check_health, and then this again.
         quiet: true
       vars:
         __migrate_missed: >-
@@ -95,7 +95,7 @@
       run_once: true
 
     # The store that all share is closed once, the disks of two mailservers by each of them.
-    - name: Let nobody into the old copies
+    - name: Block access to the old copies
       ansible.builtin.command:
         argv: [/usr/local/lib/ha-mail/migrate-mailboxes, close, "{{ __migrate_left }}"]
         stdin: "{{ __migrate_names }}"

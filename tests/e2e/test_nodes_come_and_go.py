@@ -102,7 +102,7 @@ def test_a_mailserver_that_burnt_is_rebuilt():
         # What it has just accepted is nowhere else but in the copies that others have of its queue.
         run("podman", "kill", "--signal", "KILL", f"{LAB}-mail3")
         empty_machine("mail3")
-        assert "mail3 is whole and in service again" in timed("rebuild-node", "-e", "node=mail3")
+        assert "mail3 is in sync and in service again" in timed("rebuild-node", "-e", "node=mail3")
 
 
 @pytest.fixture(name="fourth")

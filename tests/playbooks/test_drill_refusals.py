@@ -138,14 +138,14 @@ for word; do case $word in */playbooks/*) playbook=${{word##*/}} ;; esac; done
 case "$*" in *'"ledger_rehearse": true'*) playbook="$playbook rehearsed" ;; esac
 echo "$playbook" >>{calls}
 case $playbook in check-release.yml | check-health.yml) exit 0 ;; esac
-echo "[ERROR]: Task failed: Action failed: A ledger is already running on outside; stop it with playbooks/ledger-stop.yml first."
+echo "[ERROR]: Task failed: Action failed: A ledger is already running on outside; stop it with mail.ha.ledger_stop first."
 exit 2
 """, encoding="utf-8")
     (programs / "ansible-playbook").chmod(0o755)
     site.environment["PATH"] = f"{programs}:{site.environment['PATH']}"
     run = drill(site, fault=fault)
     assert run.returncode == 2, run.stdout
-    assert "playbooks/ledger-start.yml failed, A ledger is already running on outside; stop it with playbooks/ledger-stop.yml first." in words(run)
+    assert "playbooks/ledger-start.yml failed, A ledger is already running on outside; stop it with mail.ha.ledger_stop first." in words(run)
     assert not site.touched.exists(), site.touched.read_text(encoding="utf-8")
     called = list(dict.fromkeys(calls.read_text(encoding="utf-8").splitlines()))  # what fails is tried again
     assert called == ["check-release.yml", "check-health.yml",

@@ -1,5 +1,5 @@
 # A cluster is set up again from the inventory and its secrets, so they have to survive the control node.
-- name: Back up the inventory and its secrets, for those who may open them
+- name: Back up the inventory and its secrets, encrypted for the recipients
   # An AWX job has a fresh clone, and would replace the archive with one that lacks the saved firewall configurations.
   when: backup_recipients | length > 0 and awx_job_id is not defined
   vars:

@@ -1,5 +1,5 @@
-# Checks that the cluster is at full strength, with playbooks/check-health.yml.
-- name: Check that the cluster is at full strength
+# Checks that the cluster is fully redundant, with playbooks/check-health.yml.
+- name: Check that the cluster is fully redundant
   ansible.builtin.include_tasks: "{{ __drill_run_playbook }}"
   vars:
     run_playbook: check-health.yml

@@ -11,7 +11,7 @@
     dest: "{{ __drill_evidence }}/events.jsonl"
     mode: '0644'
   vars:
-    __drill_end: [{time: "{{ __drill_whole | float }}", kind: recovery, text: at full strength again}]
+    __drill_end: [{time: "{{ __drill_whole | float }}", kind: recovery, text: fully redundant again}]
     __drill_journals: "{{ query('ansible.builtin.fileglob', __drill_evidence ~ '/journal-*') }}"
     __drill_theirs: "{{ query('ansible.builtin.file', *__drill_journals) | join('\n') | mail.ha.drill_events }}"
     __drill_runner: >-

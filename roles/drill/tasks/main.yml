@@ -29,7 +29,7 @@
         run_playbook: check-release.yml
         run_playbook_log: "{{ __drill_evidence }}/check-release.log"
 
-    - name: Check that the cluster is at full strength
+    - name: Check that the cluster is fully redundant
       ansible.builtin.include_tasks: gate.yml
       vars:
         __drill_gate: before

@@ -1,5 +1,5 @@
 # One run. Each begins at full strength and chooses its node anew, unless the fault was prepared on one.
-- name: Check that the cluster is at full strength before the next run
+- name: Check that the cluster is fully redundant before the next run
   ansible.builtin.include_tasks: gate.yml
   vars:
     __drill_gate: "run-{{ __drill_run_number }}"

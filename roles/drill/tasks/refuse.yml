@@ -73,7 +73,7 @@
 - name: Check that the site's mail store has what this fault breaks
   ansible.builtin.assert:
     that: __drill_fault in drill_failures | map(attribute='fault')
-    fail_msg: "{{ __drill_fault }} breaks a store that all mailservers share, and here each mailbox lies on two of them; name disk-hung or disk-full."
+    fail_msg: "{{ __drill_fault }} breaks a store that all mailservers share, and here each mailbox is on two of them; name disk-hung or disk-full."
     quiet: true
   when: __drill_fault is match('store-')
 

@@ -13,7 +13,7 @@
       ansible.builtin.include_tasks: target.yml
       when: __drill_prepare | length > 0
 
-    - name: Check that the cluster is at full strength after the preparation
+    - name: Check that the cluster is fully redundant after the preparation
       ansible.builtin.include_tasks: gate.yml
       vars:
         __drill_gate: prepared
@@ -65,13 +65,13 @@
           when: __drill_hit | length > 0
 
 # The ledger sends nothing any more, so mail that is still queued was put off. It has to arrive before the mailboxes are counted.
-- name: Check that the cluster is at full strength again with empty queues
+- name: Check that the cluster is fully redundant again with empty queues
   ansible.builtin.include_tasks: gate.yml
   vars:
     __drill_gate: after
     __drill_gate_words: {cluster_gate_max_waiting: 10}
     __drill_gate_tries: "{{ drill_deadline | int // 25 }}"
 
-- name: Save the time of full strength
+- name: Save the time of recovery
   ansible.builtin.set_fact:
     __drill_whole: "{{ now().timestamp() }}"

@@ -1,5 +1,5 @@
 # Chooses the named host, or the one where the fault does most harm now, and puts the fault's script there.
-- name: Find the holder of the first service VIP
+- name: Find the VRRP master of the first service VIP
   ansible.builtin.command: ip -oneline address show to {{ drill_service_vip }}
   delegate_to: "{{ item }}"
   loop: "{{ drill_loadbalancers | map(attribute='name') }}"

@@ -9,7 +9,7 @@
 
 # All databases at once, for the leader changes it. Else the first replica would wait for a leader whose turn is last. What nodes have asked until now is
 # still answered.
-- name: Bring the directory up to date first, for the new configuration of the nodes may need it
+- name: Bring the directory up to date first, because the new configuration of the nodes may need it
   ansible.builtin.include_tasks: "{{ __upgrade_run_playbook }}"
   vars:
     run_playbook: site.yml

@@ -64,10 +64,10 @@
     security: "{{ upgrade_security }}"
   register: __upgrade_found
 
-- name: Start the machine anew
+- name: Reboot the node
   ansible.builtin.reboot:
     reboot_timeout: "{{ upgrade_reboot_timeout }}"
-    msg: ha-mail starts this machine anew after an upgrade
+    msg: ha-mail reboots this machine after an upgrade
     # A container keeps its host's boot id, so the start time of its init counts too.
     boot_time_command: cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 /proc/1/stat
   when: upgrade_reboot == 'always' or upgrade_reboot == 'auto' and __upgrade_found.reboot | length > 0

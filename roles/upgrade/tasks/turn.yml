@@ -57,5 +57,5 @@
         msg: >-
           The upgrade stopped at {{ __upgrade_turn.node }}, and the nodes after it were not touched.
           {{ __upgrade_problem }}
-          Mend that, then go on with the same command as before: what is done is left out, and {{ __upgrade_turn.node }} comes first.
-          `playbooks/maintenance.yml -e node={{ __upgrade_turn.node }} -e state=exit` puts it back in service as it is.
+          Fix that, then go on with the same command as before: what is done is left out, and {{ __upgrade_turn.node }} comes first.
+          `mail.ha.maintenance -e node={{ __upgrade_turn.node }} -e state=exit` puts it back in service as it is.

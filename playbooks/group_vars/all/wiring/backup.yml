@@ -32,4 +32,4 @@ __backup_registers:
       - name: backups
         # Not there: the site was set up by an older checkout, or this host holds what is to be backed up.
         argv: [sh, -c, "[ ! -e /usr/local/lib/ha-mail/backup-health ] || exec /usr/local/lib/ha-mail/backup-health"]
-        remedy: Look at playbooks/show-backups.yml, and start playbooks/backup.yml when the cause is mended.
+        remedy: Run mail.ha.show_backups, fix the cause, then run mail.ha.backup.
