@@ -55,6 +55,12 @@ def install_and_modify(root):
     (root / "ha_mail/__init__.py").write_text("VALUE = 7\n")
 
 
+def install_and_roll_back(root):
+    """The roles of a legacy release write their modules through the links."""
+    install(root, version(1))
+    install_legacy(root)
+
+
 @pytest.fixture(autouse=True)
 def fixture_local_node(monkeypatch):
     monkeypatch.setattr(installation, "LEGACY_START_SECONDS", 0)
@@ -127,9 +133,11 @@ def test_local_changes_are_repaired(tmp_path, command, updated):
     assert not install(tmp_path, version(1))["changed"]
 
 
-def test_a_legacy_program_keeps_its_packages_until_its_role_replaces_it(tmp_path):
-    install_legacy(tmp_path)
-    install(tmp_path, version(1), ["check"])
+@pytest.mark.parametrize("prepare", [install_legacy, install_and_roll_back])
+def test_a_legacy_program_keeps_its_packages_until_its_role_replaces_it(tmp_path, prepare):
+    prepare(tmp_path)
+    for number in (2, 1):
+        install(tmp_path, version(number), ["check"])
     assert run(tmp_path / "daemon") == ["0", "0"]
     assert (tmp_path / "ha_mail_replicator/waiting.py").exists()
     install(tmp_path, version(1), ["daemon"])
@@ -138,7 +146,8 @@ def test_a_legacy_program_keeps_its_packages_until_its_role_replaces_it(tmp_path
     assert (tmp_path / "ha_mail/only_in_1.py").exists()
 
 
-@pytest.mark.parametrize("prepare", [install_legacy, install_and_modify, lambda root: install(root, version(0))])
+@pytest.mark.parametrize("prepare", [
+    install_legacy, install_and_modify, install_and_roll_back, lambda root: install(root, version(0))])
 def test_every_interruption_leaves_a_working_program_and_loses_no_restart(tmp_path, monkeypatch, prepare):
     replace = pathlib.Path.replace
     for step in range(10):
@@ -159,6 +168,7 @@ def test_every_interruption_leaves_a_working_program_and_loses_no_restart(tmp_pa
         assert run(root / "daemon") in (old, ["1", "1"])
         install(root, version(1))
         assert run(root / "daemon") == ["1", "1"]
+        assert (root / "ha_mail").samefile(root / "current/ha_mail")
         assert (root / "daemon").stat().st_mtime_ns >= (root / "current").lstat().st_mtime_ns
     assert 3 <= step < 9
 

@@ -10,7 +10,7 @@ import fcntl
 import os
 import shutil
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from ansible_collections.mail.ha.plugins.module_utils._node_programs import launchers, project, releases
@@ -31,6 +31,8 @@ class Plan:
     invalidate: list[str]
     remove: list[str]
     link: list[str]
+    # Links that must not follow the switch, because programs from before 1.0.0 import through them.
+    pin: list[str]
 
 
 @contextlib.contextmanager
@@ -47,6 +49,11 @@ def read_programs(root: Path) -> project.Files:
     return {path.name: path.read_bytes() for path in root.glob('[!.]*') if path.is_file()}
 
 
+def _imported_packages(programs: Iterable[bytes]) -> set[str]:
+    packages = {package.decode() for content in programs for package in project.IMPORT.findall(content)}
+    return packages | {'ha_mail'} if packages else packages
+
+
 def plan(root: Path, requested: list[str], old: project.Files, new: project.Files, intact: bool) -> Plan:
     """Compare a node with the wanted state; ``old`` and ``intact`` come from :func:`releases.read_current`."""
     available = {name.removeprefix('bin/') for name in new if name.startswith('bin/')}
@@ -61,14 +68,15 @@ def plan(root: Path, requested: list[str], old: project.Files, new: project.File
 
     # An old program keeps its old packages until its own role replaces it. The conversion from the dsync replicator
     # also relies on that: it recognises the replicator by a module.
-    legacy = {package.decode() for name in (present.keys() & available) - code.keys()
-              for package in project.IMPORT.findall(present[name])}
-    if legacy:
-        legacy.add('ha_mail')
+    legacy = (present.keys() & available) - managed
+    kept = _imported_packages(present[name] for name in legacy - code.keys())
+    linked = {name for name in LINKED_PACKAGES
+              if (root / name).is_symlink() and os.readlink(root / name) == f'current/{name}'}
+    # A rollback to such a release has written its modules through the links, into the current version.
+    pin = linked & _imported_packages(present[name] for name in legacy) if old and old != new else set()
     used = {'ha_mail'} | {path.partition('/')[0] for files in code.values() for path in files}
-    link = [name for name in LINKED_PACKAGES if name in used - legacy
-            and not ((root / name).is_symlink() and os.readlink(root / name) == f'current/{name}')]
-    return Plan(old != new or not intact, write, invalidate, sorted(managed - available), link)
+    link = [name for name in LINKED_PACKAGES if name in used - kept - (linked - pin)]
+    return Plan(old != new or not intact, write, invalidate, sorted(managed - available), link, sorted(pin))
 
 
 def apply(root: Path, changes: Plan, files: project.Files) -> None:
@@ -78,6 +86,8 @@ def apply(root: Path, changes: Plan, files: project.Files) -> None:
         # After an interrupted repair the checksums alone would not show that daemons run other code.
         for name in changes.invalidate:
             launchers.write(root / name, launchers.render(root, name, files, pending=True))
+        for name in changes.pin:
+            releases.link(root / name, f'{os.readlink(root / "current")}/{name}')
         releases.switch(root, release)
     for name in changes.write:
         launchers.write(root / name, launchers.render(root, name, files))

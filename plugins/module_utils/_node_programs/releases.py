@@ -99,12 +99,13 @@ def stage(root: Path, files: project.Files) -> Path:
 
 
 def switch(root: Path, release: Path) -> None:
-    """Make a staged version current, and delete old versions that no process uses."""
+    """Make a staged version current, and delete old versions that no process or link uses."""
     # Always kept: a starting program may have read the link and not yet taken its lock.
     previous = (root / 'current').resolve()
     link(root / 'current', f'releases/{release.name}')
+    pinned = {package.resolve().parent.name for package in root.glob('ha_mail*')}
     for old in release.parent.iterdir():
-        if old.name not in (release.name, previous.name) and old.is_dir():
+        if old.name not in (release.name, previous.name, *pinned) and old.is_dir():
             with open(old / SEAL, 'ab') as seal, contextlib.suppress(BlockingIOError):
                 fcntl.lockf(seal, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 shutil.rmtree(old)
