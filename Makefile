@@ -11,9 +11,9 @@ ARGS ?=
 
 .PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint unit health bench drill drills torture docs dist requirements
 
-help:           ## these lines
+help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
-lab:            ## nodes, cluster, accounts, and a mail carried
+lab:            ## build nodes, cluster and accounts, and send a test message
 	@lab/make-lab
 lab-down:       ## remove the lab; a snapshot stays in .cache/snapshots
 	@lab/down
@@ -31,13 +31,13 @@ lint:           ## playbooks, Python, shell
 	@tools/run tests/run-lint
 unit:           ## tests that need no node
 	@tools/run tests/run-unit node/tests tests/unit tests/playbooks
-health:         ## is the cluster at full strength? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
+health:         ## is the cluster fully redundant? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## measure the running lab; results go to docs/measurements.md
 	@lab/bootstrap && tests/bench/run
-drill:          ## break one thing, watch, judge: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
+drill:          ## inject one fault and check the recovery: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
 	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1) $(ARGS)
-drills:         ## all of them, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]
+drills:         ## all drills, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]
 	@lab/bootstrap && lab/enter tests/drills
 torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1] [RESTORE=1]
 	@lab/bootstrap && lab/enter python -m tests.torture --seed $(or $(SEED),1) --minutes $(or $(MINUTES),5) --faults "$(FAULTS)" $(if $(KEEP_DISKS),--keep-disks) $(if $(RESTORE),--restore)
@@ -45,5 +45,5 @@ docs:           ## fill in what is generated from argument specs
 	@tools/run python docs/generate.py
 dist:           ## build the release of the last commit: dist/mail-ha-VERSION.tar.gz
 	@tools/run tools/dist
-requirements:   ## pin .config/requirements.in anew
+requirements:   ## regenerate the pinned versions from .config/requirements.in
 	@tools/run uv pip compile --quiet --no-header --no-annotate --python-version 3.11 .config/requirements.in -o requirements.txt

@@ -61,13 +61,13 @@
         fail_msg: "None of {{ groups['databases'] | join(', ') }} can be reached by ssh; account changes need one of them."
 
     # A fact, because the next task creates the files.
-    - name: Note which accounts get a new password
+    - name: Record which accounts get a new password
       ansible.builtin.set_fact:
         __accounts_generated: >-
           {{ (__accounts_wanted | mail.ha.password_files(__accounts_present)).values()
              | difference(__accounts_present) | sort }}
 
-    - name: Write the changes, unless they disturb somebody
+    - name: Write the changes, unless they require ending sessions
       ansible.builtin.include_role:
         name: directory
         tasks_from: accounts
@@ -76,18 +76,18 @@
         __directory_pause: ""
 
 # From here on nothing is done, and no mailserver is asked, unless changes wait for a pause.
-- name: Find the mailservers where somebody may be logged in
+- name: Find the mail servers that may have sessions of these accounts
   hosts: mailservers
   gather_facts: false
   tasks:
-    - name: Check which mailservers can be reached
+    - name: Check which mail servers can be reached
       ansible.builtin.ping:
       ignore_unreachable: true
       register: __accounts_reached
       when: hostvars['localhost'].__directory_written.waiting | length > 0
 
     # Where each mailbox lies on two mailservers, another seat may mean other ones.
-    - name: Bring most of their mail there before anybody is disturbed
+    - name: Pre-sync the mailboxes that move, before ending any session
       ansible.builtin.include_role:
         name: replicator
         tasks_from: take
@@ -106,28 +106,28 @@
     __accounts_silent: "{{ groups['mailservers'] | difference(__accounts_awake + __accounts_off) }}"
     __accounts_wrong: "{{ __accounts_off | difference(groups['mailservers'] | difference(__accounts_awake)) }}"
   tasks:
-    - name: Pause them
+    - name: Pause the affected accounts
       when: __directory_written.waiting | length > 0
       block:
-        - name: Check that what is said to be switched off is a mailserver, and does not answer
+        - name: Check that the nodes declared switched off are unreachable mail servers
           ansible.builtin.assert:
             that: __accounts_wrong | length == 0
             quiet: true
             fail_msg: >-
               accounts_without: found {{ __accounts_wrong | join(', ') }}, expected mailservers that are switched off. Correct it; nothing was changed.
 
-        - name: Check that all other mailservers answer
+        - name: Check that all other mail servers answer
           ansible.builtin.assert:
             that: __accounts_silent | length == 0
             quiet: true
             fail_msg: >-
               {{ __accounts_silent | join(', ') }} cannot be reached by ssh, and
               {{ __directory_written.disturbed | map(attribute='address') | join(', ') }} would stay logged in there; nothing was changed.
-              Run this again when that is mended, or, if it is switched off, with
+              Run this again when that is fixed, or, if it is switched off, with
               -e accounts_without={{ __accounts_silent | join(',') }}
 
         # Another run may have paused them, or one that died within the last two minutes.
-        - name: Keep everybody out of their mailboxes
+        - name: Block access to the affected mailboxes
           mail.ha.mail_pause:
             connection: "{{ __directory_writer }}"
             name: "{{ now(utc=true, fmt='accounts.yml of %Y-%m-%d %H:%M:%S.%f') }}"
@@ -138,7 +138,7 @@
           retries: 13
           delay: 10
 
-- name: End their sessions
+- name: End the sessions of the paused accounts
   hosts: mailservers
   gather_facts: false
   tasks:
@@ -153,7 +153,7 @@
       failed_when: false # the next play judges all of them together
       when: hostvars['localhost'].__accounts_pause.name is defined
 
-    - name: Bring the rest of their mail to the mailservers that will serve it
+    - name: Finish syncing the mailboxes to their new mail servers
       ansible.builtin.include_role:
         name: replicator
         tasks_from: take
@@ -178,10 +178,10 @@
       or hostvars[host].__replicator_taken.stderr | default('', true)
       or hostvars[host].__accounts_ended.msg | default('no answer', true) }} {% endfor %}
   tasks:
-    - name: Change them
+    - name: Change the paused accounts
       when: __accounts_pause.name is defined
       block:
-        - name: Let everybody in again if somebody is still at work
+        - name: Allow logins again if a mailbox is still in use
           mail.ha.mail_pause: &resume
             connection: "{{ __directory_writer }}"
             name: "{{ __accounts_pause.name }}"
@@ -189,11 +189,11 @@
           delegate_to: "{{ __directory_node }}"
           when: __accounts_busy | length > 0
 
-        - name: Check that nobody is at work in their mailboxes
+        - name: Check that the affected mailboxes are not in use
           ansible.builtin.assert:
             that: __accounts_busy | length == 0
             quiet: true
-            fail_msg: "{{ __accounts_why }}Nothing was changed, and everybody can log in again. Mend that, then run this again."
+            fail_msg: "{{ __accounts_why }}Nothing was changed, and all users can log in again. Fix that, then run this again."
 
         - name: Give saved passwords the new addresses of renamed accounts
           ansible.builtin.command:
@@ -213,11 +213,11 @@
             __directory_accounts: "{{ __accounts_complete | mail.ha.passwords_only_for(__directory_written.waiting) }}"
             __directory_pause: "{{ __accounts_pause.name }}"
 
-- name: Let all mailservers know
+- name: Propagate the changes to all mail servers
   hosts: mailservers
   gather_facts: false
   tasks:
-    - name: Wait until this mailserver knows of the changes
+    - name: Wait until this mail server knows of the changes
       ansible.builtin.command:
         argv: [/usr/local/lib/ha-mail/end-sessions, after]
         stdin: *about
@@ -227,25 +227,25 @@
       failed_when: false # the next play judges all of them together
       when: hostvars['localhost'].__accounts_pause.name is defined
 
-    - name: Remove what other mailservers have now
+    - name: Retire the local copies of mailboxes that moved to other mail servers
       ansible.builtin.include_role:
         name: replicator
         tasks_from: leave
       vars: *bring
       when: __replicated and __accounts_ended.rc | default(1) == 0
 
-- name: Let everybody in again
+- name: Allow logins again
   hosts: localhost
   gather_facts: false
   vars: *changing
   tasks:
-    - name: Check that all mailservers know of the changes
+    - name: Check that all mail servers know of the changes
       ansible.builtin.assert:
         that: __accounts_pause.name is not defined or __accounts_busy | length == 0
         quiet: true
         fail_msg: >-
           {{ __accounts_why }}The changes are made, and the pause of {{ __directory_written.disturbed | map(attribute='address') | join(', ') }} ends within two
-          minutes. Mend that first, for two mailservers may write to one mailbox afterwards.
+          minutes. Fix that first, because two mail servers may write to one mailbox afterwards.
 
     - name: End the pause
       mail.ha.mail_pause: *resume
@@ -261,5 +261,5 @@
       loop_control:
         label: "{{ item.address }}"
 
-    - name: Say which passwords are new
+    - name: Show which passwords are new
       ansible.builtin.import_tasks: tasks/show-new-passwords.yml

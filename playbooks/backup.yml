@@ -8,7 +8,7 @@
   hosts: backups:!mailservers:!databases
   gather_facts: false
   tasks:
-    - name: Back up what the control node has
+    - name: Back up the site's files from the control node
       ansible.builtin.include_role:
         name: backup
         tasks_from: control_node
@@ -23,7 +23,7 @@
       failed_when: false # the next play says what went wrong
       when: not ansible_check_mode
 
-- name: Show what there is now
+- name: Show the current backups
   ansible.builtin.import_playbook: show-backups.yml
 
 - name: Check that everything was backed up

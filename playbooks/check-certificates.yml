@@ -1,7 +1,7 @@
 # Lists the certificates that each node really serves, on every port, by the day on which they end. Fails if one is wrong or could not be read;
 # changes nothing.
 #   -e check_certificates_format=json        the whole report as JSON
-- name: Check from the loadbalancers which certificates the mailservers show to clients
+- name: Check from the load balancers which certificates clients are served
   hosts: loadbalancers
   gather_facts: false
   tasks:
@@ -38,7 +38,7 @@
       ignore_unreachable: true
       failed_when: false
 
-- name: Check which certificates the mailservers show to each other
+- name: Check which certificates the mail servers show to each other
   hosts: mailservers
   gather_facts: false
   tasks:
@@ -60,14 +60,14 @@
     __check_certificates_node: "{{ hostvars[groups['all'][0]] }}"
     __check_certificates_authority: "{{ __check_certificates_node.certificates_authority_dir }}/ca.crt"
   tasks:
-    - name: Read until when the authority of the nodes is valid
+    - name: Read the expiry date of the internal CA
       community.crypto.x509_certificate_info:
         content: "{{ lookup('ansible.builtin.file', __check_certificates_authority) }}"
       register: __check_certificates_own
       when: __check_certificates_authority is file
 
     # Saved as a fact, because a variable would be calculated again at every use.
-    - name: Put together what was read
+    - name: Build the certificate report
       ansible.builtin.set_fact:
         __check_certificates: >-
           {{ {'check_certificates_service': groups['loadbalancers'] | default([]), 'check_certificates_databases': groups['databases'] | default([]),
@@ -88,7 +88,7 @@
             problems: "{{ __check_certificates.problems | length }}"
             first_problem: "{{ __check_certificates.problems | first | default('') }}"
 
-    - name: Fail on what is wrong
+    - name: Fail on certificate problems
       ansible.builtin.assert:
         that: __check_certificates.problems | length == 0
         quiet: true

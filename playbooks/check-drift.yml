@@ -14,12 +14,12 @@
         fail_msg: "check_drift_format: found '{{ check_drift_format | default('text') }}', expected text or json; give one of them."
       run_once: true
 
-    - name: Find out who is compared with whom
+    - name: Determine which nodes to compare
       ansible.builtin.set_fact:
         __check_drift_groups: "{{ __registers | mail.ha.drift_groups(groups) }}"
       run_once: true
 
-    - name: Read what has to be the same in each group of this node
+    - name: Read the settings that must match within each group of this node
       mail.ha.twin_state_info:
       args: "{{ __registers | mail.ha.registered('drift', [item]) | combine({'seal_key': directory_reader_password}) }}"
       loop: "{{ __check_drift_groups | dict2items | selectattr('value', 'contains', inventory_hostname) | map(attribute='key') }}"
@@ -42,7 +42,7 @@
       ansible.builtin.set_fact:
         __check_drift: "{{ __check_drift_groups | mail.ha.drift_report(hostvars, __check_drift_domain, 'check_drift') }}"
 
-    - name: Print what differs
+    - name: Show the differences
       mail.ha.show:
         text: >-
           {{ __check_drift | dict2items | rejectattr('key', 'equalto', 'text') | items2dict

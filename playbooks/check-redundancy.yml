@@ -9,15 +9,15 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask the mailservers of a site for which site.yml has made secrets
+    - name: Query the mail servers if the site's secrets exist
       when: __replicated | default(false) and (mail_secrets_dir | default('') ~ '/login_guard') is file
       block:
-        - name: Ask the mailservers
+        - name: Query the mail servers
           ansible.builtin.include_role:
             name: replicator
             tasks_from: stored
 
-        - name: Say that the placement is an assumption
+        - name: Report that the placement is assumed
           mail.ha.show:
             text: No mailserver returned a stored placement, so the seats are placed as for a new site.
           when: __replicator_stored | length == 0 and check_redundancy_format | default('text') == 'text'
@@ -55,7 +55,7 @@
         fail_msg: "check_redundancy_format: found '{{ check_redundancy_format | default('text') }}', expected text or json; give one of them."
 
     # Saved as a fact, because a variable would be calculated again at every use.
-    - name: Take away each host, each rack and each site
+    - name: Simulate the loss of each host, rack and site
       ansible.builtin.set_fact:
         __check_redundancy: "{{ groups | mail.ha.spof_report(hostvars, __check_redundancy_facts) }}"
 

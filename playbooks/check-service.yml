@@ -34,7 +34,7 @@
         quiet: true
         fail_msg: >-
           Found no account to test with, expected one in mail_accounts that is enabled and has neither password_hash
-          nor forward. Add one and run playbooks/accounts.yml.
+          nor forward. Add one and run mail.ha.accounts.
 
     - name: Check that the passwords are known
       ansible.builtin.assert:
@@ -42,7 +42,7 @@
         quiet: true
         fail_msg: >-
           Found no {{ __check_service_files | reject('file') | join(' and no ') }}, expected the password that
-          accounts.yml generates. Run playbooks/accounts.yml first, or name other accounts in check_service_accounts.
+          mail.ha.accounts generates. Run mail.ha.accounts first, or name other accounts in check_service_accounts.
 
     - name: Install the internal CA certificate, if the internal CA signs the service's certificate
       ansible.builtin.copy:

@@ -35,7 +35,7 @@
     - name: Check that at most one member is active
       ansible.builtin.assert:
         that: __firewall_active | length <= 1
-        fail_msg: "{{ __firewall_active | join(' and ') }} are active, expected one at most; nothing was changed. Mend the pair first."
+        fail_msg: "{{ __firewall_active | join(' and ') }} are active, expected one at most; nothing was changed. Repair the pair first."
         quiet: true
       vars:
         __firewall_active: >-

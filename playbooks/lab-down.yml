@@ -20,7 +20,7 @@
       when: __lab_left.results[0].stdout_lines | length > 0
       changed_when: true
 
-    - name: Remove the control groups that share the processors between the nodes
+    - name: Remove the control groups that share the CPUs between the nodes
       ansible.builtin.command: find {{ lab_processors_group }} -type d -delete
       when: lab_processors_group is exists
       changed_when: true

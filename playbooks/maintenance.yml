@@ -2,14 +2,14 @@
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=enter [--check]
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=exit
 # It stays out of service until it is put back, also after a reboot. For a firewall, enter makes the other one active, and exit only checks the pair.
-- name: 1. Check what is asked for
+- name: 1. Check the arguments
   hosts: localhost
   connection: local
   gather_facts: false
   vars:
     __maintenance_nodes: "{{ (cluster_gate_nodes | list + groups['firewalls'] | default([])) | unique }}"
   tasks:
-    - name: Tell the next job how it went, if this stops
+    - name: Set the result for the next job in case this run fails
       ansible.builtin.set_stats:
         data: {maintenance_result: {done: false}}
 
@@ -32,7 +32,7 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
-- name: 2. Let the other nodes take over, or give back
+- name: 2. Fail over to the other nodes, or fail back
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -73,12 +73,12 @@
           ansible.builtin.include_role: *health
           when: hostvars[node].__maintenance_handed is changed and not ansible_check_mode
 
-- name: 4. Say what was done
+- name: 4. Show the result
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Say what was done
+    - name: Show the result
       mail.ha.show:
         text: >-
           {{ node }} is {{ 'back in service' if state != 'enter'
@@ -90,6 +90,6 @@
         __maintenance_public: "{{ node in groups['loadbalancers'] and hostvars[node].mail_public_address is defined }}"
       when: not ansible_check_mode
 
-    - name: Tell the next job how it went
+    - name: Give the result to the next job
       ansible.builtin.set_stats:
         data: {maintenance_result: {done: "{{ not ansible_check_mode }}", node: "{{ node }}", state: "{{ state }}"}}

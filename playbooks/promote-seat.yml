@@ -3,7 +3,7 @@
 #   -e seat=seat03,seat07     several seats of that node
 #   -e confirm=mail2          the name of the node once more; without it the run only shows what would be lost
 # Make sure first that the other holder is switched off. Seats of which the node is primary already are left alone.
-- name: 1. Check what is asked for
+- name: 1. Check the arguments
   hosts: localhost
   connection: local
   gather_facts: false
@@ -13,7 +13,7 @@
       {{ [seat | default('')] | flatten | map('string') | map('split', ',') | flatten | map('trim') | select | unique }}
     __promote_known: "{{ mail_seats | map(attribute='name') | list }}"
   tasks:
-    - name: Tell the next job how it went, if this stops
+    - name: Set the result for the next job in case this run fails
       ansible.builtin.set_stats:
         data: {promote_seat_result: {done: false}}
 
@@ -77,7 +77,7 @@
         fail_msg: >-
           {{ node }}: found {{ 'the replicator of an earlier version' if __promote_status.rc == 0 else
           '"' ~ (__promote_status.stderr | trim or __promote_status.msg) ~ '"' }}, expected a running one-way
-          replicator. {{ 'Run upgrade.yml first.' if __promote_status.rc == 0 else 'Start ha-mail-replicator there.' }}
+          replicator. {{ 'Run mail.ha.upgrade first.' if __promote_status.rc == 0 else 'Start ha-mail-replicator there.' }}
         quiet: true
 
     - name: Ask what would be lost
@@ -113,7 +113,7 @@
             that: confirm | default('') | string == node
             fail_msg: >-
               confirm: found '{{ confirm | default('') }}', expected {{ node }}; nothing was changed. If the other
-              holder is switched off and you accept the loss shown above, add -e confirm={{ node }}.
+              mail server of the seat is switched off and you accept the loss shown above, add -e confirm={{ node }}.
             quiet: true
 
         - name: Promote
@@ -141,11 +141,11 @@
               there.
             quiet: true
 
-        - name: Say what was done
+        - name: Show the result
           mail.ha.show:
             text: "{{ node }} serves {{ __promote_seats | join(', ') }}. A preferred holder takes over when it is in sync."
 
-    - name: Tell the next job how it went
+    - name: Give the result to the next job
       ansible.builtin.set_stats:
         data:
           promote_seat_result:

@@ -6,7 +6,7 @@
 #   --check                                  says what there is, and delivers nothing
 # Nobody gets a message twice in his mailbox, and the lost mailserver does not deliver it again if it comes back. What goes to other mail systems may
 # arrive there twice: nobody can know what they had.
-- name: Check what is asked for
+- name: Check the arguments
   hosts: localhost
   gather_facts: false
   tasks:
@@ -16,7 +16,7 @@
         fail_msg: "This site makes no copies of accepted mail: mail_objectives.rpo.queue is {{ __queue_uncopied }}, expected a number of seconds, such as 0."
         quiet: true
 
-    - name: Check the name of the lost mailserver
+    - name: Check the name of the lost mail server
       ansible.builtin.assert:
         that: node | default('') in groups['mailservers']
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ groups['mailservers'] | join(', ') }}; name the lost one with -e node=NAME."
@@ -41,7 +41,7 @@
       check_mode: false
       throttle: 1
 
-    - name: Say what became of it
+    - name: Show the result
       mail.ha.show:
         text: "{{ __replay.stdout if __replay.stdout else 'Nothing waits here.' if __replay.rc == 0 else __replay.stderr }}"
 

@@ -11,12 +11,12 @@
         quiet: true
       run_once: true
 
-    - name: Read what there is
+    - name: Read the backup status
       ansible.builtin.command: runuser -u ha-mail-backup -- /usr/local/lib/ha-mail/backup show --as {{ show_backups_format | default('text') }}
       register: __show_backups
       changed_when: false
       check_mode: false
 
-    - name: Show it
+    - name: Show the backup status
       mail.ha.show:
         text: "{{ inventory_hostname ~ ': ' if show_backups_format | default('text') == 'text' else '' }}{{ __show_backups.stdout }}"

@@ -13,14 +13,14 @@
         quiet: true
       run_once: true
 
-    - name: Read what waits on this node
+    - name: Read the queue of this node
       mail.ha.postfix_queue_info:
         max_destinations: "{{ show_queues_destinations | default(10) }}"
       register: show_queues_found
       ignore_unreachable: true
       failed_when: false # a node that cannot answer is part of the report
 
-- name: Report what waits
+- name: Report the queued mail
   hosts: localhost
   connection: local
   gather_facts: false
@@ -28,17 +28,17 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     # Saved as a fact, because a variable would be calculated again at every use.
-    - name: Put the queues together
+    - name: Merge the queues
       ansible.builtin.set_fact:
         __show_queues: "{{ groups['mailservers'] | default([]) | mail.ha.mail_queues(hostvars, 'show_queues_found') }}"
 
-    - name: Show them
+    - name: Show the queues
       mail.ha.show:
         text: >-
           {{ __show_queues | dict2items | rejectattr('key', 'equalto', 'text') | items2dict
              if show_queues_format | default('text') == 'json' else __show_queues.text }}
 
-    - name: Fail if a queue is missing in this
+    - name: Fail if a queue is missing from the report
       ansible.builtin.assert:
         that: __show_queues_known | length == groups['mailservers'] | default([]) | length
         fail_msg: "Only {{ __show_queues_known | length }} of {{ groups['mailservers'] | length }} queues are known; see above."

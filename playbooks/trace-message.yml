@@ -6,17 +6,17 @@
 #   -e trace_message_timeout=300                 seconds for which a node searches; by default 60
 #   -e trace_message_format=json                 everything as JSON
 # Subjects are found only if Postfix logs them. A node that cannot be reached is named, and the playbook fails then, with the rest still shown.
-- name: Check what to look for
+- name: Check the search criteria
   hosts: localhost
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Read what was given
+    - name: Read the search criteria
       mail.ha.given_text:
         names: [sender, recipient, subject, message_id]
       register: trace_message_words
 
-    - name: Check that there is a word to look for
+    - name: Check that there is a search term
       ansible.builtin.assert:
         that: trace_message_words.text | length > 0
         fail_msg: Nothing says which message; give at least one of -e sender=..., -e recipient=..., -e subject=... and -e message_id=...
@@ -28,13 +28,13 @@
         fail_msg: "trace_message_format: found '{{ trace_message_format | default('text') }}', expected text or json; give one of them."
         quiet: true
 
-    - name: Refuse a number of messages that is none
+    - name: Refuse an invalid number of messages
       ansible.builtin.assert:
         that: limit | default(20) | int > 0
         fail_msg: "limit: found '{{ limit | default(20) }}', expected a number of messages, 1 or more."
         quiet: true
 
-- name: Search the mailservers
+- name: Search the mail servers
   hosts: mailservers
   gather_facts: false
   vars:
@@ -54,7 +54,7 @@
       failed_when: false # a node that cannot answer is part of the report
 
     # It may have been delivered, or sent on, by another node.
-    - name: Find out what to ask all of them for
+    - name: Build the query for all mail servers
       ansible.builtin.set_fact:
         __trace_question: "{{ ansible_play_hosts_all | mail.ha.mail_trace_question(hostvars, 'trace_message_found') }}"
       run_once: true
@@ -70,7 +70,7 @@
       ignore_unreachable: true
       failed_when: false
 
-- name: Tell its story
+- name: Report the message trace
   hosts: localhost
   connection: local
   gather_facts: false
@@ -78,18 +78,18 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     # Saved as a fact, because a variable would be calculated again at every use.
-    - name: Put together what the nodes know
+    - name: Merge the results of all nodes
       ansible.builtin.set_fact:
         __trace: >-
           {{ groups['mailservers'] | default([]) | mail.ha.mail_trace(hostvars, ['trace_message_found', 'trace_message_followed'], __trace_search) }}
       vars:
         __trace_search: {words: "{{ trace_message_words.text }}", since: "{{ since | default('2 days ago') }}", limit: "{{ limit | default(20) | int }}"}
 
-    - name: Show it
+    - name: Show the trace
       mail.ha.show:
         text: "{{ {'messages': __trace.messages, 'missing': __trace.missing} if trace_message_format | default('text') == 'json' else __trace.text }}"
 
-    - name: Fail if a mailserver is missing in this
+    - name: Fail if a mail server is missing from the trace
       ansible.builtin.assert:
         that: __trace.missing | length == 0
         fail_msg: "{{ __trace.missing | length }} of {{ groups['mailservers'] | length }} mailservers did not answer; see above."

@@ -12,7 +12,7 @@
     quiet: true
     fail_msg: >-
       {{ item }} has left the group loadbalancers, but is unreachable or outside --limit; expected it in this run,
-      because it would otherwise take the VIPs too. Start it, and run site.yml without --limit.
+      because it would otherwise take the VIPs too. Start it, and run mail.ha.site without --limit.
   loop: "{{ groups['mailservers'] | difference(groups['loadbalancers']) }}"
   vars:
     __former_addresses: ["{{ hostvars[item].mail_address }}", "{{ hostvars[item].mail_address6 | default('') }}"]

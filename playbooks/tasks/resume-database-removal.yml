@@ -42,5 +42,5 @@
         that: __remove_cluster.leader | default(none) in __remove_staying
         fail_msg: >-
           Found {{ __remove_cluster.leader | default('no database', true) }} as the leader, expected one of
-          {{ __remove_staying | join(', ') }}. A leaving node may have the only current data. Run check-health.yml.
+          {{ __remove_staying | join(', ') }}. A leaving node may have the only current data. Run mail.ha.check_health.
         quiet: true

@@ -1,6 +1,6 @@
 # Before any other change. A former load balancer that still ran the VIPs' instances would stop hearing the others,
 # take the VIPs, and pass clients to mail servers that no longer trust it.
-- name: Look whether this node was a load balancer
+- name: Check whether this node was a load balancer
   ansible.builtin.stat:
     path: /usr/local/lib/ha-mail/haproxy-reload
     get_checksum: false
@@ -22,7 +22,7 @@
         fail_msg: >-
           {{ inventory_hostname }} is not in the group loadbalancers, but holds {{ __retire_held | join(', ') }};
           expected the address on a load balancer. Put the node back at the end of that group, let the VIPs prefer the
-          others, and run site.yml. Then take it out of the group.
+          others, and run mail.ha.site. Then take it out of the group.
       vars:
         __retire_held: >-
           {{ __vips | map(attribute='address')
@@ -40,7 +40,7 @@
         quiet: true
         fail_msg: >-
           {{ inventory_hostname }} is not in the group loadbalancers, but HAProxy does not run on {{ item.item }};
-          expected it on every load balancer first. Put the node back at the end of that group, and run add-node.yml.
+          expected it on every load balancer first. Put the node back at the end of that group, and run mail.ha.add_node.
       loop: "{{ __retire_successors.results }}"
       loop_control:
         label: "{{ item.item }}"
@@ -55,7 +55,7 @@
       when: __floating | length > 0
 
     # keepalived's configuration has the seats too, and no tag may give one to a node that has no copy of it.
-    - name: Read the stored placement, and refuse to change holders in the same run
+    - name: Read the stored placement, and refuse to change it in the same run
       ansible.builtin.include_role:
         name: replicator
         tasks_from: plan

@@ -35,7 +35,7 @@ def due(certificates: t.Mapping[str, str], renew_days: int | str) -> dict[str, s
             end = x509.load_pem_x509_certificate(pem.encode()).not_valid_after_utc
         except ValueError:
             raise AnsibleFilterError(f'{name} is damaged, expected a certificate in PEM form; remove it from the node, '
-                                     'and run site.yml with --tags certificates.') from None
+                                     'and run mail.ha.site with --tags certificates.') from None
         if (end - now).days < int(renew_days):
             result[name] = f"{name} ({'expires' if end > now else 'expired'} on {end:%Y-%m-%d})"
     return result

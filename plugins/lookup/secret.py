@@ -83,7 +83,7 @@ class LookupModule(LookupBase):
             return secret_files.read(path)
         if not self.get_option('make'):
             raise AnsibleError(f"There is no '{path}', expected a secret that an earlier run has made; "
-                               'run that playbook first (accounts.yml for passwords of accounts), or restore the file from a backup.')
+                               'run that playbook first (mail.ha.accounts for passwords of accounts), or restore the file from a backup.')
         encrypted, length = self.get_option('encrypted'), self.get_option('length')
         is_key = self.get_option('kind') == 'private_key'
         if check_mode:

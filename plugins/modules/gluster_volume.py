@@ -276,7 +276,7 @@ class Volume:
             return
         raise gluster.GlusterError(
             '%s should hold a copy of the mail, but does not carry the mark of volume "%s" (it has %d entries). If its file system is not '
-            'mounted, mount it and run again. If the machine or its disk is new, have this copy made anew: site.yml for '
+            'mounted, mount it and run again. If the machine or its disk is new, have this copy rebuilt: mail.ha.site for '
             'this node with -e mail_store_renew_copy=true. The other two copies carry on meanwhile.'
             % (path, self.name, len(os.listdir(path)) if os.path.isdir(path) else 0))
 
@@ -289,9 +289,9 @@ class Volume:
         path = self.parameters['brick_path']
         obstacle = gluster_brick.obstacle(path, self.parameters['brick_size'])
         if obstacle:
-            raise gluster.GlusterError('%s. This copy of the mail is not made anew.' % obstacle)
+            raise gluster.GlusterError('%s. This copy of the mail is not rebuilt.' % obstacle)
         others = set(self.bricks) - {own}
-        self.wait(lambda: others <= self.online(), 'This copy of the mail is made anew from the others only while all of them run. Expected %s, which did '
+        self.wait(lambda: others <= self.online(), 'This copy of the mail is rebuilt from the others only while all of them run. Expected %s, which did '
                                                    'not all come online' % ' and '.join(sorted(others)))
         self.done.append('renew %s' % path)
         if self.check_mode:

@@ -186,7 +186,7 @@ class Servers:
         for server in after if not self.check_mode else []:
             if server['admin'] != state:
                 raise haproxy.HaproxyError('%(backend)s/%(name)s is %(admin)s after it was set to ' % server + state
-                                           + '; somebody else sets it, too. Run again.')
+                                           + '; another process sets it, too. Run again.')
         return {
             'changed': bool(wrong),
             'servers': [{'backend': new['backend'], 'name': new['name'], 'old': old['admin'], 'new': state, 'status': new['status'],

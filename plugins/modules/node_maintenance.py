@@ -84,7 +84,7 @@ def ensure(state, check_mode, run):
         code, output = call(run, *maintenance.command(state))
         new = status(run)
         if code != 0 or new != goal:
-            raise maintenance.MaintenanceError('%s %s: exit code %d, "%s"; found %s afterwards, expected %s. Look who else sets it.' % (
+            raise maintenance.MaintenanceError('%s %s: exit code %d, "%s"; found %s afterwards, expected %s. Check what else sets it.' % (
                 PROGRAM, ' '.join(maintenance.command(state)), code, output.strip(), new, goal))
     return {'changed': old != goal, 'old': old, 'new': new, 'diff': {'before': listing(old), 'after': listing(goal)}}
 

@@ -127,7 +127,7 @@ def test_check_mode_shows_what_would_be_and_touches_nothing():
 def taken_back(before, code, said):
     """Both run what they ran, and the traffic is where it was."""
     assert code != 0 and "The change was not made" in said, said
-    assert "2 of 2 members run the policy from before" in said and "The pair is whole, and the traffic is where it was." in said, said
+    assert "2 of 2 members run the policy from before" in said and "The pair is healthy, and the traffic is where it was." in said, said
     assert (roles(), running("fw1"), running("fw2")) == before
     assert status("fw1")["armed"] == status("fw2")["armed"] == "-"
 
@@ -187,7 +187,7 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
     try:
         code, said = roll(*pinhole(7004))
         killer.join()
-        assert code != 0 and f"1 of 2 members run the policy from before ({standby})" in said and "What is left to mend" in said, said
+        assert code != 0 and f"1 of 2 members run the policy from before ({standby})" in said and "What is left to repair" in said, said
         # The one that is left serves, with the old policy.
         assert running(standby)[0] == before[1 if standby == "fw1" else 2][0] and status(standby)["state"] == "MASTER"
         node("outside", "timeout", "10", "bash", "-c", f"exec 3<>/dev/tcp/{service['vips'][0]}/25; read -t 9 line <&3; [[ $line == 220* ]]")
@@ -217,7 +217,7 @@ def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and
         found = json.loads(probe.communicate(timeout=120)[0])
     assert found["errors"] == [] and found["gaps"]["session"][0] < 5 and found["gaps"]["new"][0] < 5, found
     assert (running("fw1"), running("fw2")) == before[1:]
-    # The pair is whole, and whoever comes next finds nothing to do.
+    # The pair is healthy, and whoever comes next finds nothing to do.
     assert roles() == (standby, active)
     code, said = roll()
     assert code == 0 and said.count("changed=0") == 2, said

@@ -63,7 +63,7 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         timed("migrate-store", *MOVING, "-e", f"accounts={DAVE}")
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}
         assert len(holders()) == 2 and contents(holders()) == [before, before]
-        assert "mailboxes lie elsewhere" in playbook("site", "--tags", "mail_store", *MOVED, code=2)
+        assert "mailboxes are stored elsewhere" in playbook("site", "--tags", "mail_store", *MOVED, code=2)
 
         back = ["migrate-store", *MOVING, "-e", f"accounts={DAVE}", "-e", "back=true"]
         assert "expected all mailservers" in playbook(*back, "--limit", "localhost,mail1,mail2", code=2)

@@ -64,5 +64,5 @@ def test_a_reboot_is_over_when_the_machine_has_begun_anew():
 
 
 def test_others_are_upgraded_by_their_vendors_way():
-    with pytest.raises(Refusal, match=r"VyOS.* is upgraded by its vendor's way"):
+    with pytest.raises(Refusal, match=r"VyOS.* is upgraded by its vendor's procedure"):
         VYOS(Shell({})).upgrades(False)

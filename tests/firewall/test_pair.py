@@ -45,7 +45,7 @@ def test_a_whole_pair_has_no_problems():
     ({"role": "standby", "peer": "active"}, "the pair: found neither active"),
     ({"peer": "absent"}, "fw1: found it active and its peer absent"),
     ({"in_sync": False, "sync": "conntrackd is failed"}, "out of sync (conntrackd is failed)"),
-    ({"armed": 40}, "taken back in 40 s"),
+    ({"armed": 40}, "rolled back in 40 s"),
     ({"saved": ["a line"]}, "a reboot would change the policy"),
     ({"uplinks": [{"name": "wan", "up": False}]}, "fw1: the uplink wan is down"),
     ({"common": ["a line"]}, "the members have different policies in force"),

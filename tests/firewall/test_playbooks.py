@@ -140,7 +140,7 @@ def test_from_nothing_to_a_policy_and_a_change_under_traffic(pair, site, service
     service.stop()
     code, changes, text = site.run("roll-firewalls.yml")
     assert code != 0 and "The change was not made: The SMTP session with" in text and "2 of 2 members run the policy from before" in text, text
-    assert "The pair is whole, and the traffic is where it was." in text, text
+    assert "The pair is healthy, and the traffic is where it was." in text, text
     assert policies(pair) == after
 
     # Whoever is to ask cannot be reached; and check mode keeps nothing. A matter of playbooks, so one platform of each kind says it.

@@ -141,7 +141,7 @@ def test_another_authority_renews_nothing(site):
     create(site.root / "ca/ca", CA_NAME, 300)
     before = site.files()
     code, output = site.play("--limit=two")
-    assert code == 2 and "two trusts another authority than" in output and site.changed_since(before) == [], output
+    assert code == 2 and "two trusts another CA than" in output and site.changed_since(before) == [], output
 
 
 def test_a_renewed_authority_accepts_the_existing_certificates(site):

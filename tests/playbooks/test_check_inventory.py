@@ -185,7 +185,7 @@ def test_objectives_and_a_timer_set_by_hand(site):
     assert run.returncode == 2
     text = words(run)
     assert "The inventory has 3 errors; no host was touched." in text
-    assert "keepalived_advert_interval: set for lb-a1 and lb-a2 in " in text and "keepalived.yml:1, expected no value, for it is derived" in text
+    assert "keepalived_advert_interval: set for lb-a1 and lb-a2 in " in text and "keepalived.yml:1, expected no value, because it is derived" in text
     assert "mail_objectives.rto.directory_write: 10 s asked, but " in text
     assert "mail_objectives.rpo.site: 60 s asked, but " in text
 
@@ -223,7 +223,7 @@ def test_second_site_cannot_hold_what_moves_within_one_network(site):
     site.edit("group_vars/all/site.yml", service, f"{service}\n  - {{name: site-b, cidr: 192.0.2.0/25}}")
     run = site.check()
     assert run.returncode == 2
-    assert "mail_seats (seat01): 203.0.113.201 lies in network 'service', without mail-b1, expected an address of all mailservers there" in words(run)
+    assert "mail_seats (seat01): 203.0.113.201 is in network 'service', without mail-b1, expected an address of all mailservers there" in words(run)
 
 
 @pytest.mark.parametrize("ignored", [True, False], ids=["our ansible.cfg", "no ignore_patterns"])
@@ -292,10 +292,10 @@ def test_settings_that_the_playbooks_derive(site):
     text = words(run)
     assert run.returncode == 2 and "The inventory has 3 errors; no host was touched." in text, run.stdout
     where = "group_vars/all/roles.yml"
-    assert f"{where}:3, expected no value, for it is derived from mail_nameservers; remove it, and change that instead." in text
-    assert f"{where}:5, expected no value, for it is derived from mail_drills_allowed;" in text
+    assert f"{where}:3, expected no value, because it is derived from mail_nameservers; remove it, and change that instead." in text
+    assert f"{where}:5, expected no value, because it is derived from mail_drills_allowed;" in text
     assert "mail_services: set in " in text
-    assert "expected no value, for it is the same at every site; remove it, and see playbooks/group_vars/all/services.yml:" in text
+    assert "expected no value, because it is the same at every site; remove it, and see playbooks/group_vars/all/services.yml:" in text
     assert "[WARNING]: postfix_loadbalancers: set for mail-a1, mail-a2 and mail-a3 in " in text
     assert "[WARNING]: directory_reader_password: set for mail-a1, mail-a2 and mail-a3 in " in text
     assert "so that the control node and mail-a1 have different values, expected one value for both;" in text
@@ -326,7 +326,7 @@ def test_without_our_ansible_cfg(site):
     run = site.check()
     text = words(run)
     assert run.returncode == 2 and "with which postfix_helo_name in " in text and "roles.yml:1 is ignored, expected that of the playbooks;" in text, run.stdout
-    assert "roles.yml:2, expected no value, for it is derived from mail_internal_domain;" in text
+    assert "roles.yml:2, expected no value, because it is derived from mail_internal_domain;" in text
 
 
 def test_empty_inventory(tmp_path):

@@ -16,10 +16,10 @@ def test_all_of_them_at_once(tmp_path):
     run = site.check()
     text = words(run)
     assert run.returncode == 2 and "The inventory has 4 errors; no host was touched." in text, run.stdout
-    assert "mail_ntp_servers: nothing stands behind its colon, expected a list;" in text
+    assert "mail_ntp_servers: it has no value, expected a list;" in text
     assert "mail_expected_accounts: 0101 in " in text and "is read as the octal number 65, expected a number without a zero before it;" in text
     assert "mail_accounts[1] (anna@example.org).password: found braces in " in text and f"{ACCOUNTS}:6 that begin a template and do not end one" in text
-    assert "mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is away," in text
+    assert "mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is down," in text
     assert "hunter" not in text and "mail_postmaster" not in text and not site.touched.exists()
 
 

@@ -67,7 +67,7 @@ def fixture_site(tmp_path):
 
 
 def test_from_accounts_to_a_checked_service(site):
-    assert "Run playbooks/accounts.yml first" in site.run("check-service.yml", code=2)
+    assert "Run mail.ha.accounts first" in site.run("check-service.yml", code=2)
     assert f"A real run generates a password for {ADDRESS}." in site.run("accounts.yml", "--check")
     assert not site.password_file.exists()
 

@@ -239,10 +239,10 @@ def test_what_stands_in_two_places_or_where_nobody_reads_it(site):
     found = warnings(site.check())
     number = site.file("group_vars/all/accounts.yml").read_text(encoding="utf-8").splitlines().index("mail_accounts:") + 1
     for start in (f"mail_accounts: group_vars/all/accounts-sales.yml:1 and group_vars/all/accounts.yml:{number} set it, and only the last one counts,",
-                  "group_vars/mailserver.yml: nobody reads it, for the inventory has no group 'mailserver', expected mailservers;",
-                  "group_vars/all.yml: nobody reads it, for there is group_vars/all too,",
+                  "group_vars/mailserver.yml: it is ignored, because the inventory has no group 'mailserver', expected mailservers;",
+                  "group_vars/all.yml: it is ignored, because there is group_vars/all too,",
                   "group_vars/all/postfix.yml.txt: Ansible does not read it, because of the end of its name,",
-                  "mail_rack: hosts.yml:", "host_vars/mail-a9.yml: nobody reads it, for the inventory has no host 'mail-a9', expected "):
+                  "mail_rack: hosts.yml:", "host_vars/mail-a9.yml: it is ignored, because the inventory has no host 'mail-a9', expected "):
         assert [line for line in found if line.startswith(f"[WARNING]: {start}")], (start, found)
     assert len(found) == 6, found
 

@@ -48,7 +48,7 @@ ONE_RUN = "given with -e, for one run"
 RULE = {"name": "agent", "protocol": "tcp", "ports": ["9100"], "sources4": ["198.51.100.7"]}
 # For each assert what breaks it, with a part of what the check says then; or why the inventory's check is not the one to ask.
 ASSERTS = {
-    ("certificates", "Check that the authority's key can be read"): "we make that file, and the check reads it; another text in its place is left to the role",
+    ("certificates", "Check that the CA key can be read"): "we make that file, and the check reads it; another text in its place is left to the role",
     ("cluster_gate", "Check the name of the node that this is about"): ONE_RUN,
     ("drill", "Check that the ledger has mailboxes to send to"): "a drill asks for it",
     ("drill", "Check that the site allows drills"): "a drill asks for it",

@@ -205,7 +205,7 @@ def read_state(cursor, with_passwords_of=()):
     cursor.execute("SELECT to_regclass('mail.mailboxes')")
     if cursor.fetchone()[0] is None:
         raise DirectoryError('the directory was made by an older release and has no place for all settings of an account yet; '
-                             'run site.yml with --tags directory,dovecot first, which keeps all that is in it')
+                             'run mail.ha.site with --tags directory,dovecot first, which keeps all that is in it')
     cursor.execute('SELECT name FROM mail.seats ORDER BY name')
     state = {'seats': [row[0] for row in cursor.fetchall()]}
     cursor.execute('SELECT name, catch_all, enabled FROM mail.domains')
@@ -295,7 +295,7 @@ def run(module, wanted, **settings):
     if errors:
         module.fail_json(msg='; '.join(errors), errors=errors)
     if disturbed and module.params.get('pause') is None:
-        module.warn(f"{', '.join(entry['address'] for entry in disturbed)}: who is logged in there stays so. playbooks/accounts.yml ends sessions first, "
+        module.warn(f"{', '.join(entry['address'] for entry in disturbed)}: existing sessions stay open. mail.ha.accounts ends sessions first, "
                     'so that no two nodes write to one mailbox')
     waiting = [] if written or module.check_mode else sorted({change['name'] for change in changes})
     if waiting:

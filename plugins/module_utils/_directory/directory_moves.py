@@ -69,7 +69,7 @@ def _circles(wanted: Mapping[str, str]) -> list[str]:
         while wanted.get(path[-1]) and wanted[path[-1]] not in path:
             path.append(wanted[path[-1]])
         if wanted.get(path[-1]) == start:
-            return [f"accounts {', '.join(path)} are to change places by renamed_from; give one of them another address first"]
+            return [f"accounts {', '.join(path)} are to swap addresses by renamed_from; give one of them another address first"]
     return []
 
 

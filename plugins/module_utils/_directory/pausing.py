@@ -51,5 +51,5 @@ def why_not(cursor: Any, accounts: Iterable[str]) -> list[str]:
     """A sentence about each account that could not be paused."""
     cursor.execute('SELECT w.address, a.address IS NOT NULL, ceil(extract(epoch FROM a.paused_until - now()))::int FROM unnest(%s::text[]) AS w (address) '
                    'LEFT JOIN mail.accounts a ON a.address = w.address ORDER BY w.address', (list(accounts),))
-    return [f'{address} is just being changed by somebody else; try again in {seconds} s at the latest' if known else f'there is no account {address}'
+    return [f'{address} is being changed by another run; try again in {seconds} s at the latest' if known else f'there is no account {address}'
             for address, known, seconds in cursor.fetchall()]

@@ -181,7 +181,7 @@ def problems(address, members, bricks, found_peers, found_volume, found_services
     if found_volume['started'] and SELF_HEAL_DAEMON not in online:
         told.append('no self-heal daemon is online')
     if online and not found_heals:
-        told.append('nobody says what waits to be healed')
+        told.append('no node reports the pending heals')
     for heal in found_heals:
         if not heal['connected'] and heal['name'] in online:
             told.append('what waits to be healed on %s is not known' % heal['name'])

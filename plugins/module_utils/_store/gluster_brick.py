@@ -77,7 +77,7 @@ def obstacle(path: str, needed: int) -> str:
         return f'The file system of {path} is read-only'
     room = space.f_bavail * space.f_frsize
     if room < needed:
-        return f'{path} has room for {room // 10**6} MB, and the other copies take {needed // 10**6} MB'
+        return f'{path} has disk space for {room // 10**6} MB, and the other copies take {needed // 10**6} MB'
     return ''
 
 

@@ -15,7 +15,7 @@ SAME = 'the same'
 
 def problems(state: State) -> list[str]:
     """Sentences about copies that are not what they should be; nothing where all is well."""
-    told = ['no other node answers this one: it is cut off.'] if state['cut_off'] else []
+    told = ['no other node answers this one: it is partitioned.'] if state['cut_off'] else []
     for name, peer in state['peers'].items():
         if not peer['there']:
             told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes have changes that are on this node only.')
@@ -33,12 +33,12 @@ def problems(state: State) -> list[str]:
     # A node that waits for its upgrade says nothing of them.
     for name, peer in state.get('further', {}).items():
         if peer['last']:
-            told.append(f'the further copy of {", ".join(peer["last"])} on {name} has mail that both holders have lost; '
+            told.append(f'the additional replica of {", ".join(peer["last"])} on {name} has mail that both primary and replica have lost; '
                         'bring it back as roles/replicator/README.md says.')
         elif not peer['there']:
-            told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes wait for their further copy.')
+            told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes wait for their additional replica.')
         elif peer['oldest'] > LATE:
-            told.append(f'{peer["waiting"]} mailboxes wait for their further copy on {name}, the oldest for {peer["oldest"]:.0f} s, '
+            told.append(f'{peer["waiting"]} mailboxes wait for their additional replica on {name}, the oldest for {peer["oldest"]:.0f} s, '
                         f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".')
     return told
 

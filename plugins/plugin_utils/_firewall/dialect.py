@@ -150,7 +150,7 @@ class Dialect:
         :param security: only security updates
         :raises Refusal: the device is upgraded by other means
         """
-        raise Refusal("%s is upgraded by its vendor's way. Take one member after the other out of service with playbooks/maintenance.yml." % self.product)
+        raise Refusal("%s is upgraded by its vendor's procedure. Take one member at a time out of service with mail.ha.maintenance." % self.product)
 
     def upgrade(self, packages):
         """Install these packages."""

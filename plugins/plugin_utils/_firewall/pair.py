@@ -109,9 +109,9 @@ def spare_problems(facts):
     if facts['role'] == 'alone':
         told.append('it has no peer; make it a pair first.')
     elif (facts['role'], facts['peer']) not in (('active', 'standby'), ('standby', 'active')):
-        told.append('found it %s and its peer %s, expected one active and one standby; mend the pair first.' % (facts['role'], facts['peer']))
+        told.append('found it %s and its peer %s, expected one active and one standby; repair the pair first.' % (facts['role'], facts['peer']))
     if not facts['in_sync']:
-        told.append('found the pair out of sync (%s), expected it in sync; sessions would be lost. Wait, or mend it first.' % facts['sync'])
+        told.append('found the pair out of sync (%s), expected it in sync; sessions would be lost. Wait, or repair it first.' % facts['sync'])
     return told
 
 
@@ -131,7 +131,7 @@ def pair_problems(members):
     for name, member in sorted(members.items()):
         told += ['%s: %s' % (name, problem) for problem in spare_problems(member['facts'])]
         if member['facts']['armed'] is not None:
-            told.append('%s: a change is waiting for its confirmation and is taken back in %d s; expected none.' % (name, member['facts']['armed']))
+            told.append('%s: a change is waiting for its confirmation and is rolled back in %d s; expected none.' % (name, member['facts']['armed']))
         if member['facts'].get('left') and member['facts']['role'] in PASSES:
             told.append('%s: %s' % (name, member['facts']['left']))
         if member['running'] != member['saved']:

@@ -194,7 +194,7 @@ def _zone_problems(zones):
         if not _NAME.match(zone.get('name', '')):
             told.append("zones: found the name %r, expected letters, digits, spaces and ._-, at most 63." % zone.get('name', ''))
         if not zone.get('internet') and not zone.get('networks'):
-            told.append("zone '%s': found no networks, expected at least one; without them nobody is in it." % zone.get('name', ''))
+            told.append("zone '%s': found no networks, expected at least one; without them no host is in it." % zone.get('name', ''))
         for text in zone.get('networks', []):
             try:
                 networks.append((zone['name'], ipaddress.ip_network(text)))

@@ -129,7 +129,7 @@ def _exported(lists: Mapping[str, Any], result: list[Finding]) -> list[str]:
             result.append(finding(place, 'found a whole domain', 'an alias for one address', f'remove it, and {way}'))
         elif address in accounts:
             keeps = '' if address in destinations else ' and keep: false'
-            result.append(finding(place, 'found the address of an account', 'an address of its own, for an account gets its mail without an alias',
+            result.append(finding(place, 'found the address of an account', 'an address of its own, because an account gets its mail without an alias',
                                   f"remove it, and set forward: [{', '.join(others)}]{keeps} at the account" if others else 'remove it'))
         else:
             continue
@@ -141,11 +141,11 @@ def _check_password(place: str, account: Entry) -> list[Finding]:
     """A password that no client can send, or that differs from what its user will type. No finding quotes it."""
     password, place = str(account.get('password') or ''), f'{place}.password'
     if re.search(r'[\r\n\0]', password):
-        return [finding(place, 'found a text with a line end', 'a text of one line, for no mail program can send another one',
+        return [finding(place, 'found a text with a line end', 'a text of one line, because no mail client can send another one',
                         'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end')]
     doubts = [
         (account.get('password', '') is None and account.get('password_hash') is None,
-         'nothing stands behind its colon, so accounts.yml generates one', 'a password', 'write one, or remove the key'),
+         'it has no value, so mail.ha.accounts generates one', 'a password', 'write one, or remove the key'),
         (not password.isprintable(), 'it has an invisible character, such as a no-break space or a tab',
          'characters that its user can type', 'type it again instead of pasting it'),
         (password != password.strip(' '), 'it begins or ends with a space',
@@ -179,7 +179,7 @@ def _check_postmaster(address: Any, lists: Mapping[str, Any]) -> list[Finding]:
     """Somebody reads what comes to postmaster@ (RFC 5321 section 4.5.1) and abuse@ (RFC 2142)."""
     if not address:
         return [] if usual_postmaster(lists) else [finding(
-            POSTMASTER, 'it is not set, and the first of mail_domains has no account', 'somebody who reads the mail to postmaster@ and abuse@',
+            POSTMASTER, 'it is not set, and the first of mail_domains has no account', 'a recipient for the mail to postmaster@ and abuse@',
             'set it to an address, or list an account', severity=WARNING)]
     problems = addresses.check_destination(address)
     if not problems:
@@ -187,7 +187,7 @@ def _check_postmaster(address: Any, lists: Mapping[str, Any]) -> list[Finding]:
         domains = {name: domain.get('catch_all') for name, domain in _working(lists, 'mail_domains').items()}
         if addresses.check_routes(domains, {*_working(lists, 'mail_accounts'), *_working(lists, 'mail_aliases')}, {'': [address]}):
             problems = [f'{show(address)} is neither an account nor an alias']
-    return [finding(POSTMASTER, problem, 'an address at which somebody reads mail', 'correct it, or list it') for problem in problems]
+    return [finding(POSTMASTER, problem, 'an address that receives mail', 'correct it, or list it') for problem in problems]
 
 
 def _check_expected(expected: Any, lists: Mapping[str, Any]) -> list[Finding]:
@@ -195,4 +195,4 @@ def _check_expected(expected: Any, lists: Mapping[str, Any]) -> list[Finding]:
     least = max(1, len(list(_present('mail_accounts', lists['mail_accounts']))))
     if expected is None or not str(expected).lstrip('-').isdigit() or int(expected) >= least:
         return []
-    return [finding(EXPECTED, f'found {expected}', f'{least} or more, for so many are in mail_accounts' if least > 1 else '1 or more', 'raise it')]
+    return [finding(EXPECTED, f'found {expected}', f'{least} or more, because so many are in mail_accounts' if least > 1 else '1 or more', 'raise it')]

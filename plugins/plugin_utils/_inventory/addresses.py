@@ -72,7 +72,7 @@ def check_networks(values):
             result.append(problem)
         elif parse_network(cidr).prefixlen == 0 and not values.get('mail_overlay_network'):  # rented machines have no other way in
             result.append(finding(place, f'{show(cidr)} is the whole Internet', 'the networks of your administrators',
-                                  'name them, unless ssh is meant to be open to everybody', severity=WARNING))
+                                  'name them, unless ssh is meant to be open to all addresses', severity=WARNING))
     return result
 
 
@@ -103,7 +103,7 @@ def _check_host_address(variable, value, host, networks):
         return [finding(variable, f'found {show(value)}', f'{family} address without prefix length', 'write the address alone', host=host)]
     home = network_of(address, networks)
     if home is None:
-        return [finding(variable, f'{value} lies in none of mail_networks', f'an address in {_ranges(networks)}',
+        return [finding(variable, f'{value} is in none of mail_networks', f'an address in {_ranges(networks)}',
                         'correct the address, or add its network to mail_networks', host=host)] if networks else []
     if _is_reserved(address, home[1]):
         return [finding(variable, f"{value} is the network or broadcast address of '{home[0]}' ({home[1]})",
@@ -168,7 +168,7 @@ def check_virtual(variable, values, hosts, holders, group):
         home = network_of(address, networks)
         if home is None:
             if networks:
-                result.append(finding(place, f'{address} lies in none of mail_networks', f'an address in {_ranges(networks)}',
+                result.append(finding(place, f'{address} is in none of mail_networks', f'an address in {_ranges(networks)}',
                                       'correct the address, or add its network to mail_networks'))
             continue
         if _is_reserved(address, home[1]):
@@ -177,14 +177,14 @@ def check_virtual(variable, values, hosts, holders, group):
         strangers = [name for name, at in sorted(homes.items()) if home[0] not in at]
         if strangers:
             result.append(finding(
-                place, f"{address} lies in network '{home[0]}', without {enumerate_names(strangers)}",
-                f'an address of all {group} there as well, for VRRP moves addresses within one network only',
+                place, f"{address} is in network '{home[0]}', without {enumerate_names(strangers)}",
+                f'an address of all {group} there as well, because VRRP moves addresses within one network only',
                 'correct the address, or that of the hosts'))
         mute = [name for name, has in sorted(families.items()) if address.version not in has]
         if mute and not strangers:
             result.append(finding(
                 place, f"{address} is an IPv{address.version} address, and {enumerate_names(mute)} {'have' if len(mute) > 1 else 'has'} none",
-                f'an IPv{address.version} address of all {group}, for VRRP speaks the family of what it moves',
+                f'an IPv{address.version} address of all {group}, because VRRP speaks the family of what it moves',
                 f"set {'mail_address6' if address.version == 6 else 'an IPv4 mail_address'} in the hosts file"))
     return result
 

@@ -33,7 +33,7 @@ def check_backups(given: Mapping[str, Any] | None, protected: Mapping[str, Itera
         result.append(finding(f'{NAME}.directory_days', f"found {given['directory_days']}", 'one day or more', 'correct it'))
     if not re.fullmatch(r'([0-9a-f]{12})?', str(given.get('key_kept') or '')):
         result.append(finding(f'{NAME}.key_kept', f"found {show(given['key_kept'])}", 'the first 12 digits of a checksum',
-                              'show-backups.yml says how to get it'))
+                              'mail.ha.show_backups says how to get it'))
     known: set[str] = set()
     for place in given.get('places') or []:
         found = _HOST.search(str(place['repository']))
@@ -43,7 +43,7 @@ def check_backups(given: Mapping[str, Any] | None, protected: Mapping[str, Itera
             result.append(finding(f"{NAME}.places ({place['name']})", f'it is on {burns}, which holds what is backed up', 'a machine elsewhere',
                                   'name another one'))
         if place['name'] in known:
-            result.append(finding(f"{NAME}.places ({place['name']})", 'it is there twice', 'a name for each place', 'rename one of them'))
+            result.append(finding(f"{NAME}.places ({place['name']})", 'it is there twice', 'a name for each remote repository', 'rename one of them'))
         known.add(place['name'])
     for key in given.get('recipients') or []:
         if not _KEY.fullmatch(str(key).strip()):

@@ -43,7 +43,7 @@ def check_service_certificate(files, names, now, days):
     for variable, other in ((CERTIFICATE, KEY), (KEY, CERTIFICATE)):
         if variable not in files:
             result.append(finding(variable, f'it is not set, but {other} is', 'both or neither',
-                                  'set it, or remove the other one to use the internal authority'))
+                                  'set it, or remove the other one to use the internal CA'))
         elif files[variable]['content'] is None:
             result.append(finding(variable, f"'{files[variable]['path']}' cannot be read ({files[variable]['problem']})",
                                   'a PEM file on the control node', 'correct the path, or put the file there'))

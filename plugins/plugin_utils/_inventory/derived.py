@@ -25,7 +25,7 @@ def check_overrides(overrides: list[dict], timers: set[str]) -> list[dict]:
                 reason, remedy = f"derived from {enumerate_names(item['inputs'])}", 'remove it, and change that instead'
             else:
                 reason, remedy = 'the same at every site', f"remove it, and see {item['in_playbooks']} for what a site may set"
-            result.append(finding(item['variable'], found, f'no value, for it is {reason}', remedy, severity=severity))
+            result.append(finding(item['variable'], found, f'no value, because it is {reason}', remedy, severity=severity))
         elif item['differing']:
             first, second = item['differing']
             result.append(finding(item['variable'], f'{found}, so that {first} and {second} have different values', 'one value for both',
@@ -47,4 +47,4 @@ def check_precedence(precedence: list[str], config_file: str, overrides: list[di
     return [finding(
         'ansible.cfg', f"{config_file or 'none'} is in force, with which {enumerate_names(ignored) or 'what group_vars/all of the inventory sets for a role'} "
         f"{'is' if len(ignored) < 2 else 'are'} ignored", 'that of the playbooks',
-        'start from the directory in which it lies, or copy its line precedence into yours', severity=ERROR if ignored else WARNING)]
+        'start from the directory that contains it, or copy its line precedence into yours', severity=ERROR if ignored else WARNING)]

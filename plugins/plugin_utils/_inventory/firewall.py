@@ -34,7 +34,7 @@ def check_firewalls(hosts, groups, values):
         return []
     result = []
     if len(members) > 2:
-        result.append(finding('group firewalls', f'{enumerate_names(members)}', 'two hosts, for a pair is what they become', 'take the others out'))
+        result.append(finding('group firewalls', f'{enumerate_names(members)}', 'two hosts, because they form a pair', 'take the others out'))
     if values.get('mail_firewall_platform') is None:
         result.append(finding('mail_firewall_platform', 'it is not set', 'the kind of device that the hosts of the group firewalls are', 'set it'))
     zones = (values.get('mail_firewall') or {}).get('zones')
@@ -65,7 +65,8 @@ def _check_uplinks(zone, zones, values):
     """A zone with several ways out."""
     platform, uplinks = values.get('mail_firewall_platform'), _uplinks(zone)
     if platform not in (None, 'linux'):
-        return [finding(_place(zone, 'uplinks'), f'the platform is {platform}', 'them with linux only, for others choose among providers by their own means',
+        return [finding(_place(zone, 'uplinks'), f'the platform is {platform}',
+                        'them with linux only, because others choose among providers by their own means',
                         'give the zone one interface instead, and set that up on the device')]
     if not zone.get('internet'):
         return [finding(_place(zone, 'uplinks'), 'the zone is not the Internet', 'them at the zone with internet: true', 'give this one an interface instead')]
@@ -109,17 +110,17 @@ def _check_provider(uplink):
                                   'name the address that the routers of the provider share, or make them two uplinks'))
         if ways and not looks:
             result.append(finding(_place(uplink, 'probes'), f'found none of IPv{version}, but a gateway',
-                                  'two addresses that answer pings and lie behind the provider', 'name them, or take the gateway out'))
+                                  'two addresses that answer pings and are beyond the provider', 'name them, or take the gateway out'))
         if looks and not ways:
             result.append(finding(_place(uplink, 'gateways'), f'found none of IPv{version}, but probes', 'the way that these take',
                                   'name it, or take the probes out'))
         if ways and len(set(looks)) == 1:
             result.append(finding(_place(uplink, 'probes'), f'{looks[0]} is the only one of IPv{version}',
-                                  'two or more, for one that fails looks like a dead provider', 'name another one', severity=WARNING))
+                                  'two or more, because one that fails looks like a dead provider', 'name another one', severity=WARNING))
         near = [address for address in looks if address in ways or any(address in network for network in networks if network.version == version)]
         if near:
             result.append(finding(_place(uplink, 'probes'), f'{enumerate_names(near)} is not behind the provider but before it',
-                                  'addresses beyond its network, for one that answers here says nothing about them', 'choose others', severity=WARNING))
+                                  'addresses beyond its network, because one that answers here says nothing about them', 'choose others', severity=WARNING))
     return result
 
 
@@ -202,7 +203,7 @@ def _check_side(zone, own):
     # The gateways of an uplink are all that there is.
     if len(neighbours) < 2 and 'of' not in zone:
         result.append(finding(_place(zone, 'neighbours'), f'{len(neighbours)} that are not the firewalls themselves',
-                              'two or more that fail one by one, for where all are silent a firewall takes itself for cut off', 'name more', severity=WARNING))
+                              'two or more that fail independently, because a firewall that reaches none assumes a partition', 'name more', severity=WARNING))
     return result
 
 

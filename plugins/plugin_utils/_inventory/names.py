@@ -30,7 +30,7 @@ def check_site_names(values):
                 f'correct it ({_after_value(check_domain(str(name))[0], name)})'))
     for name in sorted({name for name in alternatives if alternatives.count(name) > 1 or name == values.get('mail_service_name')}, key=str):
         result.append(finding('mail_service_alternative_names', f'{show(name)} is there twice or is mail_service_name itself',
-                              'further names only', 'remove it from the list'))
+                              'additional names only', 'remove it from the list'))
     return result
 
 

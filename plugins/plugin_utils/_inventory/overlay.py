@@ -64,7 +64,7 @@ def _nodes(nodes: Hosts, network: ipaddress.IPv4Network) -> Findings:
         for variable in filter(host.get, PUBLIC_ADDRESSES):
             yield from _outside(variable, host[variable], network, name)
         if own and parse_address(host.get("ansible_host")) == own:
-            yield finding("ansible_host", f"{own} exists only after site.yml has run", "an address outside the overlay",
+            yield finding("ansible_host", f"{own} exists only after mail.ha.site has run", "an address outside the overlay",
                           'write "{{ mail_public_address }}"', host=name)
     versions = {address.version for host in nodes.values()
                 if (address := parse_address(host.get("mail_public_address")))}

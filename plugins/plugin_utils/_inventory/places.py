@@ -21,12 +21,12 @@ def check_unread(unread: Iterable[dict[str, str]], names: Mapping[str, Collectio
     for item in unread:
         kind, name = item['kind'], item['name']
         if item['instead']:
-            result.append(finding(item['file'], f"nobody reads it, for there is {item['instead']} too", f'one place for the {kind} {name}',
+            result.append(finding(item['file'], f"it is ignored, because there is {item['instead']} too", f'one place for the {kind} {name}',
                                   f"move what it says to {item['instead']}, and remove it", severity=WARNING))
         elif name not in SERVICE_GROUPS:  # a site without monitors may keep their file
             close = nearest(name, names[kind])
             remedy = f'rename it to {close}, or remove it' if close else 'rename it, remove it, or move it to group_vars/all if it is for all hosts'
-            result.append(finding(item['file'], f"nobody reads it, for the inventory has no {kind} '{name}'", close or f'the name of a {kind}', remedy,
+            result.append(finding(item['file'], f"it is ignored, because the inventory has no {kind} '{name}'", close or f'the name of a {kind}', remedy,
                                   severity=WARNING))
     return result
 
@@ -58,6 +58,6 @@ def check_copies(described: Mapping[str, Collection[str]]) -> list[dict[str, Any
 
 def exposed_secrets(directory: str, name: str) -> dict:
     """Ansible reads every file of an inventory directory as an inventory: the word in a password file becomes a host."""
-    return finding('mail_secrets_dir', f"'{name}' lies in '{directory}', where Ansible reads all files as inventories and takes passwords for hosts",
+    return finding('mail_secrets_dir', f"'{name}' is in '{directory}', where Ansible reads all files as inventories and takes passwords for hosts",
                    'a directory that Ansible does not read as an inventory',
                    f'add ^{name}$ to ignore_patterns in the section [inventory] of ansible.cfg, or name the hosts file with -i')

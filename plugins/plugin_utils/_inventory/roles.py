@@ -19,7 +19,7 @@ Finding = dict[str, Any]
 # ``{variable: (least value, its unit)}``
 LEAST = {
     'overlay_database_mbit': (0, 'Mbit/s'),
-    'postfix_message_size_limit': (1048576, 'bytes, for ordinary mail is larger than less'),
+    'postfix_message_size_limit': (1048576, 'bytes, because ordinary mail is larger than less'),
     'postfix_directory_timeout': (2, 's'),
     'postfix_retry_first': (3, 's'),
     'mail_store_remedy_after': (6, 's'),
@@ -104,7 +104,7 @@ def _check_engine(role_values: Sequence[Mapping[str, Any]], mailservers: Sequenc
     strategies = {item['value'] for item in role_values if item['variable'] == STRATEGY}
     for variable in (STRATEGY, NEXT):
         if any(item['host'] for item in role_values if item['variable'] == variable):
-            return [finding(variable, 'said for some hosts', 'once for all, because loadbalancers and checks have to know it too',
+            return [finding(variable, 'set for some hosts', 'once for all, because load balancers and checks have to know it too',
                             'move it to group_vars/all of the inventory')]
     said = {item['variable']: str(item['value']).rstrip('/') for item in role_values if not item['host']}
     if said.get(NEXT):
@@ -115,13 +115,13 @@ def _check_engine(role_values: Sequence[Mapping[str, Any]], mailservers: Sequenc
         if not said[NEXT].startswith('/') or f'{said[NEXT]}/'.startswith(f'{place}/') or f'{place}/'.startswith(f'{said[NEXT]}/'):
             return [finding(NEXT, f'found {said[NEXT]}', f"a directory on the mailservers' own disks, outside of {place}", 'correct it, as in /srv/mailboxes')]
     if REPLICATED in strategies:
-        return [finding('group mailservers', f'{len(mailservers)} where {STRATEGY} is {REPLICATED}', f'{REPLICAS} or more, each mailbox lies on two',
+        return [finding('group mailservers', f'{len(mailservers)} where {STRATEGY} is {REPLICATED}', f'{REPLICAS} or more, each mailbox is stored on two',
                         'add one')] if 0 < len(mailservers) < REPLICAS else []
     engines = {item['value'] for item in role_values if item['variable'] == ENGINE} or {USUAL_ENGINE}
     if not mailservers or len(mailservers) >= COPIES or USUAL_ENGINE not in engines:
         return []
     return [finding('group mailservers', f"{len(mailservers)} for the mail store's engine {USUAL_ENGINE}",
-                    f'{COPIES} or more, for it keeps {COPIES} copies, and of two neither knows whether the other one still writes',
+                    f'{COPIES} or more, because it keeps {COPIES} copies, and of two neither knows whether the other one still writes',
                     f"add one (a small one will do), or set {STRATEGY}: {REPLICATED}, or mount the site's own shared file system and set {ENGINE}: mounted")]
 
 
@@ -140,5 +140,5 @@ def _check_rules(rules: Sequence[Mapping[str, Any]], host: str) -> list[Finding]
         for key, version in (('sources4', 4), ('sources6', 6)):
             networks = [parse_network(source) for source in rule.get(key) or []]
             if any(network is None or network.version != version for network in networks):
-                result.append(wrong(key, f'IPv{version} addresses and networks, for the filter works before names can be looked up'))
+                result.append(wrong(key, f'IPv{version} addresses and networks, because the filter works before names can be looked up'))
     return result

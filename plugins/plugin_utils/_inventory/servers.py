@@ -43,7 +43,7 @@ def check_servers(values: Mapping[str, Any]) -> list[Finding]:
             place, address = f'{variable}[{index}]', parse_address(value)
             if address is None and variable == 'mail_nameservers':
                 result.append(finding(place, f'found {show(value)}', 'an IPv4 or IPv6 address',
-                                      'write the address, for a name cannot be looked up without a name server'))
+                                      'write the address, because a name cannot be looked up without a name server'))
             elif address is None and not reachable(value):
                 result.append(finding(place, f'found {show(value)}', 'an address or a host name', 'correct it'))
             elif str(value).rstrip('.').lower() == 'localhost' or (address and (address.is_loopback or address.is_unspecified)):

@@ -37,7 +37,7 @@ def check_services(values: Mapping[str, Any], groups: Mapping[str, Sequence[str]
     owners = {SSH: 'ssh'} | {port: name for name, ports in (values.get('mail_cluster_ports') or {}).items() for port in _range(ports)}
     for service in ours:
         if service['name'] not in off or service['name'] in NEEDED:
-            owners |= {int(service['port']): service['name'], proxied_port(service): f"{service['name']} behind the balancers"}
+            owners |= {int(service['port']): service['name'], proxied_port(service): f"{service['name']} behind the load balancers"}
     for service in values.get(FURTHER) or []:
         result += _check_name(service, names) + _check_traits(service, groups) + _check_ports(service, owners)
         names.add(service['name'])
@@ -61,7 +61,7 @@ def _check_off(off: Sequence[str], ours: Sequence[str]) -> list[Finding]:
     for name in off:
         if name in NEEDED:
             result.append(finding(OFF, f"found '{name}', by which the cluster judges its health", wanted,
-                                  'leave it on, and deny it to clients in mail_firewall.rules where nobody is to use it'))
+                                  'leave it on, and deny it to clients in mail_firewall.rules where no client is to use it'))
         elif name not in ours:
             close = nearest(name, spare)
             result.append(finding(OFF, f'there is no service {show(name)}', wanted, f"write '{close}', or remove it" if close else 'remove it'))
@@ -99,7 +99,7 @@ def _check_ports(service: Mapping[str, Any], owners: dict[int, str]) -> list[Fin
     """Each port has one owner, for one machine may be balancer and mailserver. The usual proxied_port says no more than a bad port."""
     port, behind = int(service['port']), proxied_port(service)
     meant = '' if service.get('proxied_port') else f', the usual one for port {port},'
-    for key, number, reason, owner in (('port', port, '', service['name']), ('proxied_port', behind, meant, f"{service['name']} behind the balancers")):
+    for key, number, reason, owner in (('port', port, '', service['name']), ('proxied_port', behind, meant, f"{service['name']} behind the load balancers")):
         if not 1 <= number <= 65535:
             return [finding(_place(service, key), f"found {number}{reason.rstrip(',')}", 'a number from 1 to 65535', 'choose a free one')]
         if number in owners:

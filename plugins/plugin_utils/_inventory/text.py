@@ -34,7 +34,7 @@ _WHOLE_LINES = (
      ('a merge in git has left both versions here', 'one of them', 'remove the other, and the lines <<<<<<<, ======= and >>>>>>>')),
     (re.compile('```'), ('a fence of a README or a chat was copied too', 'only what stands between the two', 'remove both')),
 )
-_NO_BREAK_SPACE = 'there is a no-break space, as web pages and word processors have it', 'a blank', 'type the blanks of this line anew'
+_NO_BREAK_SPACE = 'there is a no-break space, as web pages and word processors have it', 'a blank', 'retype the blanks of this line'
 _NO_COLON = 'there is no colon with a blank behind it', 'NAME: VALUE', 'add what is missing'
 # What YAML says, whether it is about where it began to read something or where it stumbled, and what we say.
 _PROBLEMS = (
@@ -120,7 +120,7 @@ def _cause(lines: list[str], error: yaml.YAMLError) -> Slip:
     mark = getattr(error, 'problem_mark', None)
     if mark is None:
         line = len(_LINE_ENDS.split('\n'.join(lines)[:getattr(error, 'position', 0)]))
-        return Slip(line, 'there is a character that cannot be seen', 'text', 'delete the line and type it anew')
+        return Slip(line, 'there is a character that cannot be seen', 'text', 'delete the line and retype it')
     begin = getattr(error, 'context_mark', None) or mark
     problem = str(getattr(error, 'problem', ''))
     return _by_lines(lines, mark, begin) or _by_problem(lines, problem, mark, begin) or _by_layout(lines, mark.line)
@@ -212,7 +212,7 @@ def _misread_text(node: yaml.ScalarNode, lines: list[str], key: str) -> Slip | N
     if '\u00a0' in text and (text[0] == '\u00a0' or ':\u00a0' in text):
         return Slip(number, *_NO_BREAK_SPACE)
     if len(text) > 1 and text[0] in _TYPOGRAPHIC and text[-1] in _TYPOGRAPHIC:
-        return Slip(number, 'the value stands in typographic quotes, which become part of it', 'straight ones', 'type them anew, as " or \'')
+        return Slip(number, 'the value stands in typographic quotes, which become part of it', 'straight ones', 'retype them, as " or \'')
     if key.endswith('password') and re.match(r'\s+#', lines[node.end_mark.line][node.end_mark.column:]):
         return Slip(number, 'what follows # is a comment, and no part of the password', 'quotes, if it is a part', _QUOTES, WARNING)
     return None

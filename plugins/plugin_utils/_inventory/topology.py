@@ -55,12 +55,12 @@ def check_membership(hosts, groups):
     result = []
     for first, second, reason in _CONTRADICTIONS:
         for name in sorted(set(groups.get(first, [])) & set(groups.get(second, []))):
-            result.append(finding('groups', f"it is in both '{first}' and '{second}'", f'one of the two, for {reason}',
+            result.append(finding('groups', f"it is in both '{first}' and '{second}'", f'one of the two, because {reason}',
                                   'take it out of one of them', host=name))
     protected = set(groups.get('mailservers', [])) | set(groups.get('databases', []))
     for name in sorted(set(groups.get('backups', [])) & protected):
         result.append(finding('groups', "it is in 'backups' and holds what is to be backed up, so no backup is made there",
-                              'a machine that can burn or be broken into without the others', 'put another machine into backups', host=name, severity=WARNING))
+                              'a machine that can be lost or compromised without the others', 'put another machine into backups', host=name, severity=WARNING))
     for name, host in sorted(hosts.items()):
         if 'lab_infrastructure' in host['groups']:
             continue
@@ -73,7 +73,7 @@ def check_membership(hosts, groups):
             result.append(finding('groups', f'it is in {enumerate_names(sites)}', 'exactly one site', 'take it out of the others', host=name))
         if not set(host['groups']) & set(SERVICE_GROUPS):
             result.append(finding('groups', f"it is in {enumerate_names(sorted(host['groups'])) or 'no group'}",
-                                  f'one of {enumerate_names(SERVICE_GROUPS)} as well, for a host without a role gets the base only',
+                                  f'one of {enumerate_names(SERVICE_GROUPS)} as well, because a host without a role gets the base only',
                                   'add it to the group of its role, or remove it', host=name, severity=WARNING))
     return result
 
@@ -108,7 +108,7 @@ def check_redundancy(groups, values, single_points):
                               'add them, or set mail_overlay_network if the machines have no common network'))
     if len(values.get('mail_nameservers', [])) == 1:
         result.append(finding('mail_nameservers', f"{values['mail_nameservers'][0]} is the only one",
-                              'two, for mail waits for the answers of a dead one', 'add a second one', severity=WARNING))
+                              'two, because mail waits for the answers of a dead one', 'add a second one', severity=WARNING))
     return result
 
 
@@ -121,11 +121,11 @@ def check_copies(groups, values, replicated):
     if str(rpo.get('queue')) not in ('0', '0.0'):
         if not replicated or str(rpo.get('mailbox', 0)) not in ('0', '0.0'):
             return []
-        return [finding('mail_objectives.rpo.mailbox', '0 s, but a machine that burns takes along what it stored within its last moment',
+        return [finding('mail_objectives.rpo.mailbox', '0 s, but the permanent loss of a machine loses its most recent writes',
                         'copies of accepted mail, from which that comes back', 'set mail_objectives.rpo.queue to 0, or this to 1', severity=WARNING)]
     if len(groups.get('mailservers', [])) != 2:
         return []
-    return [finding('mail_objectives.rpo.queue', '0 s asked, but with two mailservers no mail is accepted while one of them is away',
+    return [finding('mail_objectives.rpo.queue', '0 s asked, but with two mailservers no mail is accepted while one of them is down',
                     'three mailservers, or a number of seconds', 'add one, or write how much mail may be without a copy, such as 3600')]
 
 
@@ -140,9 +140,9 @@ def check_seats(groups, values, single_points):
     mailservers = groups.get('mailservers', [])
     if seats is not None and not seats:
         result.append(finding('mail_seats', 'the list is empty', 'a few seats for each mailserver (four, say)',
-                              'add seats, for users are spread over mailservers by them'))
+                              'add seats, because users are spread over mailservers by them'))
     if seats and not mailservers:
-        result.append(finding('mail_seats', f"{enumerate_names([seat['name'] for seat in seats])} have no holder",
+        result.append(finding('mail_seats', f"{enumerate_names([seat['name'] for seat in seats])} have no mail server",
                               'mailservers that can hold them', 'add hosts to the group mailservers'))
     if seats and len(seats) < len(mailservers):
         result.append(finding('mail_seats', f'{len(seats)} seats for {len(mailservers)} mailservers', 'at least one for each mailserver, better four',
@@ -152,11 +152,11 @@ def check_seats(groups, values, single_points):
         if 'holders' not in seat or not mailservers:
             continue
         if not seat['holders']:
-            result.append(finding(place, 'it has no holder', 'at least two mailservers', "name them, or leave 'holders' out"))
+            result.append(finding(place, 'it has no mail server', 'at least two mailservers', "name them, or leave 'holders' out"))
         if len(seat['holders']) == 1:
-            result.append(finding(place, f"{seat['holders'][0]} is its only holder", 'at least two, so that one can fail',
+            result.append(finding(place, f"{seat['holders'][0]} is its only mail server", 'at least two, so that one can fail',
                                   'name a second mailserver', severity=severity))
-        result += _no_mailservers(place, 'its holder', seat['holders'], mailservers)
+        result += _no_mailservers(place, 'its primary or replica', seat['holders'], mailservers)
     return result
 
 
@@ -167,7 +167,7 @@ def check_further_copies(groups: dict[str, list[str]], values: dict[str, Any], r
         return [finding('mail_seats', f"further_copies of {enumerate_names([seat['name'] for seat in seats])}, but the mailservers share one store",
                         'them with mail_store_strategy: replicated only', 'leave them out')]
     return [found for seat in seats
-            for found in _no_mailservers(f"mail_seats ({seat['name']})", 'its further copy', seat['further_copies'], groups.get('mailservers', []))]
+            for found in _no_mailservers(f"mail_seats ({seat['name']})", 'its additional replica', seat['further_copies'], groups.get('mailservers', []))]
 
 
 def _no_mailservers(place: str, what: str, names: list[str], mailservers: list[str]) -> list[dict[str, Any]]:

@@ -106,7 +106,7 @@ def check_nothing(options, data, nodes):
         if item['value'] is None and (option.get('choices') or option.get('type', 'str') not in ('str', 'path', 'raw')):
             empty[item['variable']] = option
     return [
-        finding(name, 'nothing stands behind its colon', _wanted(option),
+        finding(name, 'it has no value', _wanted(option),
                 'write [] for an empty list, or remove the line' if option.get('type') == 'list' else 'write one, or remove the line for the default')
         for name, option in sorted(empty.items()) if name not in unreadable
     ]
@@ -162,7 +162,7 @@ def _check(place, value, option, host, secret):
     kind = option.get('type', 'str')
     if not _is(kind, value):
         found = 'a value of another type' if secret else show(value)
-        remedy = "put it in quotes, for YAML reads on, off, yes and no without them as true and false" if isinstance(value, bool) and kind == 'str' \
+        remedy = "put it in quotes, because YAML reads on, off, yes and no without them as true and false" if isinstance(value, bool) and kind == 'str' \
             else f'write {_wanted(option)}'
         return [finding(place, f'found {found}', _wanted(option), remedy, host=host)]
     # After the value of a role's variable a line ends anyway.
@@ -188,7 +188,7 @@ def _check_keys(place, value, options, host, secret):
     for key in value:
         if isinstance(key, bool):
             result.append(finding(label, f'the key {show(key)}', f'only {enumerate_names(options, 20)}',
-                                  'put it in quotes, for YAML reads on, off, yes and no without them as true and false', host=host))
+                                  'put it in quotes, because YAML reads on, off, yes and no without them as true and false', host=host))
         elif key not in options:
             close = nearest(key, options, 0.5)
             result.append(finding(

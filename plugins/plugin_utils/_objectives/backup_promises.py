@@ -37,9 +37,9 @@ def check_objective(asked: t.Any, given: Mapping[str, t.Any] | None, hosts: t.Co
     if not hosts:
         found, remedy = 'no host makes backups', 'add a machine to the group backups that holds no mail'
     elif not given.get('places'):
-        found, remedy = 'all backups are at this site', 'name a machine elsewhere in mail_backups.places'
+        found, remedy = 'all backups are at this site', 'name a remote repository in mail_backups.places'
     elif (promised := lost_with_site(given, hosts)) is None:
-        found, remedy = f"nobody can tell from the times '{given['times']}' how often there is a backup", 'write hourly or daily there'
+        found, remedy = f"the times '{given['times']}' do not show how often there is a backup", 'write hourly or daily there'
     elif promised > seconds:
         found = f'a backup is made {given.get("times") or "hourly"}, and the last one may have been under way'
         return [finding(OBJECTIVE, f'{seconds:g} s asked, but {found}', f'{promised} s or more', 'ask for that much, or make backups more often')]
@@ -54,14 +54,14 @@ def promises(given: Mapping[str, t.Any], hosts: t.Collection[str]) -> list[dict[
     :param given: ``{times, keep, directory_days, places}`` of mail_backups, with the defaults filled in
     """
     if not hosts:
-        return [{'lost': 'what somebody deletes', 'back': 'never: no host makes backups'}]
+        return [{'lost': 'what a user deletes', 'back': 'never: no host makes backups'}]
     tiers = ', '.join(f"{given['keep'][tier]} {unit}" for tier, unit in UNITS.items() if int(given['keep'].get(tier) or 0))
     seconds = lost_with_site(given, hosts)
     places = ', '.join(place['name'] for place in given['places'])
     return [
-        {'lost': 'what somebody deletes', 'back': f'as it was in each of the last {tiers}'},
+        {'lost': 'what a user deletes', 'back': f'as it was in each of the last {tiers}'},
         {'lost': 'accounts', 'back': f"as they were at any moment of the last {given['directory_days']} days"},
-        {'lost': 'all mailservers', 'back': f"as in the last backup ({given['times']}); show-backups.yml says how long that takes"},
+        {'lost': 'all mailservers', 'back': f"as in the last backup ({given['times']}); mail.ha.show_backups says how long that takes"},
         {'lost': 'the whole site', 'back': 'never: there is no copy elsewhere (mail_backups.places)' if not places else
          f'from {places}' + (f', without the last {seconds // 3600} h at the most' if seconds else '')},
     ]

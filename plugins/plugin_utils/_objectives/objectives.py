@@ -351,7 +351,7 @@ def _rows(derived):
     for fault, services in _grouped(derived['failures']):
         for item in services:
             terms = ' + '.join(f"{_number(term['seconds'])} s {term['name']}" for term in item['terms']) or ('' if item['worst'] is None else 'not touched')
-            worst = 'no end by itself' if item['worst'] is None else f"{_number(item['worst'])} s"
+            worst = 'no automatic recovery' if item['worst'] is None else f"{_number(item['worst'])} s"
             verdict = item['verdict'] + (f": {item['note']}" if item['note'] else '')
             yield fault, item['services'], worst, f"{_number(item['objective'])} s", verdict, terms
 

@@ -50,7 +50,7 @@ def _side_silent(plan):
     """An active firewall that hears nobody on one of its sides, while its peer does."""
     return [
         ('firewall_pair_silent_after', plan['silent_after'], 'no neighbour on that side answers a ping'),
-        ('firewall_pair_silent_after / 4', plan['silent_after'] // 4, 'rhythm of the pings'),
+        ('firewall_pair_silent_after / 4', plan['silent_after'] // 4, 'interval of the pings'),
     ] + _vrrp_resigns(plan)
 
 
@@ -88,23 +88,23 @@ def _store_stalls(plan):
     """A node that says nothing any more: writes of the others wait for it."""
     return [
         ('mail_store_gluster_ping_timeout', plan['ping'], 'also the TCP user timeout of both sides (tcp(7))'),
-        ('GlusterFS goes on with the others', 500, 'measured: 3.45 s in all with a time-out of 3 s'),
+        ('GlusterFS goes on with the others', 500, 'measured: 3.45 s in all with a timeout of 3 s'),
     ]
 
 
 def _store_stalls_on_frozen(plan):
     """A frozen node's kernel acknowledges, so only GlusterFS's own ping counts."""
     return [
-        ('mail_store_gluster_ping_timeout until the next ping', plan['ping'], 'GlusterFS sends a ping one time-out after the last answer'),
+        ('mail_store_gluster_ping_timeout until the next ping', plan['ping'], 'GlusterFS sends a ping one timeout after the last answer'),
         ('mail_store_gluster_ping_timeout for its answer', plan['ping'], 'GlusterFS, rpc-clnt-ping.c'),
         ('mail_store_gluster_ping_timeout once more', plan['ping'], 'whatever was sent meanwhile counts as activity'),
-        ('GlusterFS goes on with the others', 500, 'what the measured stall of 3.45 s is longer than its time-out'),
+        ('GlusterFS goes on with the others', 500, 'what the measured stall of 3.45 s is longer than its timeout'),
     ]
 
 
 def _store_refuses(_plan):
     """A brick whose connections are closed: the others go on without a time-out."""
-    return [('GlusterFS goes on with the others', 500, 'what the measured stall of 3.45 s is longer than its time-out')]
+    return [('GlusterFS goes on with the others', 500, 'what the measured stall of 3.45 s is longer than its timeout')]
 
 
 def _disk_hangs(plan):
@@ -116,7 +116,7 @@ def _disk_hangs(plan):
 
 def _beside_the_healer(_plan):
     """A brick that was away is brought up to date, on processors and disks that the databases use too where mailservers are databases."""
-    return [('a change beside the healer', 1500, 'measured: up to 1.9 s between two changes, half a second of which is the rhythm')]
+    return [('a change beside the healer', 1500, 'measured: up to 1.9 s between two changes, half a second of which is the interval')]
 
 
 def _probe_hangs(plan):
@@ -136,11 +136,11 @@ def _leader_silent(plan):
     """The leader's lock ends. etcd's leader may be lost with it: the new one gives every lease its whole time anew."""
     return [
         ('etcd elects a leader and extends leases, 3 x etcd_election_timeout', 3 * plan['etcd_election'],
-         'etcd: an election within two time-outs, leases extended by one'),
+         'etcd: an election within two timeouts, leases extended by one'),
         ('postgresql_patroni_ttl', plan['ttl'], 'Patroni: the lock outlives its last renewal; no less than 20 s'),
         ('etcd ends a lease', 500, 'etcd looks at leases twice a second'),
         ('postgresql_patroni_loop_wait', plan['loop_wait'], 'Patroni: next look at the cluster'),
-        ('Patroni asks the dead member', 2000, 'Patroni: time-out of a request to a member'),
+        ('Patroni asks the dead member', 2000, 'Patroni: timeout of a request to a member'),
         _PROMOTE,
     ]
 
@@ -166,7 +166,7 @@ def _switchover(plan):
 def _packets_lost(plan):
     """Some packets get lost between a balancer and a server. Three in a row of one connection are rare (1 in 8000 at one in twenty)."""
     return _balancer_redispatch(plan) + [
-        ('a packet that is sent three times', 600, 'Linux: 200 ms for the first time-out at the least (TCP_RTO_MIN), then twice that'),
+        ('a packet that is sent three times', 600, 'Linux: 200 ms for the first timeout at the least (TCP_RTO_MIN), then twice that'),
     ]
 
 

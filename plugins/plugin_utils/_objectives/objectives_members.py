@@ -68,5 +68,5 @@ def _lasting(group: str, service: str, groups: dict[str, list[str]]) -> dict:
     found = len(groups.get(group) or [])
     return {
         'worst': None, 'terms': [], 'verdict': 'exceeded', 'grace': GRACE,
-        'note': f'nobody takes over until it is back; found {found} in {group}, expected {_needed(group, service)} or more',
+        'note': f'no node takes over until it is back; found {found} in {group}, expected {_needed(group, service)} or more',
     }

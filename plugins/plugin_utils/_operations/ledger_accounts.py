@@ -52,7 +52,7 @@ def refusals(chosen: object, accounts: Entries, domains: Entries, without_passwo
     missing = [address for address in without_password if address not in closed]
     told = [f'{address} takes no mail, {reason}; name other accounts.' for address, reason in closed.items()]
     if missing:
-        told.append(f"No password is kept for {', '.join(missing)} in {directory}; run playbooks/accounts.yml first, or name other accounts.")
+        told.append(f"No password is kept for {', '.join(missing)} in {directory}; run mail.ha.accounts first, or name other accounts.")
     return told
 
 

@@ -72,7 +72,7 @@ def signer(found: Answer, now: datetime.datetime) -> dict[str, t.Any] | None:
     if not found.get('not_after'):
         return None
     end = datetime.datetime.strptime(found['not_after'], '%Y%m%d%H%M%SZ').replace(tzinfo=datetime.UTC)
-    return {'names': [found['subject'].get('commonName', 'the authority')], 'not_after': end.isoformat(), 'days_left': (end - now).days}
+    return {'names': [found['subject'].get('commonName', 'the internal CA')], 'not_after': end.isoformat(), 'days_left': (end - now).days}
 
 
 def _add(there: list[str], more: t.Iterable[str]) -> None:
@@ -101,7 +101,7 @@ def _text(certificates: t.Sequence[t.Mapping[str, t.Any]], unread: t.Sequence[t.
     """The table, and below it what is in none of its lines."""
     rows = [(found, _served(found['served']), found['wrong']) for found in certificates]
     if authority:
-        rows.append((authority, "nobody; it signs the nodes' certificates", []))
+        rows.append((authority, "no node; it signs the nodes' certificates", []))
         rows.sort(key=lambda row: row[0]['not_after'])
     cells = [HEADS] + [(str(found['days_left']), found['not_after'][:16].replace('T', ' '), _names(found['names']), served) for found, served, _wrong in rows]
     widths = [max(len(cell[column]) for cell in cells) for column in range(3)]

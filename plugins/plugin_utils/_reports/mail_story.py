@@ -202,7 +202,7 @@ def _fates(copy: Copy, dovecot: t.Sequence[Line]) -> list[Fate]:
         elif event.kind == 'removed' and event.program.endswith('postsuper'):
             for fate in last.values():
                 if fate.state == WAITING:
-                    fate.state, fate.text, fate.time = DELETED, f'somebody deleted it from the queue; last: {fate.text}', event.time
+                    fate.state, fate.text, fate.time = DELETED, f'an administrator deleted it from the queue; last: {fate.text}', event.time
     if copy.entry:
         _wait(copy, copy.entry, last)
     return list(last.values()) or _without_recipient(copy)
@@ -264,13 +264,13 @@ def _without_recipient(copy: Copy) -> list[Fate]:
         return []
     end, broken, held = copy.events[-1], copy.first('broken'), copy.first('held')
     if broken:
-        state, text = BROKEN_OFF, f"{broken.data['text']}; whoever sent it has it still"
+        state, text = BROKEN_OFF, f"{broken.data['text']}; the sender still has it"
     elif held:
         state, text = HELD, held.data.get('answer', '')
     elif copy.first('queued'):
         state, text = ACCEPTED, 'the log has no delivery of it yet'
     else:
-        state, text = BROKEN_OFF, 'the log does not say that it was received whole; whoever sent it has it still'
+        state, text = BROKEN_OFF, 'the log does not say that it was received completely; the sender still has it'
     return [Fate('', state, text, end.time, copy.node)]
 
 

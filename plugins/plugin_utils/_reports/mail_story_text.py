@@ -41,7 +41,7 @@ def screen(stories: t.Sequence[Story], search: t.Mapping[str, t.Any], searched: 
     :param searched: ``{node: what mail_log_info returned}``. :param missing: ``{node: why it did not answer}``
     """
     words, limit = search['words'], search['limit']
-    where = f"in the logs of {enumerate_names(list(searched))} since {search['since']} (UTC)" if searched else 'anywhere, for no node has answered'
+    where = f"in the logs of {enumerate_names(list(searched))} since {search['since']} (UTC)" if searched else 'anywhere, because no node has answered'
     asked = ', '.join(f'{name} {word!r}' for name, word in words.items())
     more = len(stories) > limit or any(answer['more'] for answer in searched.values())
     if stories:

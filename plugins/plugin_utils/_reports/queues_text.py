@@ -32,7 +32,7 @@ def screen(answers: t.Mapping[str, Answer], missing: t.Mapping[str, str]) -> str
     unseen = len(missing) + sum('queued' not in answer for answer in answers.values())
     lines += ['', f"{total} {'message waits' if total == 1 else 'messages wait'} in all"
               + (f', not counting {unseen} of {len(answers) + len(missing)} nodes' if unseen else '')
-              + ('. playbooks/trace-message.yml -e recipient=DOMAIN shows each of them.' if total else '.')]
+              + ('. mail.ha.trace_message -e recipient=DOMAIN shows each of them.' if total else '.')]
     return '\n'.join(lines)
 
 

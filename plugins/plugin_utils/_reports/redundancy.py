@@ -74,7 +74,7 @@ def report(site):
                          f"expected names out of {enumerate_names(known, 40)}; correct or remove it")
     for point in points:
         point['accepted'] = bool(site['allow_all'] or point['name'] in site['accepted'])
-    failures = [f'{service}: it cannot work even with all hosts of the inventory; run check-inventory.yml, which says what is missing'
+    failures = [f'{service}: it cannot work even with all hosts of the inventory; run mail.ha.check_inventory, which says what is missing'
                 for service in FELT if losses[0]['services'][service]['state'] != UP]
     failures += [_sentence(point) + f"; or accept it: mail_accepted_single_points: [{point['name']}]"
                  for point in points if point['service'] and not point['accepted']]
@@ -215,7 +215,7 @@ _BEARABLE = {
     SMTP: 'minutes: other mail servers queue and try again, people cannot send at once',
     IMAP: 'minutes: the users concerned cannot read mail',
     ACCOUNTS: 'hours: mail flows, but no account can be changed',
-    MONITORING: 'hours: nobody is told of the next failure, which then is one too many',
+    MONITORING: 'hours: the next failure raises no alert, and then is one too many',
     BACKUPS: 'a day: until the next backup would have been made',
 }
 _REMEDIES = {
@@ -253,7 +253,7 @@ def _why(site, loss, loses):
     if SMTP in loses and _alive(site, 'mailservers', gone) and not _accepting(site, gone):
         members = site['members']['mailservers']
         reasons.append(f"{len(gone & set(members))} of {len(members)} mailservers ({enumerate_names([name for name in members if name in gone])}), "
-                       f"{site['accepting']} are needed, for no mail is accepted without a copy on another one")
+                       f"{site['accepting']} are needed, because no mail is accepted without a copy on another one")
     if ACCOUNTS in loses:
         members = site['members']['databases']
         reasons.append(f"{len(gone & set(members))} of {len(members)} etcd members ({enumerate_names([name for name in members if name in gone])}), "
@@ -262,7 +262,7 @@ def _why(site, loss, loses):
         reasons.append(f"{loss['store']['copies'] - loss['store']['alive']} of {loss['store']['copies']} copies of the store")
     orphans = [name for name, move in loss['seats'].items() if move['to'] is None]
     if loss['services'][IMAP]['state'] == PARTLY and IMAP in loses:
-        reasons.append(f"all holders of {enumerate_names(orphans)}")
+        reasons.append(f"all mail servers of {enumerate_names(orphans)}")
     for service, group in ((MONITORING, 'monitors'), (BACKUPS, 'backups')):
         if service in loses and not reasons:
             reasons.append(f"{'all' if len(site['members'][group]) > 1 else 'the only one'} of {group}")
@@ -280,4 +280,4 @@ def _racks(site):
 
 def _sentence(point):
     loses = f"{enumerate_names(point['loses'])} lost with it" if point['loses'] else 'needed'
-    return f"{point['name']} ({point['kind']}): {loses}, for {point['why']}; bearable for {point['bearable']}; {point['remedy']}"
+    return f"{point['name']} ({point['kind']}): {loses}, because {point['why']}; bearable for {point['bearable']}; {point['remedy']}"

@@ -26,7 +26,7 @@ def screen(report):
         if sentences:
             lines += ['', f'{title}:'] + [f'  - {sentence}' for sentence in sentences]
     lines += ['', 'Every service survives the loss of any one part, or the inventory accepts that it does not.' if not report['failures']
-              else f"Not redundant: {len(report['failures'])} findings that nobody accepted."]
+              else f"Not redundant: {len(report['failures'])} findings that were not accepted."]
     return '\n'.join(lines)
 
 

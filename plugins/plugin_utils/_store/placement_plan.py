@@ -55,13 +55,13 @@ def plan(reports: Mapping[str, Report], seats: Mapping[str, Sequence[str]], mail
         refusals += _impossible(moves, seats, mailservers)
     if places and moves and converting:
         refusals.append(
-            f'The holders of {_names(moves)} would change while {_names(converting)} still have to be converted to '
+            f'The placement of {_names(moves)} would change while {_names(converting)} still have to be converted to '
             'the one-way replicator, expected one step at a time. Undo the change of mailservers or holders, run '
-            'upgrade.yml, then make the change.')
+            'mail.ha.upgrade, then make the change.')
     elif places and moves and (lacking := _left_out(mailservers, silent, hosts, roles, PLACING)):
         refusals.append(
-            f'The holders of {_names(moves)} would change, but {lacking}. Expected a run that configures all '
-            'mailservers together: run site.yml without --limit and --tags while all are up, or undo the change of '
+            f'The placement of {_names(moves)} would change, but {lacking}. Expected a run that configures all '
+            'mailservers together: run mail.ha.site without --limit and --tags while all are up, or undo the change of '
             'mailservers or holders in the inventory.')
     if converts and dsync:
         # Once it has begun, a node that is down must not keep the others without replication.
@@ -70,7 +70,7 @@ def plan(reports: Mapping[str, Report], seats: Mapping[str, Sequence[str]], mail
         if lacking := _left_out(dsync, [] if begun else silent, hosts, roles, CONVERTING):
             refusals.append(
                 f'Found the two-way replicator of an earlier version on {_names(dsync)}, which cannot work with the '
-                f'new one, and {lacking}. Expected all mailservers to be converted together: run upgrade.yml first. '
+                f'new one, and {lacking}. Expected all mailservers to be converted together: run mail.ha.upgrade first. '
                 'It needs all of them up; rebuild a lost one with the earlier version.')
     return {'placement': placement, 'moves': moves if places else {}, 'dsync': dsync if converts else [],
             'converting': converting if 'replicator' in roles else [], 'refusals': refusals}
@@ -89,11 +89,11 @@ def _impossible(moves: Mapping[str, t.Any], seats: Mapping[str, Sequence[str]],
                 mailservers: Collection[str]) -> list[str]:
     refusals = [
         f"The mailboxes of {seat} are on {' and '.join(move['old'])} and would be on {' and '.join(move['new'])}, "
-        'expected one holder to stay. Replace one holder at a time.'
+        'expected the primary or the replica to stay. Replace one at a time.'
         for seat, move in moves.items() if not set(move['old']) & set(move['new'])]
     return refusals + [
         f'mail_seats names {_names(leaving)} in the holders of {seat}, expected only mailservers that stay. Name '
-        'another one and run site.yml first.'
+        'another one and run mail.ha.site first.'
         for seat, holders in seats.items() if (leaving := set(holders) - set(mailservers))]
 
 
@@ -113,8 +113,8 @@ def unsynced(moves: Mapping[str, t.Any], nodes: Mapping[str, Mapping[str, t.Any]
         elif node['lost']:
             for seat, state in node['status']['seats'].items():
                 if state['peer'] in node['lost'] and not state['serving']:
-                    problems.append(f"{host} does not serve {seat}, whose other holder {state['peer']} is not in the "
-                                    'inventory. Take a running mailserver out with remove-node.yml.')
+                    problems.append(f"{host} does not serve {seat}, whose peer {state['peer']} is not in the "
+                                    'inventory. Take a running mailserver out with mail.ha.remove_node.')
                 elif state['peer'] not in node['lost'] and (state['copy'] != IN_SYNC or state.get('degraded')):
                     problems.append(f"{host}: {seat} is not in sync with {state['peer']}.")
     for seat, move in moves.items() if not problems else ():

@@ -5,7 +5,7 @@
   check_mode: false
   failed_when: false # the next task fails, and says why
 
-- name: Check that it is a time
+- name: Check that the schedule is valid
   ansible.builtin.assert:
     that: __backup_calendar.rc == 0
     fail_msg: "mail_backups.times: found '{{ backup_times }}', expected hourly, daily, or another time as systemd.time(7) has it, such as '*-*-* 02:30'."
@@ -20,7 +20,7 @@
     mode: '0700'
   loop: ["{{ backup_path }}", "{{ backup_path }}/present", /var/lib/ha-mail-backup, /var/lib/ha-mail-backup/.ssh, /etc/ha-mail/backup]
 
-- name: Make a key for machines elsewhere that are reached by ssh
+- name: Create the SSH key for remote repositories
   ansible.builtin.command:
     argv: [runuser, -u, ha-mail-backup, --, ssh-keygen, -q, -t, ed25519, -N, '', -C, "ha-mail backups of {{ inventory_hostname }}",
            -f, /var/lib/ha-mail-backup/.ssh/id_ed25519]
@@ -60,7 +60,7 @@
     - ha-mail-prove-restore.timer
   register: __backup_units
 
-- name: Write down the directory's log, and make and prove backups, now and at boot
+- name: Start and enable WAL archiving, backups and restore tests
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: started

@@ -8,9 +8,9 @@
   failed_when: false # the next task says it
 
 # No reason to stop: upgrade.yml sets up this host before the databases know of it.
-- name: Say so if they do not
+- name: Report that the directory's WAL is not received yet
   mail.ha.show:
     text: >-
-      {{ inventory_hostname }} does not receive the log of the directory yet. It will when site.yml has been run for the databases too; otherwise
+      {{ inventory_hostname }} does not receive the directory's WAL yet. It will when mail.ha.site has been run for the databases too; otherwise
       "journalctl -u ha-mail-backup-log" says why not.
   when: __backup_log.stdout != 'active'

@@ -15,7 +15,7 @@
     append: true
 
 # Only their programs are used.
-- name: Keep Dovecot and PostgreSQL from serving anybody here
+- name: Keep Dovecot and PostgreSQL from serving clients on this host
   ansible.builtin.file:
     src: /dev/null
     path: /etc/systemd/system/{{ item }}
@@ -28,7 +28,7 @@
     state: directory
     mode: '0755'
 
-- name: Let PostgreSQL's package make no database
+- name: Keep the PostgreSQL package from creating a cluster
   ansible.builtin.copy:
     content: "create_main_cluster = false\n"
     dest: /etc/postgresql-common/createcluster.d/ha-mail.conf

@@ -1,10 +1,10 @@
-- name: Install what copies mailboxes, databases and archives
+- name: Install the backup tools
   ansible.builtin.import_tasks: install.yml
 
 - name: Configure the backups
   ansible.builtin.import_tasks: configure.yml
 
-- name: Back up what the control node has
+- name: Back up the site's files from the control node
   ansible.builtin.import_tasks: control_node.yml
 
 - name: Apply pending changes now

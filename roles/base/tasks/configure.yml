@@ -8,7 +8,7 @@
   ansible.builtin.hostname:
     name: "{{ base_hostname }}"
 
-- name: Create the directories for the journal's configuration and for ours
+- name: Create the configuration directories of journald and ha-mail
   ansible.builtin.file:
     path: "{{ item }}"
     state: directory
@@ -60,7 +60,7 @@
   vars:
     __node_library_programs: [check-clock]
 
-- name: Configure the journal
+- name: Configure journald
   ansible.builtin.template:
     src: journald.conf.j2
     dest: /etc/systemd/journald.conf.d/ha-mail.conf

@@ -1,5 +1,5 @@
 # A chronyd that was just started needs some seconds to choose a server.
-- name: Look at the clock
+- name: Check the clock
   ansible.builtin.command: /usr/local/lib/ha-mail/check-clock
   register: __base_clock
   changed_when: false

@@ -1,18 +1,18 @@
 # Runs on the control node. Both files may be encrypted with ansible-vault; existing files are never written again.
-- name: Create the authority
+- name: Create the internal CA
   when: __certificates_ca_crt is not exists
   vars:
     # Without pipelining, Ansible writes a module's arguments, here the key, to a temporary file.
     ansible_pipelining: true
   block:
     # Only while there is no certificate, which a new key would not fit. The lookup writes nothing in check mode.
-    - name: Create the authority's key
+    - name: Create the CA key
       ansible.builtin.set_fact:
         __certificates_ca_key_size: "{{ lookup('mail.ha.secret', __certificates_ca_key, kind='private_key') | length }}"
       changed_when: true
       when: __certificates_ca_key is not exists
 
-    - name: Create the authority's certificate request
+    - name: Create the CA certificate request
       community.crypto.openssl_csr_pipe:
         privatekey_content: "{{ lookup('mail.ha.secret', __certificates_ca_key, kind='private_key') }}"
         common_name: "{{ certificates_authority_name }}"
@@ -23,7 +23,7 @@
         create_subject_key_identifier: true
       register: __certificates_authority_request
 
-    - name: Sign the authority's own certificate
+    - name: Self-sign the CA certificate
       community.crypto.x509_certificate:
         path: "{{ __certificates_ca_crt }}"
         privatekey_content: "{{ lookup('mail.ha.secret', __certificates_ca_key, make=false) }}"
@@ -33,6 +33,6 @@
         mode: '0644'
       when: not ansible_check_mode
 
-- name: Check the authority's key
+- name: Check the CA key
   ansible.builtin.import_tasks: authority_key.yml
   when: __certificates_ca_crt is exists

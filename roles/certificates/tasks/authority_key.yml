@@ -1,5 +1,5 @@
 # Checked here, because the tasks that use the key have no_log, which would hide the reason of a failure.
-- name: Check that the authority's key can be read
+- name: Check that the CA key can be read
   ansible.builtin.assert:
     that: lookup('mail.ha.secret', __certificates_ca_key, make=false) is match('-----BEGIN .*PRIVATE KEY')
     fail_msg: >-

@@ -1,4 +1,4 @@
-- name: Install the authority's certificate
+- name: Install the CA certificate
   ansible.builtin.copy:
     src: "{{ __certificates_ca_crt }}"
     dest: "{{ __certificates_dir }}/ca.crt"

@@ -1,4 +1,4 @@
-- name: Create the certificate authority on the control node
+- name: Create the internal CA on the control node
   ansible.builtin.import_tasks: authority.yml
   delegate_to: localhost
   run_once: true

@@ -6,19 +6,19 @@
 - name: Prepare the renewal
   when: __certificates_due | length > 0
   block:
-    - name: Check the authority's key
+    - name: Check the CA key
       ansible.builtin.import_tasks: authority_key.yml
 
     # The other nodes would reject certificates of another authority.
-    - name: Check that the node trusts the authority of the control node
+    - name: Check that the node trusts the CA of the control node
       ansible.builtin.assert:
         that: >-
           (__certificates_files['ca.crt'] | community.crypto.x509_certificate_info).public_key
           == (lookup('mail.ha.secret', __certificates_ca_crt, make=false)
               | community.crypto.x509_certificate_info).public_key
         fail_msg: >-
-          {{ inventory_hostname }} trusts another authority than '{{ __certificates_ca_crt }}', expected the same;
-          restore the site's secrets from a backup. If the authority was replaced on purpose, run site.yml.
+          {{ inventory_hostname }} trusts another CA than '{{ __certificates_ca_crt }}', expected the same;
+          restore the site's secrets from a backup. If the CA was replaced on purpose, run mail.ha.site.
         quiet: true
 
     - name: Show the certificates that are due

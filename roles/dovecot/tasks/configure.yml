@@ -32,7 +32,7 @@
         mode: '0644'
       when: dovecot_replicator_port > 0
 
-    - name: Configure how others hear of changes
+    - name: Configure change notifications
       ansible.builtin.template:
         src: replicator.conf.j2
         dest: /etc/dovecot/replicator.conf
@@ -49,7 +49,7 @@
         mode: '0640'
       no_log: true
 
-    - name: Install the key of the service that knows who guesses passwords
+    - name: Install the key of the service that throttles password guessing
       ansible.builtin.copy:
         content: "{{ dovecot_guard_secret }}\n"
         dest: /etc/ha-mail/login-guard.key

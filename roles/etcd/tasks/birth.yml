@@ -17,7 +17,7 @@
   loop: "{{ __etcd_others }}"
   loop_control: {label: "{{ item.name }}"}
 
-- name: Take a place in the existing cluster, one member after the other
+- name: Join the existing cluster, one member at a time
   ansible.builtin.include_tasks: join.yml
   loop: "{{ etcd_members | map(attribute='name') }}"
   when: __etcd_cluster_exists and item == __etcd_self.name
@@ -36,7 +36,7 @@
           without --limit for a first installation; if the cluster exists, start etcd on the other members first.
         quiet: true
 
-    - name: Write what a founding member needs
+    - name: Write the bootstrap configuration of a founding member
       ansible.builtin.copy:
         content: |
           ETCD_INITIAL_CLUSTER_STATE=new

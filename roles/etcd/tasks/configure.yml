@@ -38,16 +38,16 @@
     timeout: "{{ etcd_health_timeout }}"
   when: __etcd_data.stat.exists and __etcd_start is changed and not ansible_check_mode
 
-- name: Finish what a run began that was killed while this member joined
+- name: Finish an interrupted join of this member
   ansible.builtin.include_tasks: promote.yml
   when: __etcd_data.stat.exists and not ansible_check_mode
 
-- name: Give birth to a member that has no data
+- name: Bootstrap a member that has no data
   ansible.builtin.include_tasks: birth.yml
   when: not __etcd_data.stat.exists and not __etcd_bare
 
 # A run that was killed between a change and its handler has left the daemon as it was; so has an editor.
-- name: Find what the running etcd has not read
+- name: Find changes that the running etcd has not read
   mail.ha.unit_outdated_info:
     unit: etcd.service
     files: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf]

@@ -38,7 +38,7 @@
   delay: 2
   until: __etcd_added is succeeded
 
-- name: Write what a joining member needs
+- name: Write the bootstrap configuration of a joining member
   ansible.builtin.copy:
     content: "{{ __etcd_added.stdout_lines | default([]) | select('match', 'ETCD_INITIAL_CLUSTER') | join('\n') ~ '\n' }}"
     dest: "{{ __etcd_birth_file }}"
@@ -52,5 +52,5 @@
     enabled: true
     daemon_reload: true
 
-- name: Give it a vote
+- name: Promote the new member
   ansible.builtin.include_tasks: promote.yml

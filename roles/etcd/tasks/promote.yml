@@ -1,5 +1,5 @@
 # A member that joins learns first what the others know, and then gets a vote. A run that was killed in between has left it without.
-- name: Ask this member whether it has a vote
+- name: Check whether this member is still a learner
   ansible.builtin.command:
     argv: [etcdctl, endpoint, status, --write-out, json]
   environment: "{{ __etcd_client_environment }}"
@@ -12,7 +12,7 @@
   failed_when: false # a member without a quorum says nothing, and the health check tells why
 
 # Refused until it has caught up.
-- name: Give this member a vote
+- name: Promote this learner to a voting member
   ansible.builtin.command:
     argv: [etcdctl, member, promote, "{{ __etcd_id }}"]
   environment: "{{ __etcd_client_environment | combine({'ETCDCTL_ENDPOINTS': __etcd_others_urls}) }}"

@@ -16,5 +16,5 @@
     no_block: true
     daemon_reload: true
 
-- name: Wait until it is back
+- name: Wait until the member is up again
   ansible.builtin.import_tasks: health.yml

@@ -7,7 +7,7 @@
 - name: Remove the daemon of floating addresses
   when: __floating_address_installed.stat.exists
   block:
-    - name: Stop it
+    - name: Stop the floating address daemon
       ansible.builtin.systemd_service:
         name: ha-mail-floating-address.service
         state: stopped

@@ -2,14 +2,14 @@
 # because established connections are always let through.
 - name: Apply the rules and check that this node can still be reached
   block:
-    - name: Load the wanted rules and start the timer that undoes them
+    - name: Load the wanted rules and start the rollback timer
       ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall arm {{ host_firewall_rollback_after }}
       changed_when: true
 
     - name: Close the connection
       ansible.builtin.meta: reset_connection
 
-    - name: Connect anew
+    - name: Reconnect
       ansible.builtin.wait_for_connection:
         connect_timeout: 5
         sleep: 1
@@ -27,7 +27,7 @@
     - name: Fail, with the reason and what to do
       ansible.builtin.fail:
         msg: >-
-          The wanted rules of the host firewall were not confirmed, and this node went back to those it had before. Step that failed:
+          The wanted rules of the host firewall were not confirmed, and this node rolled back to its previous rules. Step that failed:
           "{{ ansible_failed_task.name }}" ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | default('no reason', true) }}).
-          If it was "Connect anew", the rules would have cut ssh: let the control node in, by mail_admin_networks in the inventory or by a rule
+          If it was "Reconnect", the rules would have cut ssh: let the control node in, by mail_admin_networks in the inventory or by a rule
           for the ssh port in host_firewall_extra_rules. The refused rules are in /etc/ha-mail/host-firewall/wanted.nft on the node.

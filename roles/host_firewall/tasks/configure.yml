@@ -64,7 +64,7 @@
     group: root
     mode: '0644'
 
-- name: Make room for them
+- name: Size the connection tracking table
   ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall room
   register: __host_firewall_room
   changed_when: "'made room' in __host_firewall_room.stdout | default('')"

@@ -1,4 +1,4 @@
-- name: Check that the wanted rules are in force, and that there is room for connections
+- name: Check that the wanted rules are active and the connection tracking table has capacity
   ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall status
   changed_when: false
   register: __host_firewall_health

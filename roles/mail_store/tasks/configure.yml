@@ -3,7 +3,7 @@
     name: "{{ mail_store_group }}"
     gid: "{{ mail_store_gid }}"
 
-- name: Look whether there is an owner of the mailboxes
+- name: Check whether the user that owns the mailboxes exists
   ansible.builtin.getent:
     database: passwd
     key: "{{ mail_store_user }}"

@@ -1,6 +1,6 @@
 # One look at all copies. Includes itself for the next one, because `until` repeats a single task only.
 # The program is sent along, so it is the same everywhere, whatever version of this role the other nodes have.
-- name: Look at each copy
+- name: Inspect each replica
   ansible.builtin.script:
     cmd: >-
       {{ ([role_path ~ '/../../node/bin/mail-store-compare', mail_store_gluster_brick_path]
@@ -14,17 +14,17 @@
   changed_when: false
   check_mode: false
 
-- name: Compare what they hold
+- name: Compare the contents of the replicas
   ansible.builtin.set_fact:
     __mail_store_compared: >-
       {{ dict(__mail_store_looks.results | map(attribute='item') | zip(__mail_store_looks.results | map(attribute='stdout')))
          | mail.ha.mail_store_compared(__mail_store_compared, mail_store_compare_read) }}
 
-- name: Show how far they are
+- name: Show the sync progress
   mail.ha.show:
     text: "{{ __mail_store_compared.text }}"
 
-- name: Fail if they come no nearer
+- name: Fail if the sync makes no progress
   ansible.builtin.fail:
     msg: >-
       The copies of the mail on {{ __mail_store_compared_nodes | join(' and ') }} differ, expected the same on each.
@@ -35,11 +35,11 @@
   # Three looks at least, for one may take longer than that, and the second finds which differences last.
   when: __mail_store_compared.stuck >= 3 and __mail_store_compared.waited >= mail_store_compare_patience | int
 
-- name: Leave GlusterFS some time
+- name: Wait for GlusterFS to heal
   ansible.builtin.wait_for:
     timeout: 3
   when: __mail_store_compared.stuck > 0
 
-- name: Look again
+- name: Inspect the replicas again
   ansible.builtin.include_tasks: look.yml
   when: not __mail_store_compared.same

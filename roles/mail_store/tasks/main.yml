@@ -26,7 +26,7 @@
       {{ mail_store_min_free_percent }}, expected 8 or more, and 0 to 99; the defaults are 128 and 10.
     quiet: true
 
-- name: Read where the mailboxes of this node lie so far
+- name: Read where this node currently stores its mailboxes
   ansible.builtin.command: cat /etc/ha-mail/mail-store.conf
   register: __mail_store_before
   changed_when: false
@@ -34,17 +34,17 @@
   failed_when: false
 
 # The mark is that of a copy of its own.
-- name: Refuse to leave them behind
+- name: Refuse to leave the mailboxes behind
   ansible.builtin.assert:
     that: __mail_store_before.rc != 0 or (__mail_store_before.stdout is search('(?m)^mark=')) == (__mail_store_kind == 'local')
     fail_msg: >-
-      mail_store_strategy is {{ mail_store_strategy }}, and the mailboxes of this site lie
-      {{ 'on a store that the mailservers share' if __mail_store_kind == 'local' else 'on two mailservers each' }}, expected no change: nobody would find them
+      mail_store_strategy is {{ mail_store_strategy }}, and the mailboxes of this site are kept
+      {{ 'on a store that the mailservers share' if __mail_store_kind == 'local' else 'on two mailservers each' }}, expected no change: they would not be found
       any more. Set it back.{{ ' "From shared to replicated" in roles/mail_store/README.md says how they move.' if __mail_store_kind == 'local' }}
     quiet: true
   when: __mail_store_next == ''
 
-- name: Refuse to leave some of those behind that were to move
+- name: Refuse to leave unmigrated mailboxes behind
   ansible.builtin.include_tasks: moved.yml
   when: __mail_store_next not in ['', mail_store_next_path]
 
@@ -93,7 +93,7 @@
   when: __mail_store_kind == 'local'
 
 # GlusterFS calls a copy healed that lacks what it has forgotten.
-- name: Wait until this node's new copy holds what the others hold
+- name: Wait until this node's new replica is in sync
   ansible.builtin.include_tasks: compare.yml
   when: mail_store_renew_copy | bool and __mail_store_has_copy and not ansible_check_mode
 

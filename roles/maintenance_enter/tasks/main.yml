@@ -13,7 +13,7 @@
   when: inventory_hostname == maintenance_enter_node and maintenance_enter_node in maintenance_enter_switched
   register: __maintenance_enter_switch
 
-- name: Wait until no balancer sends it new sessions
+- name: Wait until no load balancer sends new sessions to the node
   mail.ha.haproxy_info:
   register: __maintenance_enter_balancer
   until: __maintenance_enter_balancer.servers | selectattr('name', 'equalto', maintenance_enter_node) | selectattr('usable') | length == 0
@@ -24,13 +24,13 @@
     - maintenance_enter_node in maintenance_enter_mailservers
     - not ansible_check_mode
 
-- name: End the sessions that do not end by themselves
+- name: End the remaining sessions
   mail.ha.haproxy_sessions:
     server: "{{ maintenance_enter_node }}"
     patience: "{{ maintenance_enter_sessions }}"
   when: *balancers
 
-- name: Check that nobody uses {{ maintenance_enter_node }}
+- name: Check that no client uses {{ maintenance_enter_node }}
   ansible.builtin.include_role:
     name: cluster_gate
   vars:

@@ -7,7 +7,7 @@
     cluster_gate_show: false
   when: maintenance_exit_node in maintenance_exit_switched
 
-- name: Put it back in service
+- name: Put the node back in service
   mail.ha.node_maintenance:
     state: ready
   when: inventory_hostname == maintenance_exit_node and maintenance_exit_node in maintenance_exit_switched

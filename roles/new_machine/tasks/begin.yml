@@ -5,7 +5,7 @@
     mode: '0755'
 
 # By this the next run knows that it may go on here.
-- name: Note that it is being set up
+- name: Record that the machine is being set up
   ansible.builtin.copy:
     content: "{{ now(utc=true).isoformat() }}\n"
     dest: /etc/ha-mail/new-machine

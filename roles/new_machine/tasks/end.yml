@@ -1,4 +1,4 @@
-- name: Note that it is a node like the others
+- name: Record that the setup is complete
   ansible.builtin.file:
     path: /etc/ha-mail/new-machine
     state: absent

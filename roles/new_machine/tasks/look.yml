@@ -1,5 +1,5 @@
 # new_machine_is_new: whether this machine was never set up, or a run that set it up did not come to its end.
-- name: Look for an earlier life
+- name: Look for an earlier installation
   ansible.builtin.stat:
     path: "{{ item }}"
     get_checksum: false

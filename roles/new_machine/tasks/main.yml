@@ -1,7 +1,7 @@
 - name: Connect to it
   ansible.builtin.import_tasks: connect.yml
 
-- name: Look whether it is new
+- name: Check whether the machine is new
   ansible.builtin.import_tasks: look.yml
 
 # A node that was thought dead may be back, and it may have the only copy of something.
@@ -9,6 +9,6 @@
   ansible.builtin.assert:
     that: new_machine_is_new
     fail_msg: >-
-      {{ inventory_hostname }} is set up as a node of a cluster, expected a new machine with nothing but Debian. If it only has to be repaired, run site.yml
-      with --limit {{ inventory_hostname }}. If its disk is to be given up, install Debian on it anew, then run this again.
+      {{ inventory_hostname }} is set up as a node of a cluster, expected a new machine with nothing but Debian. If it only has to be repaired, run mail.ha.site
+      with --limit {{ inventory_hostname }}. If its disk is to be given up, reinstall Debian, then run this again.
     quiet: true

@@ -1,4 +1,4 @@
-- name: Ask the agent for its status, at the address that the balancers use
+- name: Query the agent's status at the address that the load balancers use
   ansible.builtin.uri:
     url: "http://{{ __node_agent_authority }}/status"
     timeout: 5

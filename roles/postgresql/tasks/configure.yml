@@ -37,7 +37,7 @@
   when: not __postgresql_bare
 
 # In check mode a unit that does not exist yet cannot be started.
-- name: Start the units that tell Patroni about maintenance, and when a member has to be copied anew
+- name: Start the units that tell Patroni about maintenance and reinitialize replicas
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: started

@@ -17,5 +17,5 @@
       PostgreSQL on {{ inventory_hostname }} is not healthy. Found: this member {{ __postgresql_this or 'unknown' }}, leader
       {{ __postgresql_leaders or 'none' }} ({{ __postgresql_cluster.msg | default('no answer') }}). Expected: one running leader, and this
       member running or streaming on the leader's timeline, at most {{ postgresql_health_max_lag }} bytes behind. Look at
-      patronictl list and journalctl -u patroni on this node, and at the health of etcd; patronictl reinit copies a replica anew.
+      patronictl list and journalctl -u patroni on this node, and at the health of etcd; patronictl reinit rebuilds a replica.
     quiet: true

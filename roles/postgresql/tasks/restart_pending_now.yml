@@ -5,5 +5,5 @@
     argv: [patronictl, restart, "{{ postgresql_patroni_scope }}", "{{ __postgresql_self.name }}", --pending, --force]
   changed_when: true
 
-- name: Wait until it is back
+- name: Wait until the member is up again
   ansible.builtin.import_tasks: health.yml

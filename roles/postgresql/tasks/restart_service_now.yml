@@ -14,5 +14,5 @@
     daemon_reload: true
   register: __postgresql_restarted
 
-- name: Wait until it is back
+- name: Wait until the member is up again
   ansible.builtin.import_tasks: health.yml

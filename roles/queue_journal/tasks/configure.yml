@@ -1,4 +1,4 @@
-- name: Configure the journal
+- name: Configure the queue replication service
   ansible.builtin.copy:
     content: "{{ __queue_journal_settings | to_nice_json }}\n"
     dest: /etc/ha-mail/queue-journal.json
@@ -35,7 +35,7 @@
   loop: "{{ __queue_journal_units | reject('equalto', 'ha-mail-queue-tending.service') | list }}"
   when: not ansible_check_mode or __queue_journal_installed is not changed
 
-- name: Find changes that the running journal has not read
+- name: Find changes that the running queue replication service has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-queue-journal.service
     files: [/etc/ha-mail/queue-journal.json, /etc/systemd/system/ha-mail-queue-journal.service, /usr/local/lib/ha-mail/queue-journal]

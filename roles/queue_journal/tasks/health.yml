@@ -1,5 +1,5 @@
 # Others may be set up after this node, so only what is here has to work.
-- name: Check that the journal runs
+- name: Check that queue replication runs
   ansible.builtin.command: # noqa: command-instead-of-module
     cmd: systemctl is-active ha-mail-queue-journal.service ha-mail-queue-replay.service ha-mail-queue-tending.timer
   register: __queue_journal_runs

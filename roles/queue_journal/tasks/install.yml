@@ -4,7 +4,7 @@
   vars:
     __node_library_programs: [queue-journal]
 
-- name: Have it use renewed certificates
+- name: Install the certificate reload hook
   ansible.builtin.copy:
     src: tls-reload
     dest: /etc/ha-mail/tls/reload.d/queue-journal

@@ -1,7 +1,7 @@
-- name: Install the journal of accepted mail
+- name: Install queue replication
   ansible.builtin.import_tasks: install.yml
 
-- name: Configure it
+- name: Configure queue replication
   ansible.builtin.import_tasks: configure.yml
 
 - name: Apply pending changes

@@ -1,13 +1,13 @@
 # Where the objectives do not ask for it any more. Postfix knows that already.
-- name: Look for a journal
+- name: Check whether queue replication is installed
   ansible.builtin.stat:
     path: /etc/ha-mail/queue-journal.json
   register: __queue_journal_there
 
-- name: Remove it
+- name: Remove queue replication
   when: __queue_journal_there.stat.exists
   block:
-    - name: Stop it
+    - name: Stop queue replication
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: stopped
@@ -26,6 +26,6 @@
            + ['/etc/systemd/system/postfix.service.d/queue-journal.conf', '/etc/ha-mail/tls/reload.d/queue-journal', '/usr/local/lib/ha-mail/queue-journal',
               '/usr/local/lib/ha-mail/ha_mail_journal', '/var/lib/ha-mail-queue-journal', '/etc/ha-mail/queue-journal.json'] }}
 
-    - name: Have systemd forget the units
+    - name: Reload systemd after removing the units
       ansible.builtin.systemd_service:
         daemon_reload: true

@@ -10,11 +10,11 @@
       {{ (__replicator_reports[inventory_hostname].applied.seats | default({})).values()
          | select('contains', inventory_hostname) | flatten | unique | reject('in', __replicator_reports) | list }}
   block:
-    - name: Check that no mailserver has dropped out of the run
+    - name: Check that no mail server has dropped out of the run
       ansible.builtin.assert:
         that: __replicator_staying is subset(ansible_play_hosts)
         fail_msg: >-
-          The holders of seats would change without {{ __replicator_staying | reject('in', ansible_play_hosts)
+          The placement of seats would change without {{ __replicator_staying | reject('in', ansible_play_hosts)
           | join(', ') }}, expected all mailservers together. The placement is unchanged. Fix the failure above, then
           run this again.
         quiet: true
@@ -46,13 +46,13 @@
           lost: "{{ __replicator_lost }}"
       when: inventory_hostname in __replicator_asked
 
-    - name: Refuse to change holders while a copy is behind
+    - name: Refuse to change the placement while a replica lags
       ansible.builtin.assert:
         that: __replicator_unsynced | length == 0
         fail_msg: >-
-          The holders of {{ __replicator_plan.moves | join(', ') }} would change, expected all copies to be in sync
+          The placement of {{ __replicator_plan.moves | join(', ') }} would change, expected all copies to be in sync
           first. {{ __replicator_unsynced | join(' ') }} The placement is unchanged. Run this again when
-          check-health.yml reports nothing about the copies.
+          mail.ha.check_health reports nothing about the copies.
         quiet: true
       run_once: true
       vars:

@@ -1,4 +1,4 @@
-- name: Retire the copies of mailboxes that both new holders have
+- name: Retire the copies of mailboxes that the new primary and replica both have
   ansible.builtin.command:
     argv: [/usr/local/lib/ha-mail/replicator, leave]
     stdin: "{{ __replicator_about }}"

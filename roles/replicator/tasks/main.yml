@@ -1,10 +1,10 @@
 - name: Install the replicator
   ansible.builtin.import_tasks: install.yml
 
-- name: See which seats get other mailservers
+- name: Find the seats that move to other mail servers
   ansible.builtin.import_tasks: seats.yml
 
-- name: Configure it
+- name: Configure the replicator
   ansible.builtin.import_tasks: configure.yml
 
 - name: Apply pending changes

@@ -15,23 +15,23 @@
   run_once: true
 
 # A new site can be previewed while some of its machines are still missing.
-- name: Say why a real run would stop here
+- name: Show why a real run would stop here
   mail.ha.show:
     text: "Without --check this run would be refused. {{ __replicator_plan.refusals | join(' ') }}"
   run_once: true
   when: ansible_check_mode and not __replicator_stored and __replicator_plan.refusals | length > 0
 
-- name: Check that this run may configure the mailservers
+- name: Check that this run may configure the mail servers
   ansible.builtin.assert:
     that: __replicator_plan.refusals | length == 0 or (ansible_check_mode and not __replicator_stored)
     fail_msg: "{{ __replicator_plan.refusals | join(' ') }}"
     quiet: true
   run_once: true
 
-- name: Check that the holders can change
+- name: Check that the placement can change
   when: __replicator_plan.moves | length > 0
   block:
-    - name: Show which seats get other holders
+    - name: Show which seats get another primary or replica
       mail.ha.show:
         text: |-
           {% for seat, move in __replicator_plan.moves.items() %}

@@ -29,7 +29,7 @@
     - replicator_members | map(attribute='name') is subset(ansible_play_hosts)
     - not ansible_check_mode
   block:
-    - name: Look whether all mailboxes are on two mailservers
+    - name: Check whether all mailboxes are on two mail servers
       ansible.builtin.command:
         argv: ["{{ __replicator_program }}", wait, '5']
       register: __replicator_whole

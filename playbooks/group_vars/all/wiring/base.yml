@@ -11,7 +11,7 @@ __base_registers:
     commands:
       - name: clock
         argv: [/usr/local/lib/ha-mail/check-clock]
-        remedy: If the program is missing, run site.yml with --tags base.
+        remedy: If the program is missing, run mail.ha.site with --tags base.
     drift:
       subjects: [clock, chrony, kernel]
       packages: [base-files, chrony, libc6, libssl3*, openssl, openssh-server, systemd]

@@ -24,18 +24,18 @@ cluster_gate_ca_file: "{{ '' if __is_loadbalancer and certificates_service_file 
 __certificates_warn_days: "{{ [42, certificates_renew_days | default(42) | int] | min }}"
 __certificates_watched:
   - {path: /etc/ha-mail/tls/ca.crt, warn_days: 365, remedy: roles/certificates/README.md says how to renew the CA.}
-  - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run renew-certificates.yml.}
+  - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run mail.ha.renew_certificates.}
   - path: /etc/ha-mail/tls/service.crt
     warn_days: "{{ 21 if certificates_service_file else __certificates_warn_days }}"
     remedy: >-
-      {{ 'Replace mail_service_certificate_file, and run site.yml with --tags certificates.' if certificates_service_file
-         else 'Run renew-certificates.yml.' }}
+      {{ 'Replace mail_service_certificate_file, and run mail.ha.site with --tags certificates.' if certificates_service_file
+         else 'Run mail.ha.renew_certificates.' }}
 __certificates_registers:
   - groups: [nodes]
     commands:
       - name: certificates
         argv: [/usr/local/lib/ha-mail/check-certificates]
-        remedy: Run site.yml with --tags certificates.
+        remedy: Run mail.ha.site with --tags certificates.
     checks:
       certificates:
         endpoints: "{{ cluster_gate_endpoints }}"

@@ -9,5 +9,5 @@ __host_firewall_registers:
       - name: firewall
         argv: [/usr/local/lib/ha-mail/host-firewall, status]
         expected: active
-        remedy: Where rules are pending, run site.yml with --tags host_firewall; what was changed by hand goes away with "systemctl reload ha-mail-firewall".
+        remedy: Where rules are pending, run mail.ha.site with --tags host_firewall; to undo manual changes, run "systemctl reload ha-mail-firewall".
     drift: {packages: [nftables]}

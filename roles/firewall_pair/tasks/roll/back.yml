@@ -28,7 +28,7 @@
       vars:
         firewall_pair_state: reverted
   rescue:
-    - name: Show why it failed; the device undoes the change by itself
+    - name: Show why the change failed; the device rolls it back automatically
       mail.ha.show:
         text: "{{ ansible_failed_result.msg | default('the other member failed') }}"
 
@@ -60,8 +60,8 @@
       The change was not made: {{ __firewall_pair_reasons | join(' ') }}
       {{ __firewall_pair_old | length }} of {{ firewall_pair_members | length }} members run the policy from before{{
       ' (' ~ __firewall_pair_old | join(', ') ~ ')' if __firewall_pair_old else '' }}.
-      {{ 'The pair is whole, and the traffic is where it was.' if __firewall_pair_left | length == 0 else
-         'What is left to mend: ' ~ __firewall_pair_left | join(' ') }}
+      {{ 'The pair is healthy, and the traffic is where it was.' if __firewall_pair_left | length == 0 else
+         'What is left to repair: ' ~ __firewall_pair_left | join(' ') }}
   run_once: true
   vars:
     __firewall_pair_hosts: "{{ firewall_pair_members | map('extract', hostvars) }}"

@@ -15,7 +15,7 @@
   check_mode: false
   failed_when: false
 
-- name: See whether the disk that /etc/fstab has for them is mounted
+- name: Read whether the mail disk in /etc/fstab is mounted
   ansible.builtin.command:
     argv: [mountpoint, --quiet, "{{ __mail_store_wanted.stdout | trim }}"]
   register: __mail_store_there
@@ -24,12 +24,12 @@
   when: __mail_store_wanted.stdout | trim not in ['', '/']
   failed_when: false # the next task fails, and says why
 
-- name: Check that it is
+- name: Check that the mail disk is mounted
   ansible.builtin.assert:
     that: __mail_store_there.rc | default(0) == 0
     fail_msg: >-
-      /etc/fstab has a disk for {{ __mail_store_wanted.stdout | trim }}, and it is not mounted, expected it there, for the mailboxes belong on it. Mount it, and
-      run this again.
+      /etc/fstab has a disk for {{ __mail_store_wanted.stdout | trim }}, and it is not mounted, expected it there,
+      because the mailboxes belong on it. Mount it, and run this again.
     quiet: true
 
 - name: Create the directory of the mailboxes

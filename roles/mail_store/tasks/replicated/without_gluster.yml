@@ -1,14 +1,14 @@
-- name: Look whether this node has GlusterFS from the time before
+- name: Check for GlusterFS from an earlier configuration
   ansible.builtin.stat:
     path: /etc/systemd/system/mail-store.service
     get_checksum: false
   register: __mail_store_gluster_before
 
 # What is on the bricks stays, for whoever wants to look at it once more.
-- name: Take it out of service
+- name: Take GlusterFS out of service
   when: __mail_store_gluster_before.stat.exists
   block:
-    - name: Stop it
+    - name: Stop GlusterFS
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: stopped
@@ -16,7 +16,7 @@
       loop: [mail-store-sample.timer, mail-store-disk.service, mail-store-remedy.service, mail-store.service, glusterd.service]
 
     # They outlive glusterd.
-    - name: End the processes of the bricks, and what heals them
+    - name: Stop the brick and self-heal processes
       ansible.builtin.command:
         argv: [pkill, --exact, 'glusterfsd?']
       register: __mail_store_bricks

@@ -42,7 +42,7 @@
   when: mail_store_renew_copy | bool # given with -e it is a string
 
 # While one copy is away GlusterFS heals nothing between the others, so what they lack now they will lack for good.
-- name: Compare the other copies, from which this one is made anew
+- name: Compare the replicas from which this one is rebuilt
   ansible.builtin.include_tasks: compare.yml
   vars:
     __mail_store_compared_nodes: >-
@@ -50,7 +50,7 @@
     mail_store_compare_read: names
     mail_store_compare_patience: 20
     __mail_store_compared_advice: >-
-      This node's copy would be made anew from them, and what one of them lacks may have been on this node's old disk. If that can still be read, put it
+      This node's copy would be rebuilt from them, and what one of them lacks may have been on this node's old disk. If that can still be read, put it
       back. Otherwise run this again with mail_store_renew_anyway=true (-e): what only one of them has is then copied to all.
   when:
     - mail_store_renew_copy | bool and not mail_store_renew_anyway | bool
@@ -114,14 +114,14 @@
       changed_when: __mail_store_disk_outdated.files | length > 0
       notify: Restart mail_store disk
 
-    - name: Start the service that takes the copy away while its disk hangs
+    - name: Start the service that takes the brick offline while its disk hangs
       ansible.builtin.systemd_service:
         name: mail-store-disk.service
         enabled: true
         state: started
       when: not ansible_check_mode or __mail_store_written is not changed
 
-- name: Take a sample of this node's copy now and then, for the health check
+- name: Sample this node's replica periodically for the health check
   ansible.builtin.systemd_service:
     name: mail-store-sample.timer
     enabled: true

@@ -113,7 +113,7 @@ def test_a_chain_is_done_from_its_end_and_only_once():
 @pytest.mark.parametrize(('accounts', 'part'), [
     ([{'address': 'smith@b.test', 'renamed_from': 'ana@a.test'}], 'there is no account ana@a.test that could be renamed'),
     ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test', 'password_hash': '{X}x'}], 'ben@a.test: '),
-    ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test'}, {'address': 'anna@a.test', 'renamed_from': 'ben@a.test'}], 'are to change places'),
+    ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test'}, {'address': 'anna@a.test', 'renamed_from': 'ben@a.test'}], 'are to swap addresses'),
     ([{'address': 'smith@c.test', 'renamed_from': 'anna@a.test'}], "the domain 'c.test' does not exist"),
     ([{'address': 'info@a.test', 'renamed_from': 'ben@a.test'}], 'there is an alias of that address'),
 ])

@@ -118,7 +118,7 @@ def test_no_problems():
     heals = [{'name': name, 'connected': True, 'pending': 0, 'split_brain': 0} for name in BRICKS]
     assert gluster.problems(ONE, MEMBERS, BRICKS, whole, volume(), services, heals) == []
     # No answer is no good answer.
-    assert gluster.problems(ONE, MEMBERS, BRICKS, whole, volume(), services, []) == ['nobody says what waits to be healed']
+    assert gluster.problems(ONE, MEMBERS, BRICKS, whole, volume(), services, []) == ['no node reports the pending heals']
     heals[1]['connected'] = False
     assert gluster.problems(ONE, MEMBERS, BRICKS, whole, volume(), services, heals) == ['what waits to be healed on %s is not known' % BRICKS[1]]
 

@@ -111,7 +111,7 @@ def test_what_is_refused(node, tmp_path):
             node.check(**options)
         assert gluster_brick.mark(node.path) in ('', 'ff') and not node.mounts
 
-    refused('has room for [0-9]+ MB, and the other copies take 9000000000000 MB. This copy of the mail is not made anew', size=9 * 10**18)
+    refused('has disk space for [0-9]+ MB, and the other copies take 9000000000000 MB. This copy of the mail is not rebuilt', size=9 * 10**18)
     node.running[MEMBERS[0]] = False
     refused('only while all of them run. Expected 192.0.2.21:.* and 192.0.2.22:.*, which did not all come online within 10 s')
     node.running[MEMBERS[0]] = True

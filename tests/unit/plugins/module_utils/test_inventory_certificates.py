@@ -72,7 +72,7 @@ def test_neither_is_good():
 def test_one_without_the_other(certificate, key, variable, other):
     assert check(certificate, key) == [
         ('error', f'{variable}: it is not set, but {other} is, expected both or neither; '
-                  'set it, or remove the other one to use the internal authority.')]
+                  'set it, or remove the other one to use the internal CA.')]
 
 
 def test_missing_file():

@@ -96,7 +96,7 @@ UPLINKS = 'mail_firewall.zones (wan).uplinks'
 
 
 @pytest.mark.parametrize('spoil, sentence', [
-    (site(mail_firewall_platform='vyos'), UPLINKS + ': the platform is vyos, expected them with linux only, for others choose among providers by their own '
+    (site(mail_firewall_platform='vyos'), UPLINKS + ': the platform is vyos, expected them with linux only, because others choose among providers by their own '
      'means; give the zone one interface instead, and set that up on the device.'),
     (uplinks_elsewhere, 'mail_firewall.zones (management).uplinks: the zone is not the Internet, expected them at the zone with internet: true;'),
     (zone(0, interface='wan0', vrid=11), 'mail_firewall.zones (wan): it has uplinks and interface and vrid too, expected these at each uplink; take them out'),
@@ -133,7 +133,8 @@ def test_error_with_uplinks(spoil, sentence):
 
 
 @pytest.mark.parametrize('probes, sentence', [
-    (['192.88.99.1'], UPLINKS + ' (wan_b).probes: 192.88.99.1 is the only one of IPv4, expected two or more, for one that fails looks like a dead provider;'),
+    (['192.88.99.1'], UPLINKS + ' (wan_b).probes: 192.88.99.1 is the only one of IPv4, expected two or more, '
+     'because one that fails looks like a dead provider;'),
     (['192.88.99.1', '192.88.99.1'], UPLINKS + ' (wan_b).probes: 192.88.99.1 is the only one'),
     (['192.88.99.1', '198.18.0.1'], UPLINKS + ' (wan_b).probes: 198.18.0.1 is not behind the provider but before it, expected addresses beyond its network,'),
     (['192.88.99.1', '198.18.0.77'], UPLINKS + ' (wan_b).probes: 198.18.0.77 is not behind the provider'),
@@ -165,7 +166,7 @@ def third(hosts, groups, _values):
 
 
 @pytest.mark.parametrize('spoil, sentence', [
-    (third, 'group firewalls: fw1, fw2 and fw3, expected two hosts, for a pair is what they become; take the others out.'),
+    (third, 'group firewalls: fw1, fw2 and fw3, expected two hosts, because they form a pair; take the others out.'),
     (without('mail_firewall_platform'), 'mail_firewall_platform: it is not set, expected the kind of device'),
     (without('mail_firewall'), 'mail_firewall: it has no zones, expected the networks that the pair stands between; set mail_firewall.zones.'),
     (without('mail_firewall', 'sync_interface'), 'mail_firewall.sync_interface: it is not set'),

@@ -16,7 +16,7 @@ def findings(**keys):
 
 
 @pytest.mark.parametrize('password, found', [
-    (None, 'accounts.yml generates one'), ('hunter\u00a02', 'invisible'), ('hunter\u200b2', 'invisible'),
+    (None, 'mail.ha.accounts generates one'), ('hunter\u00a02', 'invisible'), ('hunter\u200b2', 'invisible'),
     ('hunter\t2', 'invisible'), ('hunter2 ', 'ends with a space'), ('hunter2e\u0301', 'accent')])
 def test_a_doubtful_password_gets_one_warning_that_does_not_quote_it(password, found):
     [finding] = findings(password=password)

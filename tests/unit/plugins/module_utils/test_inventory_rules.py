@@ -237,26 +237,26 @@ ERRORS = [
      'mail_objectives.rto.directory_write: 10 s asked, but postgresql-leader-cut takes 28.5 s with the tightest timers, of which '
      'postgresql_patroni_ttl alone is 20 s (Patroni: the lock outlives its last renewal; no less than 20 s), expected 28.5 s or more; ask for that much.'),
     ('copies with nobody to keep them', both(change('values.mail_objectives', {'rpo': {'queue': '0'}}), regroup(mailservers=['mail1', 'mail2'])),
-     'mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is away, expected three mailservers, or a number '
+     'mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is down, expected three mailservers, or a number '
      'of seconds; add one, or write how much mail may be without a copy, such as 3600.'),
     ('timer set by hand', override('keepalived_advert_interval', ['lb1', 'lb2'], inputs=['mail_objectives']),
-     'keepalived_advert_interval: set for lb1 and lb2 in group_vars/all/x.yml:2, expected no value, for it is derived from mail_objectives; '
+     'keepalived_advert_interval: set for lb1 and lb2 in group_vars/all/x.yml:2, expected no value, because it is derived from mail_objectives; '
      'remove it, and change that instead.'),
     ('secret that cannot be read', change('closed_secret', "'/secrets/x' is empty, expected a secret; restore it."),
      "'/secrets/x' is empty, expected a secret; restore it."),
     # what the playbooks set
     ('derived variable', override('postfix_seats'),
-     'postfix_seats: set in group_vars/all/x.yml:2, expected no value, for it is derived from mail_seats and the groups of the inventory; '
+     'postfix_seats: set in group_vars/all/x.yml:2, expected no value, because it is derived from mail_seats and the groups of the inventory; '
      'remove it, and change that instead.'),
     ('fact of the playbooks', override('mail_ports', inputs=()),
-     'mail_ports: set in group_vars/all/x.yml:2, expected no value, for it is the same at every site; '
+     'mail_ports: set in group_vars/all/x.yml:2, expected no value, because it is the same at every site; '
      'remove it, and see playbooks/services.yml:3 for what a site may set.'),
     ('derived variable of an inventory without files', override('postfix_seats', origins=[]),
-     'postfix_seats: set for the whole site, expected no value, for it is derived from mail_seats and the groups of the inventory; '
+     'postfix_seats: set for the whole site, expected no value, because it is derived from mail_seats and the groups of the inventory; '
      'remove it, and change that instead.'),
     ('setting that Ansible ignores', both(override('postfix_helo_name', settable=True), change('precedence', ['all_inventory', 'all_plugins_play'])),
      'ansible.cfg: /etc/ansible/ansible.cfg is in force, with which postfix_helo_name in group_vars/all/x.yml:2 is ignored, expected that of the '
-     'playbooks; start from the directory in which it lies, or copy its line precedence into yours.'),
+     'playbooks; start from the directory that contains it, or copy its line precedence into yours.'),
     # names
     ('service name without a domain', change('values.mail_service_name', 'mail'),
      "mail_service_name: found 'mail', expected a full host name in lower case such as mail.example.org; "
@@ -265,7 +265,7 @@ ERRORS = [
      "mail_service_alternative_names[0]: found 'IMAP.example.org', expected a full host name in lower case such as mail.example.org; "
      'correct it (must be in lower case: imap.example.org).'),
     ('alternative name is the service name', add('values.mail_service_alternative_names', 'mail.example.org'),
-     "mail_service_alternative_names: 'mail.example.org' is there twice or is mail_service_name itself, expected further names only; "
+     "mail_service_alternative_names: 'mail.example.org' is there twice or is mail_service_name itself, expected additional names only; "
      'remove it from the list.'),
     ('internal domain with an underscore', change('values.mail_internal_domain', 'my_nodes.example.org'),
      "mail_internal_domain: found 'my_nodes.example.org', expected a full host name in lower case such as mail.example.org; "
@@ -307,7 +307,7 @@ ERRORS = [
     ('IPv4 address as mail_address6', change('hosts.mail2.mail_address6', '192.0.2.22'),
      "mail_address6 of mail2: found '192.0.2.22', expected an IPv6 address without prefix length; write the address alone."),
     ('address in no network', change('hosts.mail2.mail_address', '203.0.113.22'),
-     'mail_address of mail2: 203.0.113.22 lies in none of mail_networks, '
+     'mail_address of mail2: 203.0.113.22 is in none of mail_networks, '
      'expected an address in 198.51.100.0/24 (management), 192.0.2.0/24 (dmz) and 2001:db8::/64 (dmz); '
      'correct the address, or add its network to mail_networks.'),
     ('broadcast address', change('hosts.ops1.mail_address', '192.0.2.255'),
@@ -326,16 +326,16 @@ ERRORS = [
     ('VIP is no address', change('values.mail_service_vips.0.address', 'vip1.example.org'),
      "mail_service_vips (vip1).address: found 'vip1.example.org', expected an IPv4 or IPv6 address without prefix length; write the address alone."),
     ('VIP outside of all networks', change('values.mail_service_vips.0.address', '203.0.113.101'),
-     'mail_service_vips (vip1): 203.0.113.101 lies in none of mail_networks, '
+     'mail_service_vips (vip1): 203.0.113.101 is in none of mail_networks, '
      'expected an address in 198.51.100.0/24 (management), 192.0.2.0/24 (dmz) and 2001:db8::/64 (dmz); '
      'correct the address, or add its network to mail_networks.'),
     ('seat in another network', change('values.mail_seats.0.address', '198.51.100.201'),
-     "mail_seats (seat01): 198.51.100.201 lies in network 'management', without mail1, mail2 and mail3, "
-     'expected an address of all mailservers there as well, for VRRP moves addresses within one network only; '
+     "mail_seats (seat01): 198.51.100.201 is in network 'management', without mail1, mail2 and mail3, "
+     'expected an address of all mailservers there as well, because VRRP moves addresses within one network only; '
      'correct the address, or that of the hosts.'),
     ('IPv6 seat, mailserver without an IPv6 address', both(change('values.mail_seats.0.address', '2001:db8::201'), change('hosts.mail2.mail_address6', None)),
      'mail_seats (seat01): 2001:db8::201 is an IPv6 address, and mail2 has none, '
-     'expected an IPv6 address of all mailservers, for VRRP speaks the family of what it moves; set mail_address6 in the hosts file.'),
+     'expected an IPv6 address of all mailservers, because VRRP speaks the family of what it moves; set mail_address6 in the hosts file.'),
     ('seat is the network address', change('values.mail_seats.0.address', '192.0.2.0'),
      "mail_seats (seat01): 192.0.2.0 is the network or broadcast address of 'dmz' (192.0.2.0/24), expected an address that a host can have; "
      'choose another one.'),
@@ -351,10 +351,10 @@ ERRORS = [
      'give seat01 a free one, for instance 53.'),
     ('name server as a name', change('values.mail_nameservers', ['dns.example.org', '192.0.2.53']),
      "mail_nameservers[0]: found 'dns.example.org', expected an IPv4 or IPv6 address; "
-     'write the address, for a name cannot be looked up without a name server.'),
+     'write the address, because a name cannot be looked up without a name server.'),
     ('name server of another site', change('variants', [{'mail_nameservers': ['192.0.2.53', '192.0.2.300']}]),
      "mail_nameservers[1]: found '192.0.2.300', expected an IPv4 or IPv6 address; "
-     'write the address, for a name cannot be looked up without a name server.'),
+     'write the address, because a name cannot be looked up without a name server.'),
     ('time server twice', add('values.mail_ntp_servers', 'ntp.example.org'),
      "mail_ntp_servers: 'ntp.example.org' is there twice, expected each server once; remove one of the two."),
     # holders
@@ -363,21 +363,21 @@ ERRORS = [
     ('VIP prefers a mailserver', change('values.mail_service_vips.0.prefers', 'mail1'),
      "mail_service_vips (vip1): prefers 'mail1', expected a host of the group loadbalancers (lb1 and lb2); name one of them."),
     ('holder of a seat does not exist', change('values.mail_seats.0.holders', ['mail1', 'mial2']),
-     "mail_seats (seat01): its holder 'mial2' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail2."),
+     "mail_seats (seat01): its primary or replica 'mial2' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail2."),
     ('holder of a seat is no mailserver', change('values.mail_seats.0.holders', ['mail1', 'lb1']),
-     "mail_seats (seat01): its holder 'lb1' is no mailserver, expected hosts out of mail1, mail2 and mail3; name one of them."),
+     "mail_seats (seat01): its primary or replica 'lb1' is no mailserver, expected hosts out of mail1, mail2 and mail3; name one of them."),
     ('further copies of a shared store', change('values.mail_seats.0.further_copies', ['mail3']),
      'mail_seats: further_copies of seat01, but the mailservers share one store, expected them with mail_store_strategy: replicated only; leave them out.'),
     ('seat without holders', change('values.mail_seats.0.holders', []),
-     "mail_seats (seat01): it has no holder, expected at least two mailservers; name them, or leave 'holders' out."),
+     "mail_seats (seat01): it has no mail server, expected at least two mailservers; name them, or leave 'holders' out."),
     ('seat with one holder', change('values.mail_seats.0.holders', ['mail1']),
-     'mail_seats (seat01): mail1 is its only holder, expected at least two, so that one can fail; name a second mailserver.'),
+     'mail_seats (seat01): mail1 is its only mail server, expected at least two, so that one can fail; name a second mailserver.'),
     ('no mailserver to hold seats', regroup(mailservers=[]),
-     'mail_seats: seat01, seat02, seat03, seat04, seat05 and seat06 have no holder, expected mailservers that can hold them; '
+     'mail_seats: seat01, seat02, seat03, seat04, seat05 and seat06 have no mail server, expected mailservers that can hold them; '
      'add hosts to the group mailservers.'),
     ('no seats', change('values.mail_seats', []),
      'mail_seats: the list is empty, expected a few seats for each mailserver (four, say); '
-     'add seats, for users are spread over mailservers by them.'),
+     'add seats, because users are spread over mailservers by them.'),
     # layout
     ('missing group', regroup(databases=None),
      'group databases: it does not exist, expected at least two hosts; add it to the hosts file with its hosts.'),
@@ -401,11 +401,11 @@ ERRORS = [
      'mail_service_vips: the list is empty, expected two addresses that clients connect to; add them, '
      'or set mail_overlay_network if the machines have no common network.'),
     ('firewall and database', regroup(firewalls=['mail1', 'ops1']),
-     "groups of mail1: it is in both 'firewalls' and 'databases', expected one of the two, for a firewall does nothing else; "
+     "groups of mail1: it is in both 'firewalls' and 'databases', expected one of the two, because a firewall does nothing else; "
      'take it out of one of them.'),
     ('lab infrastructure and monitor', regroup(monitors=['ops1', 'outside']),
      "groups of outside: it is in both 'lab_infrastructure' and 'monitors', expected one of the two, "
-     'for the lab infrastructure stands for what is outside of the site; take it out of one of them.'),
+     'because the lab infrastructure stands for what is outside of the site; take it out of one of them.'),
     ('host in no site', regroup(site_a=['lb1', 'lb2', 'mail1', 'mail2', 'mail3']),
      'groups of ops1: it is in no site, expected exactly one group whose name starts with site_; add it to site_a.'),
     ('host in two sites', regroup(site_b=['ops1']),
@@ -424,7 +424,7 @@ ERRORS = [
     ('bad quota', change('values.mail_accounts.1.quota', 'plenty'),
      "mail_accounts[1] (ben@example.net): quota 'plenty' is no size: write bytes or a number with KB, MB, GB or TB, as in 1GB; 0 means no limit."),
     ('alias shadows an account', add('values.mail_aliases', {'address': 'anna@example.org', 'destinations': ['ben@example.net']}),
-     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, for an account gets its mail without an alias; '
+     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, because an account gets its mail without an alias; '
      'remove it, and set forward: [ben@example.net] and keep: false at the account.'),
     # control node
     ('missing package', change('missing_packages', {'netmiko': 'pip install netmiko'}),
@@ -437,22 +437,22 @@ WARNINGS = [
      'mial_service_name: set for lb1, but nothing reads a variable of this name, expected perhaps mail_service_name; '
      'rename it to mail_service_name if that is what it means, or give it a name that cannot be confused.'),
     ('derived variable of one host', override('postfix_seats', ['mail1']),
-     'postfix_seats: set for mail1 in group_vars/all/x.yml:2, expected no value, for it is derived from mail_seats and the groups of the inventory; '
+     'postfix_seats: set for mail1 in group_vars/all/x.yml:2, expected no value, because it is derived from mail_seats and the groups of the inventory; '
      'remove it, and change that instead.'),
     ('setting on which hosts have to agree', override('postgresql_password', ['mail1'], ['mail1', 'mail2'], settable=True),
      'postgresql_password: set for mail1 in group_vars/all/x.yml:2, so that mail1 and mail2 have different values, expected one value for both; '
      'set it once, in group_vars/all of the inventory.'),
     ('without our ansible.cfg', both(change('precedence', ['all_inventory']), change('config_file', '')),
      'ansible.cfg: none is in force, with which what group_vars/all of the inventory sets for a role is ignored, expected that of the playbooks; '
-     'start from the directory in which it lies, or copy its line precedence into yours.'),
+     'start from the directory that contains it, or copy its line precedence into yours.'),
     ('no backup host', regroup(backups=None),
      'group backups: it does not exist and so nothing of this site is backed up, expected at least one host; add it to the hosts file with its hosts.'),
     ('host without a role', new_host('spare1', ['site_a'], mail_address='192.0.2.99'),
      'groups of spare1: it is in site_a, expected one of firewalls, loadbalancers, mailservers, databases, monitors and backups as well, '
-     'for a host without a role gets the base only; add it to the group of its role, or remove it.'),
+     'because a host without a role gets the base only; add it to the group of its role, or remove it.'),
     ('ssh from everywhere', change('values.mail_admin_networks', ['0.0.0.0/0']),
      "mail_admin_networks[0]: '0.0.0.0/0' is the whole Internet, expected the networks of your administrators; "
-     'name them, unless ssh is meant to be open to everybody.'),
+     'name them, unless ssh is meant to be open to all addresses.'),
     ('both VIPs prefer one load balancer', change('values.mail_service_vips.1.prefers', 'lb1'),
      'mail_service_vips: vip1 and vip2 prefer lb1 and no other load balancer is preferred, expected a VIP for each load balancer, so that both carry traffic; '
      'let one of them prefer another load balancer.'),
@@ -460,7 +460,7 @@ WARNINGS = [
      'mail_seats: 2 seats for 3 mailservers, expected at least one for each mailserver, better four; '
      'add seats, or some mailservers serve no users.'),
     ('one name server', change('values.mail_nameservers', ['192.0.2.53']),
-     'mail_nameservers: 192.0.2.53 is the only one, expected two, for mail waits for the answers of a dead one; add a second one.'),
+     'mail_nameservers: 192.0.2.53 is the only one, expected two, because mail waits for the answers of a dead one; add a second one.'),
 ]
 
 
@@ -498,7 +498,7 @@ def test_single_points_can_be_allowed(spoil):
     lenient = good()
     spoil(lenient)
     lenient['values']['mail_allow_single_points'] = 'yes'
-    ours = [text for text in sentences(strict, ERROR) if 'alone' in text or 'only holder' in text]
+    ours = [text for text in sentences(strict, ERROR) if 'alone' in text or 'only mail server' in text]
     assert len(ours) == 1
     assert ours[0] in sentences(lenient, WARNING)
     assert ours[0] not in sentences(lenient, ERROR)
@@ -555,7 +555,7 @@ def test_nothing_else_is_said_when_passwords_may_be_host_names():
     new_host('hunter2', [])(data)
     data['exposed'] = ['/inventories/x', 'secrets']
     assert [item['message'] for item in check_inventory(data)] == [
-        "mail_secrets_dir: 'secrets' lies in '/inventories/x', where Ansible reads all files as inventories and takes passwords for hosts, "
+        "mail_secrets_dir: 'secrets' is in '/inventories/x', where Ansible reads all files as inventories and takes passwords for hosts, "
         'expected a directory that Ansible does not read as an inventory; '
         'add ^secrets$ to ignore_patterns in the section [inventory] of ansible.cfg, or name the hosts file with -i.']
 
@@ -591,5 +591,5 @@ def test_a_further_copy_is_on_a_mailserver():
     data = good()
     data['role_values'].append({'variable': 'mail_store_strategy', 'value': 'replicated', 'host': None})
     change('values.mail_seats.0.further_copies', ['mail1', 'mial3'])(data)
-    assert [sentence for sentence in sentences(data, ERROR) if 'further' in sentence] == [
-        "mail_seats (seat01): its further copy 'mial3' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail3."]
+    assert [sentence for sentence in sentences(data, ERROR) if 'additional' in sentence] == [
+        "mail_seats (seat01): its additional replica 'mial3' is no mailserver, expected hosts out of mail1, mail2 and mail3; write mail3."]

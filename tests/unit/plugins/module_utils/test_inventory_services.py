@@ -43,7 +43,7 @@ def test_the_port_of_a_service_that_is_off_is_free():
      'mail_further_services (submissions_2525).port: 993 belongs to imaps, expected a port that nothing else has; choose a free one.'),
     ({'port': 22}, '22 belongs to ssh'),
     ({'port': 2424}, '2424 belongs to lmtp'),
-    ({'port': 10025, 'proxied_port': 11025}, '10025 belongs to smtp behind the balancers'),
+    ({'port': 10025, 'proxied_port': 11025}, '10025 belongs to smtp behind the load balancers'),
     ({'port': 26}, '.proxied_port: 10026, the usual one for port 26, belongs to health_postfix'),
     ({'proxied_port': 49200}, '.proxied_port: 49200 belongs to gluster_bricks'),
     ({'proxied_port': 2525}, '.proxied_port: 2525 belongs to submissions_2525'),
@@ -72,6 +72,6 @@ def test_only_what_nothing_needs_can_be_switched_off():
     assert sentences(off=['pop3s']) == []
     assert sentences(off=['imaps', 'pop3', 'http']) == [
         "mail_services_off: found 'imaps', by which the cluster judges its health, expected only pop3s; "
-        'leave it on, and deny it to clients in mail_firewall.rules where nobody is to use it.',
+        'leave it on, and deny it to clients in mail_firewall.rules where no client is to use it.',
         "mail_services_off: there is no service 'pop3', expected only pop3s; write 'pop3s', or remove it.",
         "mail_services_off: there is no service 'http', expected only pop3s; remove it."]

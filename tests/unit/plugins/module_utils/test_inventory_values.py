@@ -38,15 +38,15 @@ def real(data):
 
 ERRORS = [
     ('list with nothing behind it', both(define('mail_aliases', ALL), change('values.mail_aliases', 'del')),
-     'mail_aliases: nothing stands behind its colon, expected a list; write [] for an empty list, or remove the line.'),
+     'mail_aliases: it has no value, expected a list; write [] for an empty list, or remove the line.'),
     ('such a list of one site', change('variants', [{'mail_nameservers': None}]),
-     'mail_nameservers: nothing stands behind its colon, expected a list; write [] for an empty list, or remove the line.'),
+     'mail_nameservers: it has no value, expected a list; write [] for an empty list, or remove the line.'),
     ('number with nothing behind it', role(None, type='int'),
-     'dovecot_x: nothing stands behind its colon, expected a whole number; write one, or remove the line for the default.'),
+     'dovecot_x: it has no value, expected a whole number; write one, or remove the line for the default.'),
     ('word that YAML reads as false', role(False, type='str', choices=['off', 'on']),
-     'dovecot_x: found false, expected a text; put it in quotes, for YAML reads on, off, yes and no without them as true and false.'),
+     'dovecot_x: found false, expected a text; put it in quotes, because YAML reads on, off, yes and no without them as true and false.'),
     ('key that YAML reads as false', role({False: 'x'}, type='dict', options={'off': TEXT, 'on': TEXT}),
-     'dovecot_x: the key false, expected only off and on; put it in quotes, for YAML reads on, off, yes and no without them as true and false.'),
+     'dovecot_x: the key false, expected only off and on; put it in quotes, because YAML reads on, off, yes and no without them as true and false.'),
     ('choice in a list', role(['a', 'c'], type='list', elements='str', choices=['a', 'b']),
      "dovecot_x[1]: found 'c', expected one of a and b; choose one of them."),
     ('text of two lines', role('a\nb', type='str'), "dovecot_x: found 'a b' with a line end, expected a text of one line; write it without | and >."),
@@ -54,7 +54,7 @@ ERRORS = [
      'dovecot_x: found a text with a line end, expected a text of one line; write it without | and >, and encrypt it with `printf %s`, '
      'for `echo` adds a line end.'),
     ('password with a line end', account(password='hunter2\n'),
-     'mail_accounts[2] (cora@example.org).password: found a text with a line end, expected a text of one line, for no mail program can send another one; '
+     'mail_accounts[2] (cora@example.org).password: found a text with a line end, expected a text of one line, because no mail client can send another one; '
      'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end.'),
     # machines
     ('ssh to five numbers', change('hosts.mail1.ansible_host', '198.51.100.21.1'),
@@ -96,10 +96,10 @@ ERRORS = [
      "mail_postmaster: found 'Anna <anna@example.org>', expected the address alone; write anna@example.org."),
     # tables of Postfixadmin
     ('alias of an account to itself', alias('anna@example.org', 'anna@example.org'),
-     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, for an account gets its mail without an alias; '
+     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, because an account gets its mail without an alias; '
      'remove it.'),
     ('alias that keeps the mail', alias('anna@example.org', 'anna@example.org', 'x@example.com'),
-     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, for an account gets its mail without an alias; '
+     'mail_aliases[1] (anna@example.org): found the address of an account, expected an address of its own, because an account gets its mail without an alias; '
      'remove it, and set forward: [x@example.com] at the account.'),
     ('alias of a whole domain', alias('@example.net', 'anna@example.org'),
      'mail_aliases[1] (@example.net): found a whole domain, expected an alias for one address; '
@@ -108,9 +108,9 @@ ERRORS = [
      'mail_aliases[1] (@example.net): found a whole domain, expected an alias for one address; remove it, and write one for each address of the domain.'),
     # who reads, and how many
     ('postmaster that does not exist', change('values.mail_postmaster', 'nobody@example.org'),
-     "mail_postmaster: 'nobody@example.org' is neither an account nor an alias, expected an address at which somebody reads mail; correct it, or list it."),
+     "mail_postmaster: 'nobody@example.org' is neither an account nor an alias, expected an address that receives mail; correct it, or list it."),
     ('fewer accounts expected than there are', change('values.mail_expected_accounts', 1),
-     'mail_expected_accounts: found 1, expected 2 or more, for so many are in mail_accounts; raise it.'),
+     'mail_expected_accounts: found 1, expected 2 or more, because so many are in mail_accounts; raise it.'),
 ]
 
 WARNINGS = [
@@ -131,7 +131,7 @@ WARNINGS = [
      'mail_ntp_servers: 192.0.2.31 belongs to host ops1, which answers no questions about the time, expected the address of a server that does; '
      'name another one, unless you have set one up there.'),
     ('nobody reads for postmaster', both(change('values.mail_accounts.0.enabled', False), change('values.mail_domains.1.catch_all', '')),
-     'mail_postmaster: it is not set, and the first of mail_domains has no account, expected somebody who reads the mail to postmaster@ and abuse@; '
+     'mail_postmaster: it is not set, and the first of mail_domains has no account, expected a recipient for the mail to postmaster@ and abuse@; '
      'set it to an address, or list an account.'),
 ]
 

@@ -38,7 +38,7 @@ def test_who_does_not_is_named_once(address, reason):
 
 def test_other_reasons():
     assert refusals(['anna@alpha.test'], 'anna@alpha.test') == [
-        'No password is kept for anna@alpha.test in /secrets/accounts; run playbooks/accounts.yml first, or name other accounts.']
+        'No password is kept for anna@alpha.test in /secrets/accounts; run mail.ha.accounts first, or name other accounts.']
     assert 'There is no account to send to' in refusals([])[0]
     assert "found 'anna@alpha.test', expected a list of addresses" in refusals('anna@alpha.test')[0]
 

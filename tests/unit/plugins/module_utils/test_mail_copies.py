@@ -31,7 +31,7 @@ def test_a_good_state_has_no_problems():
 
 
 def test_each_problem_is_a_sentence():
-    assert mail_copies.problems(state(cut_off=True)) == ['no other node answers this one: it is cut off.']
+    assert mail_copies.problems(state(cut_off=True)) == ['no other node answers this one: it is partitioned.']
     assert mail_copies.problems(state(peer_there=False, peer_waiting=3)) == ['mail2 does not answer, and 3 mailboxes have changes that are on this node only.']
     assert mail_copies.problems(state(peer_waiting=3, peer_oldest=20)) == []
     assert 'the oldest for 31 s, expected less than 30' in mail_copies.problems(state(peer_waiting=3, peer_oldest=31))[0]
@@ -60,6 +60,6 @@ def test_further_copies_are_watched_and_keep_no_node_from_going():
         return {**GOOD, 'further': {'mail3': {'there': True, 'waiting': 2, 'oldest': 5, 'last': [], **how}}}
 
     assert mail_copies.problems(with_third()) == mail_copies.only_here('mail1', {'mail1': with_third()}) == []
-    assert mail_copies.problems(with_third(there=False)) == ['mail3 does not answer, and 2 mailboxes wait for their further copy.']
+    assert mail_copies.problems(with_third(there=False)) == ['mail3 does not answer, and 2 mailboxes wait for their additional replica.']
     assert 'on mail3, the oldest for 31 s' in mail_copies.problems(with_third(oldest=31))[0]
-    assert 'seat01 on mail3 has mail that both holders have lost' in mail_copies.problems(with_third(last=['seat01']))[0]
+    assert 'seat01 on mail3 has mail that both primary and replica have lost' in mail_copies.problems(with_third(last=['seat01']))[0]

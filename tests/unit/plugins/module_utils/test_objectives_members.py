@@ -1,6 +1,6 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Objectives of a site where nobody takes over."""
+"""Objectives of a site where no node takes over."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ CLIENTS = {'smtp', 'submission', 'imap'}
 
 
 def lasting(**groups):
-    """{fault: services} of what nobody takes over, and it alone is changed."""
+    """{fault: services} of what no node takes over, and it alone is changed."""
     found = {}
     for item in of_site(derive({}), FULL | groups)['failures']:
-        if item['note'].startswith('nobody takes over'):
+        if item['note'].startswith('no node takes over'):
             assert item['worst'] is None and item['verdict'] == 'exceeded' and item['grace'] and not item['terms']
             found.setdefault(item['fault'], set()).add(item['service'])
         else:
@@ -36,7 +36,7 @@ def test_one_balancer():
     assert found == dict.fromkeys(('loadbalancer-killed', 'loadbalancer-power-off', 'loadbalancer-cut', 'haproxy-killed', 'haproxy-frozen'), CLIENTS)
     note, = {item['note'] for item in of_site(derive({}), FULL | {'loadbalancers': ['lb1']})['failures']
              if item['fault'] in found}
-    assert note == 'nobody takes over until it is back; found 1 in loadbalancers, expected 2 or more'
+    assert note == 'no node takes over until it is back; found 1 in loadbalancers, expected 2 or more'
 
 
 def test_one_firewall_and_none():

@@ -50,7 +50,7 @@ def test_good_sites_pass():
     ({}, {"mail_public_address": "2001:db8::2"}, "some are IPv4 and some IPv6"),
     ({}, {"mail_bind_address": "10.250.0.5"}, "choose another mail_overlay_network"),
     ({}, {"mail_address": "10.251.0.12"}, "is outside mail_overlay_network"),
-    ({}, {"ansible_host": "10.250.0.12"}, "exists only after site.yml"),
+    ({}, {"ansible_host": "10.250.0.12"}, "exists only after mail.ha.site"),
     ({"mail_floating_addresses": ["198.51.100.9"]}, {}, "mail_floating_commands: it is not set"),
     (FLOATING, {"mail_address": "10.250.0.101"}, "needs 10.250.0.101, which host mail2 has"),
     (FLOATING | {"mail_floating_secrets": {"../x": ""}}, {}, "no plain file name"),

@@ -31,7 +31,7 @@ def test_each_node_says_how_much_since_when_for_whom_and_why():
         '  ! the queue could not be read: no.',
         'mail4: not seen, no route',
         '',
-        '7 messages wait in all, not counting 2 of 4 nodes. playbooks/trace-message.yml -e recipient=DOMAIN shows each of them.',
+        '7 messages wait in all, not counting 2 of 4 nodes. mail.ha.trace_message -e recipient=DOMAIN shows each of them.',
     ]
 
 

@@ -89,7 +89,7 @@ def test_no_standby_left_is_told_although_a_leader_is_possible():
 def test_all_databases_in_one_rack():
     found = report(EXAMPLE, {name: 'r1' if name.startswith('db') else name for name in EXAMPLE['site_a']})
     sentence, = found['failures']
-    assert sentence.startswith('r1 (rack): smtp, imap and accounts lost with it, for it holds 3 of 3 etcd members (db1, db2 and db3), 2 are needed')
+    assert sentence.startswith('r1 (rack): smtp, imap and accounts lost with it, because it holds 3 of 3 etcd members (db1, db2 and db3), 2 are needed')
     assert sentence.endswith('or accept it: mail_accepted_single_points: [r1]')
 
 
@@ -103,13 +103,13 @@ def test_two_etcd_members_in_one_site_of_two():
 
 def test_two_copies_of_the_store_in_one_rack():
     found = report(EXAMPLE, {'mail1': 'r1', 'mail2': 'r1', 'mail3': 'r2'})
-    assert 'r1 (rack): smtp and imap lost with it, for it holds 2 of 3 copies of the store' in found['failures'][0]
+    assert 'r1 (rack): smtp and imap lost with it, because it holds 2 of 3 copies of the store' in found['failures'][0]
 
 
 def test_no_mail_is_accepted_without_a_second_mailserver_where_it_needs_a_copy():
     racks, where = {'mail1': 'r1', 'mail2': 'r1', 'mail3': 'r2'}, {'store': {'engine': 'replicated'}, 'accepting': 2}
     found = report(EXAMPLE, racks, **where)
-    assert 'r1 (rack): smtp lost with it, for it holds 2 of 3 mailservers (mail1 and mail2), 2 are needed' in found['failures'][0]
+    assert 'r1 (rack): smtp lost with it, because it holds 2 of 3 mailservers (mail1 and mail2), 2 are needed' in found['failures'][0]
     assert states(loss(found, 'r1'))['imap'] == 'up'
     assert not report(EXAMPLE, racks, **{**where, 'accepting': 1})['failures']
 
@@ -117,7 +117,7 @@ def test_no_mail_is_accepted_without_a_second_mailserver_where_it_needs_a_copy()
 def test_one_loadbalancer():
     groups = spoilt(LAB, site_a=[name for name in LAB['site_a'] if name != 'lb2'], loadbalancers=['lb1'])
     sentence, = report(groups)['failures']
-    assert sentence.startswith('lb1 (host): smtp and imap lost with it, for it holds the only one of loadbalancers (lb1)')
+    assert sentence.startswith('lb1 (host): smtp and imap lost with it, because it holds the only one of loadbalancers (lb1)')
 
 
 def test_seats_whose_holders_share_a_rack():
@@ -126,11 +126,11 @@ def test_seats_whose_holders_share_a_rack():
     found = report(groups, {'mail4': 'r4', 'mail5': 'r4'}, seats)
     assert states(loss(found, 'r4'))['imap'] == 'partly'
     sentence, = found['failures']
-    assert sentence.startswith('r4 (rack): imap lost with it, for it holds all holders of seat01')
+    assert sentence.startswith('r4 (rack): imap lost with it, because it holds all mail servers of seat01')
 
 
 def test_one_resolver_fails_and_none_warns():
-    assert 'dns (outside): outbound mail lost with it, for 192.0.2.53 is the only resolver' in report(LAB, nameservers=['192.0.2.53'])['failures'][0]
+    assert 'dns (outside): outbound mail lost with it, because 192.0.2.53 is the only resolver' in report(LAB, nameservers=['192.0.2.53'])['failures'][0]
     found = report(LAB, nameservers=[])
     assert not found['failures'] and any(sentence.startswith('dns (outside)') for sentence in found['warnings'])
 

@@ -162,7 +162,7 @@ def test_connection_parameters():
 
 def test_a_directory_of_an_older_release_is_named(run):
     result, written = run(mail_domain, Link(format=None), name='b.test')
-    assert 'run site.yml with --tags directory,dovecot first' in result['msg']
+    assert 'run mail.ha.site with --tags directory,dovecot first' in result['msg']
     assert 'commit' not in written
 
 
@@ -242,7 +242,7 @@ def test_who_changes_an_account_directly_hears_of_its_sessions(run, monkeypatch)
     run(mail_account, address='anna@a.test', quota='1GB')
     assert warnings == []
     run(mail_account, address='anna@a.test', enabled=False)
-    assert len(warnings) == 1 and warnings[0].startswith('anna@a.test: who is logged in there stays so')
+    assert len(warnings) == 1 and warnings[0].startswith('anna@a.test: existing sessions stay open')
 
 
 def test_a_pause_is_for_all_or_nobody(run, waited, monkeypatch):

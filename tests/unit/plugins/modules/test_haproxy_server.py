@@ -117,5 +117,5 @@ def test_a_state_that_does_not_stay_is_a_failure():
 
     def ask(command):
         return '\n' if command.startswith('set') else balancer.ask(command)
-    with pytest.raises(haproxy.HaproxyError, match='smtp/mail1 is ready after it was set to drain; somebody else sets it, too'):
+    with pytest.raises(haproxy.HaproxyError, match='smtp/mail1 is ready after it was set to drain; another process sets it, too'):
         Servers({'servers': ['mail1'], 'backends': [], 'state': 'drain', 'wait': False, 'deadline': 1}, False, ask).ensure()
