@@ -28,4 +28,6 @@ class ActionModule(ActionBase):
         result = self._execute_module(module_args=dict(arguments), task_vars=task_vars)
         if result.get('needs_archive'):
             result = self._execute_module(module_args=dict(arguments, archive=project.pack(files)), task_vars=task_vars)
+        if not self._task.diff:
+            result.pop('diff', None)
         return result

@@ -119,8 +119,6 @@ def main() -> None:
             result = install(root, module.params, module.check_mode)
     except (OSError, releases.InstallError) as error:
         module.fail_json(msg=f'Cannot install the programs in {root}: {error}')
-    if not module._diff:
-        result.pop('diff', None)
     module.exit_json(**result)
 
 
