@@ -36,7 +36,7 @@
       ansible.builtin.raw: "true"
       vars:
         ansible_ssh_extra_args: -o StrictHostKeyChecking=accept-new
-      register: __new_machine_connected
+      register: __new_machine_reconnected
       changed_when: true
       check_mode: false
       ignore_unreachable: true
@@ -52,11 +52,15 @@
       changed_when: false
       check_mode: false
       failed_when: new_machine_host_key not in __new_machine_saved.stdout
+      when: __new_machine_reconnected is not unreachable
 
 - name: Check that it answers
   ansible.builtin.assert:
-    that: not __new_machine_connected.unreachable | default(false)
+    that: __new_machine_attempt is not unreachable
     fail_msg: >-
-      {{ inventory_hostname }} cannot be reached: {{ __new_machine_connected.msg | default('') | trim }}. Expected a new machine with Debian 13, the address
+      {{ inventory_hostname }} cannot be reached: {{ __new_machine_attempt.msg | default('') | trim }}. Expected a new machine with Debian 13, the address
       of the old one, and your ssh key.
     quiet: true
+  vars:
+    __new_machine_attempt: >-
+      {{ __new_machine_connected if __new_machine_reconnected is skipped else __new_machine_reconnected }}
