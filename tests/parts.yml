@@ -299,7 +299,7 @@ parts:
   fourth-mailserver:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
-                             playbooks/tasks/resume-database-removal.yml,
+                             playbooks/tasks/resume-database-removal.yml, roles/etcd/tasks/check_member.yml,
                              tests/e2e/test_nodes_come_and_go.py, inventories/lab/files/*]
     alters: true
     lab: cluster

@@ -44,3 +44,19 @@
           Found {{ __remove_cluster.leader | default('no database', true) }} as the leader, expected one of
           {{ __remove_staying | join(', ') }}. A leaving node may have the only current data. Run check-health.yml.
         quiet: true
+
+    - name: Check that the standbys that stay are streaming
+      ansible.builtin.assert:
+        that: __remove_problems | length == 0
+        fail_msg: >-
+          Found problems, expected the databases that stay to be healthy before the others are stopped:
+          {{ __remove_problems | join(' ') }} Repair them, then repeat this command.
+        quiet: true
+      vars:
+        # A leaving node may still be a member.
+        __remove_problems: "{{ __remove_cluster.problems | reject('search', 'is not expected to be one') | list }}"
+
+    - name: Check the etcd members that stay
+      ansible.builtin.include_role:
+        name: etcd
+        tasks_from: check_member

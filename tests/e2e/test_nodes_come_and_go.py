@@ -22,6 +22,11 @@ GROWN = [*USUAL, "-i", f"{os.path.dirname(USUAL[-1])}/files/fourth-mailserver.ym
 SETTINGS = json.loads(os.environ.get("LEDGER", "{}"))
 # Generous, because Ansible takes the CPUs from the nodes.
 GAP_SECONDS = 30
+# A fault among the databases that stay, its repair, and why a resumed removal refuses in between.
+DEGRADED_DATABASES = [
+    ("patronictl pause --wait", "patronictl resume --wait", "the cluster is paused"),
+    ("systemctl stop etcd", "systemctl start etcd", "etcd on mail3 is unhealthy"),
+]
 
 
 def run(*command, code=0):
@@ -146,6 +151,10 @@ def test_others_come_and_go(grown, nodes, watched):
             timed("remove-node", *leaving, inventory=inventory)
             if grown == "five-databases":  # as after an interruption at the last step
                 assert "has left the cluster" in playbook("remove-node", *leaving, inventory=inventory)
+                for fault, repair, refusal in DEGRADED_DATABASES:
+                    run("podman", "exec", f"{LAB}-mail3", "bash", "-lc", fault)
+                    assert refusal in playbook("remove-node", *leaving, inventory=inventory, code=2)
+                    run("podman", "exec", f"{LAB}-mail3", "bash", "-lc", repair)
             timed("site")
             assert "FULL STRENGTH" in wait_until_healthy()
     finally:
