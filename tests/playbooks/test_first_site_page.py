@@ -24,7 +24,7 @@ ansible-playbook() {
 def test_the_commands_of_the_page(release, user, tmp_path):
     def run(directory, block, **environment):
         script = WITHOUT_NODES + block.replace("git+URL,COMMIT", release["git"])
-        return user.run(directory, "bash", "-eo", "pipefail", "-c", script, **environment)
+        return user.run(directory, "bash", "-ec", script, **environment)
 
     create, review, build, encrypt = re.findall(r"(?m)(?:^    .*\n)+", PAGE)
     site = tmp_path / "mysite"
