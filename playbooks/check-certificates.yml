@@ -1,6 +1,14 @@
 # Lists the certificates that each node really serves, on every port, by the day on which they end. Fails if one is wrong or could not be read;
 # changes nothing.
 #   -e check_certificates_format=json        the whole report as JSON
+- name: Check the command line
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Refuse a limit that leaves out the verdict
+      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+
 - name: Check from the load balancers which certificates clients are served
   hosts: loadbalancers
   gather_facts: false

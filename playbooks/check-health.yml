@@ -10,16 +10,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    # Ansible would skip the last play and exit with 0.
     - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.assert:
-        that: ansible_limit is not defined or 'localhost' in ansible_play_hosts_all
-        fail_msg: >-
-          Found --limit, expected none, because the verdict needs all nodes and localhost; leave it out.
-          To ask about one node, use -e check_health_may_lose=NODE.
-        quiet: true
-      run_once: true
-      any_errors_fatal: true
+      ansible.builtin.import_tasks: tasks/refuse-limit.yml
 
 - name: Check the firewall pair
   hosts: firewalls

@@ -6,6 +6,14 @@
 #   -e trace_message_timeout=300                 seconds for which a node searches; by default 60
 #   -e trace_message_format=json                 everything as JSON
 # Subjects are found only if Postfix logs them. A node that cannot be reached is named, and the playbook fails then, with the rest still shown.
+- name: Check the command line
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Refuse a limit that leaves out the verdict
+      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+
 - name: Check the search criteria
   hosts: localhost
   gather_facts: false

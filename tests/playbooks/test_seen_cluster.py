@@ -138,6 +138,7 @@ def test_check_health_writes_metrics_and_the_verdict(run, tmp_path, healthy, cha
     assert json.loads((tmp_path / "verdict.json").read_text(encoding="utf-8"))["healthy"] is bool(healthy_is)
 
 
-def test_check_health_does_not_pass_under_a_limit(run, healthy):
-    code, output = run(two_leaders(healthy), ROOT / "playbooks/check-health.yml", "--limit", "databases")
+@pytest.mark.parametrize("name", ["check-health", "check-certificates", "check-drift", "show-queues", "trace-message"])
+def test_a_report_does_not_pass_under_a_limit(run, healthy, name):
+    code, output = run(two_leaders(healthy), ROOT / f"playbooks/{name}.yml", "--limit", "databases")
     assert code == 2 and "Found --limit, expected none" in output, output

@@ -66,7 +66,7 @@ def test_common_and_unassigned_files_count_for_all(name):
 
 def test_documentation_invalidates_only_the_parts_that_read_it():
     readers = {"docs/operations.md": {"operations-manual"}, "roles/upgrade/README.md": {"upgrade-goes-wrong"},
-               "roles/firewall_pair/README.md": {"firewalls-simulated"}}
+               "roles/firewall_pair/README.md": {"firewalls-simulated"}, "docs/first-site.md": {"playbooks"}}
     for name in FILES:
         if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):
             sanity = {"sanity"} if name.startswith(PLUGINS) else set()
