@@ -9,7 +9,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint unit health bench drill drills torture docs dist requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench drill drills torture docs dist requirements
 
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -29,6 +29,8 @@ test-all:       ## every part that is not up to date, in any number of calls
 	@tests/run --all
 lint:           ## playbooks, Python, shell
 	@tools/run tests/run-lint
+format:         ## format the Python files that are not exempt
+	@tools/run tests/run-lint --format
 unit:           ## tests that need no node
 	@tools/run tests/run-unit node/tests tests/unit tests/playbooks
 health:         ## is the cluster fully redundant? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
