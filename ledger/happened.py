@@ -31,7 +31,11 @@ def rows(events: Iterable[Event]) -> list[Row]:
         if kind in MANY:
             growing[kind] = found[-1]
     for row in found:
-        row["text"] = row["events"][0]["text"] if len(row["events"]) == 1 else summary(row["kind"], [event["text"] for event in row["events"]])
+        row["text"] = (
+            row["events"][0]["text"]
+            if len(row["events"]) == 1
+            else summary(row["kind"], [event["text"] for event in row["events"]])
+        )
     return found
 
 
@@ -67,4 +71,6 @@ def _servers(last: Mapping[tuple[str, str], str]) -> str:
     says: dict[tuple[str, str], set[str]] = {}
     for (host, name), state in last.items():
         says.setdefault((name.rpartition("/")[2], state), set()).add(host)
-    return "; ".join(f"{server} is {state} for {' and '.join(sorted(hosts))}" for (server, state), hosts in sorted(says.items()))
+    return "; ".join(
+        f"{server} is {state} for {' and '.join(sorted(hosts))}" for (server, state), hosts in sorted(says.items())
+    )

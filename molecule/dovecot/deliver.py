@@ -1,7 +1,7 @@
 """Deliver test messages through Postfix's LMTP socket.
 
-    deliver.py ADDRESS burst        several at once; none may be deferred
-    deliver.py ADDRESS DEFERRALS    one by one, until ten in a row arrive; so many may be deferred before that
+deliver.py ADDRESS burst        several at once; none may be deferred
+deliver.py ADDRESS DEFERRALS    one by one, until ten in a row arrive; so many may be deferred before that
 """
 
 import concurrent.futures

@@ -3,6 +3,7 @@
 Whoever waits for the lock of the mailbox to tell a client of new mail finds the client gone when it has the lock. INBOX is the folder's
 directory in the store.
 """
+
 import contextlib
 import fcntl
 import os
@@ -19,8 +20,15 @@ class Session:
 
     def __init__(self, configuration, account):
         self.client, server = socket.socketpair()
-        self.process = subprocess.Popen(["/usr/lib/dovecot/imap", "-c", configuration, "-u", account, "-a", "/run/dovecot/auth-userdb"],
-                                        stdin=server, stdout=server, stderr=subprocess.DEVNULL, user="vmail", group="vmail", extra_groups=[])
+        self.process = subprocess.Popen(
+            ["/usr/lib/dovecot/imap", "-c", configuration, "-u", account, "-a", "/run/dovecot/auth-userdb"],
+            stdin=server,
+            stdout=server,
+            stderr=subprocess.DEVNULL,
+            user="vmail",
+            group="vmail",
+            extra_groups=[],
+        )
         self.answers = self.client.makefile("rb")
         server.close()
         self.ask(b"a SELECT INBOX", b"a OK")
@@ -46,7 +54,10 @@ class Session:
 @contextlib.contextmanager
 def readable_configuration():
     """Yield the path of a copy of Dovecot's configuration that others than root may read: one without the directory's password."""
-    with open("/etc/dovecot/dovecot.conf", encoding="utf-8") as whole, tempfile.NamedTemporaryFile("w", encoding="utf-8") as copy:
+    with (
+        open("/etc/dovecot/dovecot.conf", encoding="utf-8") as whole,
+        tempfile.NamedTemporaryFile("w", encoding="utf-8") as copy,
+    ):
         copy.writelines(line for line in whole if not line.startswith("!include"))
         copy.flush()
         os.chmod(copy.name, 0o644)
@@ -89,7 +100,9 @@ def main(account, inbox):
         witness = Session(configuration, account)
         orphan = next(filter(None, (make_orphan(configuration, account, inbox) for _attempt in range(3))), None)
     if not orphan:
-        sys.exit("Dovecot has noticed the client's end by itself: dovecot-orphans is of no more use, or this test is of none")
+        sys.exit(
+            "Dovecot has noticed the client's end by itself: dovecot-orphans is of no more use, or this test is of none"
+        )
     orphan.process.wait(40)
     if witness.process.poll() is not None:
         sys.exit("the session with a client has been ended too")

@@ -3,6 +3,7 @@
 Prints "elsewhere", or how long it took. Ends with an error if no delivery is put off (then this proves nothing), if none is accepted within
 60 s, or if a message or a flag is missing afterwards.
 """
+
 import os
 import smtplib
 import subprocess
@@ -35,7 +36,9 @@ def count(address):
 
 
 def main(address):
-    seat = next(line.split()[-1] for line in doveadm("auth", "lookup", address).splitlines() if line.split()[:1] == ["host"])
+    seat = next(
+        line.split()[-1] for line in doveadm("auth", "lookup", address).splitlines() if line.split()[:1] == ["host"]
+    )
     if not subprocess.run(["ip", "-oneline", "address", "show", "to", seat], capture_output=True, check=True).stdout:
         print("elsewhere")
         return

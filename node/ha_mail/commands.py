@@ -14,7 +14,15 @@ def run(*command: str, seconds: float = PATIENCE) -> subprocess.CompletedProcess
     :raises Problem: it cannot be started, or is not over in time
     """
     try:
-        return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", timeout=seconds, check=False)
+        return subprocess.run(
+            command,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            timeout=seconds,
+            check=False,
+        )
     except subprocess.TimeoutExpired:
         raise Problem(f"{' '.join(command)}: no end after {seconds:g} s.") from None
     except OSError as error:
@@ -28,5 +36,7 @@ def output(*command: str, seconds: float = PATIENCE) -> str:
     """
     done = run(*command, seconds=seconds)
     if done.returncode:
-        raise Problem(f"{' '.join(command)}: exit code {done.returncode}, {(done.stderr or done.stdout).strip()[-500:]}")
+        raise Problem(
+            f"{' '.join(command)}: exit code {done.returncode}, {(done.stderr or done.stdout).strip()[-500:]}"
+        )
     return done.stdout

@@ -42,13 +42,25 @@ def arguments(values: Sequence[str], options: Sequence[str] = ()) -> list[str]:
     return [*options, "--", *values]
 
 
-def command(name: str, *values: str, user: str | None = None, options: Sequence[str] = (), output: str = "",
-            settings: Sequence[str] = (), configuration: str = "") -> list[str]:
+def command(
+    name: str,
+    *values: str,
+    user: str | None = None,
+    options: Sequence[str] = (),
+    output: str = "",
+    settings: Sequence[str] = (),
+    configuration: str = "",
+) -> list[str]:
     """The command line of a subcommand such as "mailbox status".
 
     :param output: a formatter, such as json
     :param settings: each as ``name=value``
     """
-    return ["doveadm", *(["-c", configuration] if configuration else []),
-            *(word for setting in settings for word in ("-o", setting)), *(["-f", output] if output else []),
-            *name.split(), *arguments(values, [*([] if user is None else ["-u", user_name(user)]), *options])]
+    return [
+        "doveadm",
+        *(["-c", configuration] if configuration else []),
+        *(word for setting in settings for word in ("-o", setting)),
+        *(["-f", output] if output else []),
+        *name.split(),
+        *arguments(values, [*([] if user is None else ["-u", user_name(user)]), *options]),
+    ]

@@ -13,7 +13,11 @@ def ask(address: str | tuple[str, int], question: bytes, end: bytes, seconds: fl
     :raises OSError: no connection, or no answer in time
     """
     deadline = time.monotonic() + seconds
-    with socket.socket(socket.AF_UNIX) if isinstance(address, str) else socket.create_connection(address, seconds) as peer:
+    with (
+        socket.socket(socket.AF_UNIX)
+        if isinstance(address, str)
+        else socket.create_connection(address, seconds) as peer
+    ):
         peer.settimeout(seconds)
         if isinstance(address, str):
             peer.connect(address)

@@ -126,7 +126,14 @@ class LocalChecks:
         said, saying = os.pipe()
         os.set_blocking(said, False)
         try:
-            process = subprocess.Popen([path], stdin=subprocess.DEVNULL, stdout=saying, stderr=subprocess.STDOUT, cwd="/", start_new_session=True)
+            process = subprocess.Popen(
+                [path],
+                stdin=subprocess.DEVNULL,
+                stdout=saying,
+                stderr=subprocess.STDOUT,
+                cwd="/",
+                start_new_session=True,
+            )
         except OSError as error:
             self.verdict[service] = one_line("local check cannot be started: " + str(error))
             os.close(said)
@@ -150,7 +157,11 @@ class Agent:
         """The maintenance state, or None when it makes no sense. The journal hears of that once, for balancers ask each second."""
         state, wrong = read_state(self.state_file)
         if wrong != self.wrong:
-            print(f"{wrong} Until then this node stays what it was." if wrong else f"{self.state_file}: {state}", file=sys.stderr, flush=True)
+            print(
+                f"{wrong} Until then this node stays what it was." if wrong else f"{self.state_file}: {state}",
+                file=sys.stderr,
+                flush=True,
+            )
             self.wrong = wrong
         return state
 
@@ -175,8 +186,10 @@ class Agent:
         if len(words) == 3 and words[2].startswith("HTTP/1."):
             found = words[0] == "GET" and words[1] == "/status"
             body = json.dumps(self.status(now) if found else {"error": "there is only GET /status"}) + "\n"
-            return (f"HTTP/1.1 {'200 OK' if found else '404 Not Found'}\r\nContent-Type: application/json\r\n"
-                    f"Content-Length: {len(body)}\r\nConnection: close\r\n\r\n{body}").encode()
+            return (
+                f"HTTP/1.1 {'200 OK' if found else '404 Not Found'}\r\nContent-Type: application/json\r\n"
+                f"Content-Length: {len(body)}\r\nConnection: close\r\n\r\n{body}"
+            ).encode()
         return f"error #unknown request '{one_line(request, 40)}': a service ({', '.join(self.services)}) or status\n".encode()
 
 
@@ -198,7 +211,9 @@ class Server:
     def __init__(self, agent: Agent, listeners: list[socket.socket]) -> None:
         self.agent = agent
         self.selector = selectors.DefaultSelector()
-        self.clients: dict[socket.socket, tuple[bytes, float]] = {}  # what was received, and until when it has to be whole
+        self.clients: dict[
+            socket.socket, tuple[bytes, float]
+        ] = {}  # what was received, and until when it has to be whole
         for listener in listeners:
             listener.setblocking(False)
             self.selector.register(listener, selectors.EVENT_READ, self.accept)

@@ -65,8 +65,11 @@ def _only_what_is_gone(
             f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox stays as it is. Nothing "
             "was changed. Restore the earlier owner under another address, with -e address=OLD -e to=NEW."
         )
-    accounts = [{**account, **({"mailbox": kept[account["address"]]} if account["address"] in kept else {})}
-                for account in then["mail_accounts"] if account["address"] in back]
+    accounts = [
+        {**account, **({"mailbox": kept[account["address"]]} if account["address"] in kept else {})}
+        for account in then["mail_accounts"]
+        if account["address"] in back
+    ]
     changed_aliases = []
     for alias in then["mail_aliases"]:
         present = aliases.get(alias["address"])
@@ -77,15 +80,21 @@ def _only_what_is_gone(
         elif not present and alias["address"] not in now["mailboxes"]:
             changed_aliases.append(alias)
     domains = {domain["name"] for domain in now["mail_domains"]}
-    return {"mail_domains": [domain for domain in then["mail_domains"] if domain["name"] not in domains],
-            "mail_accounts": accounts, "mail_aliases": changed_aliases}, back
+    return {
+        "mail_domains": [domain for domain in then["mail_domains"] if domain["name"] not in domains],
+        "mail_accounts": accounts,
+        "mail_aliases": changed_aliases,
+    }, back
 
 
 def _as_it_was(then: Lists, now: Lists, addresses: dict[str, str], kept: dict[str, str]) -> tuple[Lists, list[str]]:
     renamed = {today: address for address, today in addresses.items() if today != address}
     staying = now["mailboxes"].keys() - renamed.keys()
-    if taken := [address for address in then["mailboxes"]
-                 if address in staying and addresses.get(address) != address and address not in kept]:
+    if taken := [
+        address
+        for address in then["mailboxes"]
+        if address in staying and addresses.get(address) != address and address not in kept
+    ]:
         raise Problem(
             f"{', '.join(taken[:10])}: the address has another owner now, whose mailbox the earlier owner must "
             "not get. Nothing was changed. Rename or remove today's account with accounts.yml first."
@@ -114,8 +123,13 @@ def _add_referenced(lists: Lists, now: Lists) -> None:
         entry[key]: (kind, entry) for kind, key in KINDS.items() for entry in now[kind] if entry[key] not in named
     }
     for entry in waiting:
-        for address in (entry.get("address", ""), entry.get("catch_all", ""), *entry.get("destinations", ()),
-                        *entry.get("forward", ()), *entry.get("send_as", ())):
+        for address in (
+            entry.get("address", ""),
+            entry.get("catch_all", ""),
+            *entry.get("destinations", ()),
+            *entry.get("forward", ()),
+            *entry.get("send_as", ()),
+        ):
             local, _, domain = address.partition("@")
             for name in (address, f"{local.partition('+')[0]}@{domain}", domain):
                 if name in others:
@@ -143,5 +157,10 @@ def wanted(then: Lists, now: Lists, ownership: Ownership, as_it_was: bool) -> Li
     ]
     notes += [f"{new} is disabled, and stays so." for new in today.values() if new in disabled]
     _add_referenced(lists, now)
-    return {**lists, "back": back, "changes": changes, "notes": notes,
-            "mailboxes": {today.get(address, address): name for address, name in then["mailboxes"].items()}}
+    return {
+        **lists,
+        "back": back,
+        "changes": changes,
+        "notes": notes,
+        "mailboxes": {today.get(address, address): name for address, name in then["mailboxes"].items()},
+    }

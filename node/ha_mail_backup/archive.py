@@ -60,16 +60,28 @@ def local(settings: Settings) -> str:
     return f"{settings.folder}/archive"
 
 
-def restic(settings: Settings, name: str, *values: str, options: Sequence[str] = (), place: Place | None = None,
-           seconds: float = 24 * 3600, on_line: Callable[[str], None] | None = None) -> tuple[int, str, str]:
+def restic(
+    settings: Settings,
+    name: str,
+    *values: str,
+    options: Sequence[str] = (),
+    place: Place | None = None,
+    seconds: float = 24 * 3600,
+    on_line: Callable[[str], None] | None = None,
+) -> tuple[int, str, str]:
     """Run a command on the archive or on a remote repository; ``(exit code, output, errors)``.
 
     :raises Problem: it fails, other than with INCOMPLETE
     """
     subject = f"The archive{f' at {place.name}' if place else ''}"
-    environment = {**os.environ, **(place.environment if place else {}), "RESTIC_PASSWORD_FILE": KEY,
-                   "RESTIC_CACHE_DIR": f"{settings.folder}/cache", "RESTIC_PROGRESS_FPS": "0.2" if on_line else "",
-                   "RESTIC_REPOSITORY": place.repository if place else local(settings)}
+    environment = {
+        **os.environ,
+        **(place.environment if place else {}),
+        "RESTIC_PASSWORD_FILE": KEY,
+        "RESTIC_CACHE_DIR": f"{settings.folder}/cache",
+        "RESTIC_PROGRESS_FPS": "0.2" if on_line else "",
+        "RESTIC_REPOSITORY": place.repository if place else local(settings),
+    }
     output, timed_out = list[str](), threading.Event()
     with tempfile.TemporaryFile("w+", errors="replace") as errors:
         with subprocess.Popen(
@@ -165,8 +177,11 @@ def save(settings: Settings, tags: Sequence[str] = ()) -> dict[str, int]:
         code, output, said = restic(settings, "backup", settings.present, options=options)
         if code != INCOMPLETE:
             summary: dict[str, Any] = json.loads(output.strip().rpartition("\n")[2])
-            return {"bytes": summary["total_bytes_processed"], "files": summary["total_files_processed"],
-                    "new_bytes": summary.get("data_added_packed", summary["data_added"])}
+            return {
+                "bytes": summary["total_bytes_processed"],
+                "files": summary["total_files_processed"],
+                "new_bytes": summary.get("data_added_packed", summary["data_added"]),
+            }
     raise Problem(f"The archive: some files could not be read: {said}")
 
 
@@ -220,8 +235,11 @@ def unwanted(settings: Settings, place: Place | None) -> list[Snapshot]:
     tiers = [f"--keep-{tier}={number}" for tier, number in settings.keep.items() if number]
     options = ["--dry-run", "--json", "--no-lock", "--group-by=host", *tiers]
     output = restic(settings, "forget", options=options, place=place, seconds=3600)[1] if tiers else ""
-    return [_snapshot(entry) for group in json.loads(output.partition("\n")[0] or "[]") or []
-            for entry in group["remove"] or []]
+    return [
+        _snapshot(entry)
+        for group in json.loads(output.partition("\n")[0] or "[]") or []
+        for entry in group["remove"] or []
+    ]
 
 
 def prune(settings: Settings, snapshots: Sequence[Snapshot], place: Place | None, seconds: float) -> None:
@@ -236,14 +254,22 @@ def literal(path: str) -> str:
     return "/" + re.sub(r"([\\*?\[])", r"\\\1", path)
 
 
-def bring(settings: Settings, snapshot: Snapshot, path: str, target: str, *, only: Sequence[str] = (),
-          on_progress: Callable[[int, int], None] | None = None) -> bool:
+def bring(
+    settings: Settings,
+    snapshot: Snapshot,
+    path: str,
+    target: str,
+    *,
+    only: Sequence[str] = (),
+    on_progress: Callable[[int, int], None] | None = None,
+) -> bool:
     """Make a directory equal to one below present/ as it was; whether there was one.
 
     :param only: paths below it
     :param on_progress: called with the bytes that are done, and all bytes
     :raises Problem: the archive is damaged
     """
+
     def on_line(line: str) -> None:
         if on_progress and line.startswith("{") and (status := json.loads(line)).get("total_bytes"):
             on_progress(status.get("bytes_restored", 0), status["total_bytes"])
@@ -272,6 +298,7 @@ def read(settings: Settings, snapshot: Snapshot, path: str) -> str:
 
 def directories(settings: Settings, snapshot: Snapshot, path: str) -> set[str]:
     """The directories two levels below one of present/ as it was, such as example.org/anna."""
+
     def below(parents: Sequence[str]) -> list[str]:
         found: list[str] = []
 
@@ -281,7 +308,7 @@ def directories(settings: Settings, snapshot: Snapshot, path: str) -> set[str]:
                 found.append(node["path"])
 
         for start in range(0, len(parents), 1000):
-            wanted = set(parents[start:start + 1000])
+            wanted = set(parents[start : start + 1000])
             restic(settings, "ls", snapshot.id, *wanted, options=["--json", "--no-lock"], on_line=on_line)
         return found
 
@@ -314,6 +341,10 @@ def overview(settings: Settings) -> dict[str, Any]:
     :raises Problem: there is no archive
     """
     known = times(settings)
-    taken = sum(os.lstat(f"{folder}/{name}").st_size for folder, _folders, files in os.walk(f"{local(settings)}/data")
-                for name in files if os.path.exists(f"{folder}/{name}"))
+    taken = sum(
+        os.lstat(f"{folder}/{name}").st_size
+        for folder, _folders, files in os.walk(f"{local(settings)}/data")
+        for name in files
+        if os.path.exists(f"{folder}/{name}")
+    )
     return {"times": [f"{snapshot.time:%Y-%m-%d %H:%M}" for snapshot in known], "bytes": taken}

@@ -56,8 +56,13 @@ class Copies:
                 return
             reading = progress.Progress(f"Reading the backup of {snapshot}", 0)
             try:
-                archive.bring(self.settings, snapshot, "mail", f"{self.work}/{snapshot.id}",
-                              on_progress=lambda done, total: reading.update("", done, total))
+                archive.bring(
+                    self.settings,
+                    snapshot,
+                    "mail",
+                    f"{self.work}/{snapshot.id}",
+                    on_progress=lambda done, total: reading.update("", done, total),
+                )
                 self._trees[snapshot] = True
             except Problem as problem:
                 progress.say(f"{problem} The mailboxes are read one by one.")
@@ -79,8 +84,14 @@ class Copies:
             return False
         shutil.rmtree(home, ignore_errors=True)
         # Dovecot changes an index in place, and never a message.
-        shutil.copytree(stored, home, symlinks=True, copy_function=lambda source, target: (
-            os.link if os.path.basename(source).startswith("u.") else shutil.copy2)(source, target))
+        shutil.copytree(
+            stored,
+            home,
+            symlinks=True,
+            copy_function=lambda source, target: (
+                os.link if os.path.basename(source).startswith("u.") else shutil.copy2
+            )(source, target),
+        )
         return True
 
     def get(self, snapshot: Snapshot, identities: Sequence[Identity], user: str, home: str) -> Version | None:
@@ -119,7 +130,7 @@ class Copies:
 
     def complete_until(self, version: Version) -> float:
         """When the last run began that has fetched this copy, or found it unchanged."""
-        for snapshot in reversed(self.snapshots[:self.snapshots.index(version.snapshot) + 1]):
+        for snapshot in reversed(self.snapshots[: self.snapshots.index(version.snapshot) + 1]):
             summary = self.summary(snapshot)
             if version.name not in summary.get("lacks", ()):
                 return float(summary.get("began", snapshot.time.timestamp() - ASSUMED_RUN_SECONDS))

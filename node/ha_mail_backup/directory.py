@@ -25,8 +25,13 @@ STAMP = "%Y%m%dT%H%M%SZ"
 DAY = datetime.timedelta(days=1)
 TIMEOUT_SECONDS = 3600
 # What a server that replays has to have as large as the one that wrote the log.
-AS_LARGE = {"max_connections": "max_connections", "max_worker_processes": "max_worker_processes", "max_wal_senders": "max_wal_senders",
-            "max_prepared_xacts": "max_prepared_transactions", "max_locks_per_xact": "max_locks_per_transaction"}
+AS_LARGE = {
+    "max_connections": "max_connections",
+    "max_worker_processes": "max_worker_processes",
+    "max_wal_senders": "max_wal_senders",
+    "max_prepared_xacts": "max_prepared_transactions",
+    "max_locks_per_xact": "max_locks_per_transaction",
+}
 # Of pg_receivewal: the log that it wants next is nowhere any more.
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer")
 
@@ -58,8 +63,15 @@ def refresh(settings: Settings) -> None:
         shutil.rmtree(half, ignore_errors=True)
         half.parent.mkdir(parents=True, exist_ok=True)
         # From a replica, if one answers.
-        commands.output("pg_basebackup", "--dbname=service=copy", f"--pgdata={half}", "--checkpoint=fast", "--wal-method=stream", "--no-sync",
-                        seconds=TIMEOUT_SECONDS)
+        commands.output(
+            "pg_basebackup",
+            "--dbname=service=copy",
+            f"--pgdata={half}",
+            "--checkpoint=fast",
+            "--wal-method=stream",
+            "--no-sync",
+            seconds=TIMEOUT_SECONDS,
+        )
         commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=TIMEOUT_SECONDS)
         half.rename(half.parent / datetime.datetime.now(datetime.UTC).strftime(STAMP))
         if torn(settings):
@@ -86,6 +98,7 @@ def missing(names: Iterable[str], first: str) -> list[str]:
     :param names: as PostgreSQL gives them: timeline, and the number of the piece in two parts. A timeline that ended leaves half a piece, which the next
         one has whole.
     """
+
     def number(name: str) -> int:
         return int(name[8:16], 16) * 256 + int(name[16:24], 16)
 
@@ -102,7 +115,9 @@ def gaps(kept: pathlib.Path) -> list[str]:
     if not oldest:
         return []
     # A whole copy brings what was written while it was made.
-    return missing((path.name for folder in (kept / "wal", oldest / "pg_wal") for path in folder.glob("*")), _first(oldest))
+    return missing(
+        (path.name for folder in (kept / "wal", oldest / "pg_wal") for path in folder.glob("*")), _first(oldest)
+    )
 
 
 def _thin_log(settings: Settings) -> None:
@@ -120,8 +135,17 @@ def receive(settings: Settings) -> None:
     log = place(settings) / "wal"
     log.mkdir(parents=True, exist_ok=True)
     _know(settings)
-    command = ["pg_receivewal", "--dbname=service=log", f"--directory={log}", f"--slot={settings.slot}", "--no-loop", "--status-interval=2"]
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace") as receiver:
+    command = [
+        "pg_receivewal",
+        "--dbname=service=log",
+        f"--directory={log}",
+        f"--slot={settings.slot}",
+        "--no-loop",
+        "--status-interval=2",
+    ]
+    with subprocess.Popen(
+        command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace"
+    ) as receiver:
         assert receiver.stderr
         said = ""
         for line in receiver.stderr:
@@ -129,8 +153,12 @@ def receive(settings: Settings) -> None:
             said = (said + line)[-2000:]
     if TORN.search(said):
         _begin_anew(settings)
-        raise Problem("The databases do not have the log any more that comes next here. It goes on from now, and the next backup makes a whole copy.")
-    raise Problem(f"The log of the directory ended: {said.strip().splitlines()[-1] if said else 'the database ended the connection'}")
+        raise Problem(
+            "The databases do not have the log any more that comes next here. It goes on from now, and the next backup makes a whole copy."
+        )
+    raise Problem(
+        f"The log of the directory ended: {said.strip().splitlines()[-1] if said else 'the database ended the connection'}"
+    )
 
 
 def _begin_anew(settings: Settings) -> None:
@@ -168,7 +196,9 @@ def as_of(settings: Settings, kept: pathlib.Path, when: datetime.datetime | None
     if not fitting:
         if not there or when is None:
             raise Problem("Found no copy of the directory, expected one; start playbooks/backup.yml.")
-        raise Problem(f"Found no copy of the directory that is older than {when:%Y-%m-%d %H:%M} UTC; the first moment is {there[0][0]:%Y-%m-%d %H:%M}.")
+        raise Problem(
+            f"Found no copy of the directory that is older than {when:%Y-%m-%d %H:%M} UTC; the first moment is {there[0][0]:%Y-%m-%d %H:%M}."
+        )
     with tempfile.TemporaryDirectory(prefix="directory-", dir=settings.work) as work:
         data = pathlib.Path(work, "data")
         try:
@@ -197,11 +227,21 @@ def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: dat
     _configure(data, kept, when)
     log = data.parent / "log"
     log.write_text("", encoding="utf-8")
-    started = commands.run(f"{TOOLS}/pg_ctl", "--silent", "--wait", f"--timeout={TIMEOUT_SECONDS}", f"--pgdata={data}", f"--log={log}", "start",
-                           seconds=TIMEOUT_SECONDS + 60)
+    started = commands.run(
+        f"{TOOLS}/pg_ctl",
+        "--silent",
+        "--wait",
+        f"--timeout={TIMEOUT_SECONDS}",
+        f"--pgdata={data}",
+        f"--log={log}",
+        "start",
+        seconds=TIMEOUT_SECONDS + 60,
+    )
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not started.returncode and time.monotonic() < deadline:
-        answer = commands.run("psql", "-XAtd", f"host={data.parent} user=postgres dbname=mail", "-c", "SELECT pg_is_in_recovery()")
+        answer = commands.run(
+            "psql", "-XAtd", f"host={data.parent} user=postgres dbname=mail", "-c", "SELECT pg_is_in_recovery()"
+        )
         if answer.stdout.strip() == "f":
             return
         if answer.returncode and not (data / "postmaster.pid").exists():
@@ -211,16 +251,28 @@ def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: dat
     if "recovery ended before configured recovery target was reached" in said:
         raise _NothingLater
     reasons = re.findall(r"(?:FATAL|PANIC|ERROR): +(.*)", said)
-    raise Problem(f"The copy of the directory does not start: {reasons[-1] if reasons else started.stderr.strip() or 'its log has no end'}")
+    raise Problem(
+        f"The copy of the directory does not start: {reasons[-1] if reasons else started.stderr.strip() or 'its log has no end'}"
+    )
 
 
 def _configure(data: pathlib.Path, kept: pathlib.Path, when: datetime.datetime | None) -> None:
     """Settings of our own in the place of Patroni's."""
     control = dict(re.findall(r"(?m)^(\w+) setting: +(\d+)", commands.output(f"{TOOLS}/pg_controldata", str(data))))
-    settings = {"listen_addresses": "", "unix_socket_directories": str(data.parent), "hba_file": f"{data}/pg_hba.conf", "ident_file": f"{data}/pg_ident.conf",
-                "archive_mode": "off", "ssl": "off", "fsync": "off", "shared_buffers": "64MB", "log_min_messages": "warning",
-                "restore_command": f'cp "{kept}/wal/%f" "%p" || cp "{kept}/wal/%f.partial" "%p"', "recovery_target_action": "promote",
-                **{name: control[old] for old, name in AS_LARGE.items() if old in control}}
+    settings = {
+        "listen_addresses": "",
+        "unix_socket_directories": str(data.parent),
+        "hba_file": f"{data}/pg_hba.conf",
+        "ident_file": f"{data}/pg_ident.conf",
+        "archive_mode": "off",
+        "ssl": "off",
+        "fsync": "off",
+        "shared_buffers": "64MB",
+        "log_min_messages": "warning",
+        "restore_command": f'cp "{kept}/wal/%f" "%p" || cp "{kept}/wal/%f.partial" "%p"',
+        "recovery_target_action": "promote",
+        **{name: control[old] for old, name in AS_LARGE.items() if old in control},
+    }
     if when:
         settings["recovery_target_time"] = f"{when:%Y-%m-%d %H:%M:%S}+00"
     lines = [f"{name} = '{value}'\n" for name, value in settings.items()]
@@ -242,6 +294,7 @@ def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, An
 
     An account comes with the aliases that lead to it. ``mailboxes`` has the id of each one's mailbox, ``system`` the identifier of the database.
     """
+
     def among(names: list[str]) -> str:
         return f"({', '.join(quoted(name) for name in ['', *names])})"
 

@@ -80,8 +80,14 @@ class Local:
     home: str
 
     def _command(self, name: str, values: Sequence[str], options: Sequence[str], output: str) -> list[str]:
-        return doveadm.command(name, *values, options=["--no-userdb-lookup", *options], output=output,
-                               settings=[f"mail_home={self.home}"], configuration=f"{CONFIGURATION}/dovecot.conf")
+        return doveadm.command(
+            name,
+            *values,
+            options=["--no-userdb-lookup", *options],
+            output=output,
+            settings=[f"mail_home={self.home}"],
+            configuration=f"{CONFIGURATION}/dovecot.conf",
+        )
 
     def _environment(self) -> dict[str, str]:
         return {**os.environ, "USER": self.user, "HOME": self.home}
@@ -89,9 +95,16 @@ class Local:
     def attempt(self, name: str, *values: str, options: Sequence[str] = ()) -> subprocess.CompletedProcess[str]:
         """Run a command, however it ends."""
         try:
-            return subprocess.run(self._command(name, values, options, "json"), env=self._environment(),
-                                  stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace",
-                                  timeout=LOCAL_TIMEOUT_SECONDS, check=False)
+            return subprocess.run(
+                self._command(name, values, options, "json"),
+                env=self._environment(),
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                encoding="utf-8",
+                errors="replace",
+                timeout=LOCAL_TIMEOUT_SECONDS,
+                check=False,
+            )
         except subprocess.TimeoutExpired:
             raise Problem(f"doveadm {name} did not end within {LOCAL_TIMEOUT_SECONDS} s.") from None
 
@@ -111,8 +124,9 @@ class Local:
         command = self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "pager")
         # Not a second pipe: doveadm writes a line for each damaged message, and would block.
         with tempfile.TemporaryFile() as errors:
-            with subprocess.Popen(command, env=self._environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                  stderr=errors) as reader:
+            with subprocess.Popen(
+                command, env=self._environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors
+            ) as reader:
                 assert reader.stdout
                 while head := b"".join(reader.stdout.readline() for _line in range(5 if found else 4)):
                     if not (fields := PAGE.fullmatch(head)):
@@ -241,7 +255,7 @@ class Remote:
     def rows(self, columns: int, name: str, *values: str, options: Sequence[str] = ()) -> list[list[str]]:
         """What a command prints, as rows of so many values."""
         found = [value.decode(errors="replace") for value in self.values(name, *values, options=options)]
-        return [found[start:start + columns] for start in range(0, len(found), columns or 1)]
+        return [found[start : start + columns] for start in range(0, len(found), columns or 1)]
 
     def order(self, name: str, *values: str) -> None:
         """Run a command that is not about a mailbox. It prints after its result, so the connection is closed."""
@@ -256,5 +270,7 @@ class Remote:
     def checksums(self) -> dict[tuple[str, int], str]:
         """As :meth:`Local.checksums`."""
         values = self.values("fetch", "mailbox-guid uid text", "all")
-        return {(folder.decode(), int(uid)): hashlib.sha256(text).hexdigest()
-                for folder, uid, text in zip(values, values, values, strict=False)}
+        return {
+            (folder.decode(), int(uid)): hashlib.sha256(text).hexdigest()
+            for folder, uid, text in zip(values, values, values, strict=False)
+        }

@@ -30,8 +30,10 @@ RETRY_SECONDS = 2
 MAX_SILENT = 4
 # A folder may change meanwhile; and over TLS Dovecot 2.4.1 now and then misses an answer that arrives while it writes.
 DSYNC_ATTEMPTS = 3
-SERVER_ERROR = re.compile(r"dsync-(server|remote)\b[^\n]*(Error|Fatal|Panic)|I/O has stalled|Timeout during|"
-                          r"Disconnected from remote|Failed to start remote|Connection reset|No space left")
+SERVER_ERROR = re.compile(
+    r"dsync-(server|remote)\b[^\n]*(Error|Fatal|Panic)|I/O has stalled|Timeout during|"
+    r"Disconnected from remote|Failed to start remote|Connection reset|No space left"
+)
 # On a new backup host, a mailbox of this age may have taken the place of one in the archive.
 YOUNG_SECONDS = 7 * 86400
 
@@ -47,8 +49,14 @@ def differences(before: Sequence[Folder], after: Sequence[Folder], copied: Seque
         first, copy = earlier.get(folder.guid), ours.get(folder.guid)
         if not first:
             continue
-        if not copy or copy.next_uid < first.next_uid or (first == folder and (
-                copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages)):
+        if (
+            not copy
+            or copy.next_uid < first.next_uid
+            or (
+                first == folder
+                and (copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages)
+            )
+        ):
             wrong.append(folder.name)
     return wrong + [folder.name for folder in copied if before == after and folder.guid not in earlier]
 
@@ -148,7 +156,7 @@ class Fetcher:
         for mailbox in wanted:
             by_seat.setdefault(mailbox.seat, []).append(mailbox)
         for start in range(0, max(map(len, by_seat.values()), default=0), STAMPS_PER_REQUEST):
-            for batch in filter(None, (of_seat[start:start + STAMPS_PER_REQUEST] for of_seat in by_seat.values())):
+            for batch in filter(None, (of_seat[start : start + STAMPS_PER_REQUEST] for of_seat in by_seat.values())):
                 promotion, stamps = self._stamps(batch)
                 for mailbox, stamp in zip(batch, stamps, strict=True):
                     if stamp and self._is_current(mailbox, promotion, stamp):
@@ -161,9 +169,13 @@ class Fetcher:
             known = manifest.read(self.settings.mailbox(mailbox.name))
         except OSError:
             return False
-        return bool(known and self._is_usable(known) and not known.incomplete_since and (
-            known.stamp, known.promotion, known.system, known.address, known.quota
-        ) == (stamp, promotion, self.system, mailbox.address, mailbox.quota))
+        return bool(
+            known
+            and self._is_usable(known)
+            and not known.incomplete_since
+            and (known.stamp, known.promotion, known.system, known.address, known.quota)
+            == (stamp, promotion, self.system, mailbox.address, mailbox.quota)
+        )
 
     def all_of(self, wanted: Sequence[Mailbox]) -> dict[str, str]:
         """Fetch mailboxes, several at a time; ``{id: why it failed}``."""
@@ -212,8 +224,9 @@ class Fetcher:
             return f"could not be compared with its last backup after a failover: {problem}".rstrip(".")
         return f"is served by a copy that was behind, and lacks {lacking} messages" if lacking else ""
 
-    def _judge(self, job: Job, known: Manifest | None, copy: store.Copy, live: store.Live,
-               folders: list[Folder]) -> Manifest:
+    def _judge(
+        self, job: Job, known: Manifest | None, copy: store.Copy, live: store.Live, folders: list[Folder]
+    ) -> Manifest:
         """Hold the last snapshot if this fetch may replace a better copy; return the manifest to go on from."""
         if not known:
             is_young = self.host_began and manifest.created(folders) > self.host_began - YOUNG_SECONDS
@@ -254,8 +267,12 @@ class Fetcher:
             known = self._judge(job, self._previous(copy), copy, live, before)
             if self._is_usable(known):
                 since = known.incomplete_since or self.began
-                manifest.write(self.settings, copy.home, dataclasses.replace(
-                    known, incomplete_since=since, fetched=time.time(), boot=manifest.boot()), durable=True)
+                manifest.write(
+                    self.settings,
+                    copy.home,
+                    dataclasses.replace(known, incomplete_since=since, fetched=time.time(), boot=manifest.boot()),
+                    durable=True,
+                )
                 try:
                     return self._update(job, known, copy, live, before)
                 except Exception as error:
@@ -304,6 +321,19 @@ class Fetcher:
         copy.set_scripts(live.scripts())
         known = self._judge_again(job, known, after, promotion)
         is_exact = not done.returncode and before == after and stamp[1:] == job.stamp[1:]
-        manifest.write(self.settings, copy.home, Manifest(
-            self.system, job.mailbox.address, job.mailbox.quota, fetched, manifest.boot(), after,
-            stamp if is_exact else [], job.promotion or known.promotion, losses=known.losses, shrank=known.shrank))
+        manifest.write(
+            self.settings,
+            copy.home,
+            Manifest(
+                self.system,
+                job.mailbox.address,
+                job.mailbox.quota,
+                fetched,
+                manifest.boot(),
+                after,
+                stamp if is_exact else [],
+                job.promotion or known.promotion,
+                losses=known.losses,
+                shrank=known.shrank,
+            ),
+        )

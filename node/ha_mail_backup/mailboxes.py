@@ -63,8 +63,14 @@ def ask(query: str, connections: Iterable[str] = READERS) -> Iterator[list[str]]
     for connection in connections:
         command = ["psql", "-XAtqF", "\t", "-v", "ON_ERROR_STOP=1", "-d", connection]
         try:
-            done = subprocess.run(command, input=f"SET statement_timeout = '{QUERY_SECONDS}s'; {query}", text=True,
-                                  capture_output=True, timeout=QUERY_SECONDS + 30, check=False)
+            done = subprocess.run(
+                command,
+                input=f"SET statement_timeout = '{QUERY_SECONDS}s'; {query}",
+                text=True,
+                capture_output=True,
+                timeout=QUERY_SECONDS + 30,
+                check=False,
+            )
         except subprocess.TimeoutExpired:
             continue
         if not done.returncode:
@@ -89,8 +95,10 @@ def confirm_place(mailbox: Mailbox) -> None:
     """
     query = f"SELECT paused AND NOT restoring, moved FROM mail.mailboxes_by_id WHERE mailbox = {quoted(mailbox.name)}"
     if any(paused == "t" or (moved == "t") != mailbox.moved for paused, moved in ask(query)):
-        raise Problem("migrate-store.yml or accounts.yml has paused or moved the mailbox meanwhile, so restored mail "
-                      "may be missing. Run the restore again when that playbook has ended.")
+        raise Problem(
+            "migrate-store.yml or accounts.yml has paused or moved the mailbox meanwhile, so restored mail "
+            "may be missing. Run the restore again when that playbook has ended."
+        )
 
 
 def expired() -> list[str]:
@@ -122,8 +130,9 @@ def describe(error: Exception) -> str:
     return str(error) if isinstance(error, Problem) else f"{type(error).__name__}: {error}"
 
 
-def in_parallel(work: Callable[[Item], Result], items: Iterable[Item],
-                workers: int) -> Iterator[tuple[Item, Result | Exception]]:
+def in_parallel(
+    work: Callable[[Item], Result], items: Iterable[Item], workers: int
+) -> Iterator[tuple[Item, Result | Exception]]:
     """Each item with its result or its error, as they finish. One item that fails does not stop the others."""
     waiting = iter(items)
     with concurrent.futures.ThreadPoolExecutor(workers) as pool:

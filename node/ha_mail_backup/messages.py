@@ -67,8 +67,11 @@ class Search:
         self.parent = "" if wish.merge else f"Restored {stamp:%Y-%m-%d %H.%M}"
         earlier = history.last_restore(self.settings, wish.mailbox.name).get("searches", {}).get(wish.key, {})
         self._is_repeated = time.time() - earlier.get("at", 0) < SEARCH_DAYS * 86400
-        self.since = wish.deleted_since.timestamp() if wish.deleted_since else min(
-            time.time() - SEARCH_DAYS * 86400, earlier["since"] if self._is_repeated else time.time())
+        self.since = (
+            wish.deleted_since.timestamp()
+            if wish.deleted_since
+            else min(time.time() - SEARCH_DAYS * 86400, earlier["since"] if self._is_repeated else time.time())
+        )
 
     def _target(self, name: str) -> str:
         return f"{self.parent}/{name}" if self.parent else name
@@ -112,8 +115,13 @@ class Search:
         return self._selects[1]
 
     def _compare(self, number: int, copy: store.Copy, folders: list[Folder]) -> None:
-        ordinary = [folder for folder in folders if folder.name != self.deleted_folder
-                    and not plan.STAGING.fullmatch(folder.name) and not plan.ASIDE.fullmatch(folder.name)]
+        ordinary = [
+            folder
+            for folder in folders
+            if folder.name != self.deleted_folder
+            and not plan.STAGING.fullmatch(folder.name)
+            and not plan.ASIDE.fullmatch(folder.name)
+        ]
         names = plan.targets(ordinary, self.folders)
         self.names = names | self.names
         self.seen |= {folder.name for folder in ordinary}
@@ -122,9 +130,13 @@ class Search:
         found = {message[:2] for message in copy.messages(self.wish.query)} if self.wish.query else None
         theirs = copy.messages()
         transfer.find_replays(self.plan, self.live, copy, theirs)
-        self.plan.compare(number, [message for message in theirs if message.folder in names], names,
-                          lambda message: message.folder in chosen and (found is None or message[:2] in found),
-                          self._target)
+        self.plan.compare(
+            number,
+            [message for message in theirs if message.folder in names],
+            names,
+            lambda message: message.folder in chosen and (found is None or message[:2] in found),
+            self._target,
+        )
         if self.wish.folder and not self.wish.query:
             # Also the empty ones.
             absent = {names[guid] for guid in chosen} - {folder.name for folder in self.folders}
@@ -133,8 +145,15 @@ class Search:
     def _origins(self, message: Message, origins: dict[str, list[str]]) -> list[str]:
         """The wanted folders that a message has left, the latest first."""
         names, selects = (self.names.get(guid, "") for guid in origins.get(message.guid, ())), self._selector()
-        return [name for name in names if name and name != self.deleted_folder and selects(name)
-                and not plan.STAGING.fullmatch(name) and not plan.ASIDE.fullmatch(name)]
+        return [
+            name
+            for name in names
+            if name
+            and name != self.deleted_folder
+            and selects(name)
+            and not plan.STAGING.fullmatch(name)
+            and not plan.ASIDE.fullmatch(name)
+        ]
 
     def run(self) -> None:
         """Afterwards ``plan`` and ``new_folders`` say what comes back.
@@ -184,14 +203,23 @@ class Search:
     def _explain(self) -> None:
         if not any(map(self._selector(), self.seen)):
             near = ", ".join(map(repr, plan.near_names(self.wish.folder, self.seen)))
-            raise Problem(" ".join([f"found no folder {self.wish.folder!r} in the mailbox or its backups.",
-                                    f"Near names: {near}.", *self.problems[:1]]))
+            raise Problem(
+                " ".join(
+                    [
+                        f"found no folder {self.wish.folder!r} in the mailbox or its backups.",
+                        f"Near names: {near}.",
+                        *self.problems[:1],
+                    ]
+                )
+            )
         self.new_folders |= {step.target for step in self.plan.steps} - {folder.name for folder in self.folders}
         if self.parent and self.new_folders:
             self.new_folders.add(self.parent)
         if self.wish.folder or self.wish.query:
-            self.notes += [f"{count} of the chosen messages are still there, in {name!r}."
-                           for name, count in self.plan.moved.most_common(5)]
+            self.notes += [
+                f"{count} of the chosen messages are still there, in {name!r}."
+                for name, count in self.plan.moved.most_common(5)
+            ]
         if not self.sources:
             self.notes.append("No backup has this mailbox yet.")
         elif not self.wish.when and self.copies.snapshots[0].time.timestamp() < self.since:
@@ -203,8 +231,11 @@ class Search:
     def remember(self) -> None:
         """Before any change: a repeated request must not go on to still older deletions."""
         name = self.wish.mailbox.name
-        searches = {key: search for key, search in history.last_restore(self.settings, name).get("searches", {}).items()
-                    if time.time() - search["at"] < SEARCH_DAYS * 86400}
+        searches = {
+            key: search
+            for key, search in history.last_restore(self.settings, name).get("searches", {}).items()
+            if time.time() - search["at"] < SEARCH_DAYS * 86400
+        }
         if not self.wish.when and not self.wish.deleted_since:
             searches[self.wish.key] = {"at": time.time(), "since": self.since}
             history.note_restore(self.settings, name, searches=searches)

@@ -34,8 +34,11 @@ def _array(names: Iterable[str]) -> str:
 
 def before_restore(seats: list[str]) -> None:
     """Pause the accounts of seats that are about to be served from empty disks."""
-    mailboxes.ask(f"UPDATE mail.accounts SET pause = {quoted(HANDOVER)}, {LEASE} WHERE seat = ANY ({_array(seats)}) "
-                  "AND (paused_until IS NULL OR paused_until < now() OR pause LIKE 'restore %')", WRITER)
+    mailboxes.ask(
+        f"UPDATE mail.accounts SET pause = {quoted(HANDOVER)}, {LEASE} WHERE seat = ANY ({_array(seats)}) "
+        "AND (paused_until IS NULL OR paused_until < now() OR pause LIKE 'restore %')",
+        WRITER,
+    )
 
 
 class Pause:
@@ -69,8 +72,10 @@ class Pause:
         for host in self.settings.databases if names else ():
             query = f"SELECT restoring FROM mail.mailboxes_by_id WHERE mailbox = {quoted(names[0])}"
             with contextlib.suppress(Problem):  # a database that is down tells no Dovecot anything
-                while list(mailboxes.ask(query, [f"service=directory host={host} connect_timeout=2"])) != [["t"]] \
-                        and time.monotonic() < deadline:
+                while (
+                    list(mailboxes.ask(query, [f"service=directory host={host} connect_timeout=2"])) != [["t"]]
+                    and time.monotonic() < deadline
+                ):
                     time.sleep(0.1)
         return names
 
@@ -81,8 +86,10 @@ class Pause:
     def add(self, wanted: Iterable[Mailbox]) -> None:
         """Pause accounts, unless accounts.yml has paused them."""
         if names := [mailbox.name for mailbox in wanted if not mailbox.removed and mailbox.name not in self._since]:
-            self._take(f"mailbox = ANY ({_array(names)}) "
-                       "AND (paused_until IS NULL OR paused_until < now() OR pause LIKE 'restore %')")
+            self._take(
+                f"mailbox = ANY ({_array(names)}) "
+                "AND (paused_until IS NULL OR paused_until < now() OR pause LIKE 'restore %')"
+            )
 
     def exclude_users(self, mailbox: Mailbox, live: store.Live) -> None:
         """Return when only doveadm can open a mailbox.
@@ -110,5 +117,8 @@ class Pause:
     def release(self, names: Iterable[str]) -> None:
         """Let the users of mailboxes in again."""
         if ours := [name for name in names if self._since.pop(name, None) is not None]:
-            mailboxes.ask(f"UPDATE mail.accounts SET pause = NULL, paused_until = NULL WHERE pause = {self.name} "
-                          f"AND mailbox = ANY ({_array(ours)})", WRITER)
+            mailboxes.ask(
+                f"UPDATE mail.accounts SET pause = NULL, paused_until = NULL WHERE pause = {self.name} "
+                f"AND mailbox = ANY ({_array(ours)})",
+                WRITER,
+            )

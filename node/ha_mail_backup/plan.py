@@ -51,10 +51,13 @@ def selector(wanted: str, names: Iterable[str]) -> Callable[[str], bool]:
 
 def near_names(wanted: str, names: Iterable[str], most: int = 5) -> list[str]:
     """For a name that is misspelt, or lacks its parent."""
+
     def similarity(name: str) -> float:
         ours = normal(wanted).casefold()
-        return max(difflib.SequenceMatcher(None, ours, normal(part).casefold()).ratio()
-                   for part in (name, name.rpartition("/")[2]))
+        return max(
+            difflib.SequenceMatcher(None, ours, normal(part).casefold()).ratio()
+            for part in (name, name.rpartition("/")[2])
+        )
 
     ranked = sorted((-similarity(name), name) for name in set(names))
     return [name for score, name in ranked[:most] if score <= -0.6] or [name for _score, name in ranked[:most]]
@@ -64,8 +67,10 @@ def targets(then: Sequence[Folder], live: Sequence[Folder]) -> dict[str, str]:
     """``{GUID: name}`` of a copy's folders in the live mailbox, where they may have been renamed."""
     names = {folder.guid: folder.name for folder in live}
     # A backup may have come between the steps of an interrupted restore.
-    return {folder.guid: names.get(folder.guid, aside[1] if (aside := ASIDE.fullmatch(folder.name)) else folder.name)
-            for folder in then}
+    return {
+        folder.guid: names.get(folder.guid, aside[1] if (aside := ASIDE.fullmatch(folder.name)) else folder.name)
+        for folder in then
+    }
 
 
 class Plan:
@@ -103,8 +108,14 @@ class Plan:
         if not self.places.get(message.guid):
             self.add(source, message, target)
 
-    def compare(self, source: int, messages: Iterable[Message], names: dict[str, str],
-                is_wanted: Callable[[Message], bool], rename: Callable[[str], str] = str) -> None:
+    def compare(
+        self,
+        source: int,
+        messages: Iterable[Message],
+        names: dict[str, str],
+        is_wanted: Callable[[Message], bool],
+        rename: Callable[[str], str] = str,
+    ) -> None:
         """Add what a copy has and the mailbox lacks.
 
         :param messages: all in the copy's ordinary folders
@@ -124,7 +135,7 @@ class Plan:
                 else:
                     displaced.append(message)
             displaced.sort(key=is_wanted)
-            missing += filter(is_wanted, displaced[len(elsewhere):])
+            missing += filter(is_wanted, displaced[len(elsewhere) :])
             if guid not in self._counted:
                 self._counted.add(guid)
                 self.moved.update(
@@ -154,8 +165,10 @@ class Plan:
         now = Plan(folders, messages, self.deleted_folder)
         for replay, guid in self.aliases.items():
             now.alias(guid, replay)
-        return sum(max(0, len(self.places[guid]) - len(now.places.get(guid, ())))
-                   for guid in {step.message.guid for step in self.steps})
+        return sum(
+            max(0, len(self.places[guid]) - len(now.places.get(guid, ())))
+            for guid in {step.message.guid for step in self.steps}
+        )
 
 
 def usage(folders: Iterable[Folder], without: Container[str]) -> int:
@@ -173,5 +186,7 @@ def quota_refusal(quota: int, used: int, added: int, leave_room: bool) -> str:
         return ""
     effect = "exceed" if used + added > quota else "leave too little room for new mail in"
     needed = -(-(used + added) // ((1 - FREE_SHARE) * 2**20))
-    return (f"the restore would {effect} the quota of {size(quota)}: {size(used)} are used, and {size(added)} would "
-            f"come back. Nothing was changed. Raise the quota to {needed:.0f}MB, or choose fewer messages.")
+    return (
+        f"the restore would {effect} the quota of {size(quota)}: {size(used)} are used, and {size(added)} would "
+        f"come back. Nothing was changed. Raise the quota to {needed:.0f}MB, or choose fewer messages."
+    )

@@ -54,7 +54,7 @@ def choose(wanted: list[Mailbox], proved: dict[str, str], sizes: dict[str, int])
     :param proved: ``{address: when}``; a new mailbox is in none
     """
     turn = sorted(wanted, key=lambda mailbox: (proved.get(mailbox.address, ""), mailbox.address))
-    chosen = turn[:-(-len(turn) // NIGHTS)]
+    chosen = turn[: -(-len(turn) // NIGHTS)]
     largest = max(wanted, key=lambda mailbox: sizes.get(mailbox.address, 0), default=None)
     return list(dict.fromkeys([*chosen, *([largest] if largest else [])]))
 
@@ -68,12 +68,22 @@ def differences(restored: Contents, live: Contents, earlier: Collection[Folder])
     theirs, ours = ({message[:2]: message for message in side.messages} for side in (live, restored))
     copies = {folder.guid: folder for folder in restored.folders}
     exact = {folder.guid for folder in set(earlier) & set(live.folders)}
-    wrong = {folder.guid for folder in earlier
-             if not (copy := copies.get(folder.guid)) or copy.next_uid < folder.next_uid or (folder.guid in exact and (
-                 copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages))}
+    wrong = {
+        folder.guid
+        for folder in earlier
+        if not (copy := copies.get(folder.guid))
+        or copy.next_uid < folder.next_uid
+        or (
+            folder.guid in exact
+            and (copy.name, copy.uidvalidity, copy.messages) != (folder.name, folder.uidvalidity, folder.messages)
+        )
+    }
     for key, checksum in live.checksums.items():
-        if key[0] in copies and key[1] < copies[key[0]].next_uid and (restored.checksums.get(key) != checksum or (
-                key[0] in exact and ours.get(key) != theirs.get(key))):
+        if (
+            key[0] in copies
+            and key[1] < copies[key[0]].next_uid
+            and (restored.checksums.get(key) != checksum or (key[0] in exact and ours.get(key) != theirs.get(key)))
+        ):
             wrong.add(key[0])
     return sorted(folder.name for folder in live.folders if folder.guid in wrong)
 
@@ -103,8 +113,9 @@ def _prove_mailbox(seats: fetch.Seats, mailbox: Mailbox, home: str, earlier: Ear
         raise fetch.CopyDamaged(f"{', '.join(wrong)} came back from the archive different from what the service has.")
 
 
-def _prove_mailboxes(settings: Settings, snapshot: Snapshot, chosen: dict[Mailbox, Earlier | Exception],
-                     problems: list[str]) -> list[Mailbox]:
+def _prove_mailboxes(
+    settings: Settings, snapshot: Snapshot, chosen: dict[Mailbox, Earlier | Exception], problems: list[str]
+) -> list[Mailbox]:
     """Return those that passed."""
     seats, passed, waiting = fetch.Seats(settings), [], iter(chosen)
     shown = progress.Progress("Comparing", len(chosen), len(chosen))
@@ -134,8 +145,11 @@ def _mark_damaged(settings: Settings, mailbox: Mailbox) -> None:
 
 def _rows(dsn: str) -> dict[str, str]:
     """What Postfix and Dovecot read, each view as one checksum."""
-    query = " UNION ALL ".join(f"SELECT '{view}', count(*) || ' ' || coalesce(md5(string_agg(t::text, ',' ORDER BY "
-                               f"t::text)), '') FROM mail.{view} t" for view in VIEWS)
+    query = " UNION ALL ".join(
+        f"SELECT '{view}', count(*) || ' ' || coalesce(md5(string_agg(t::text, ',' ORDER BY "
+        f"t::text)), '') FROM mail.{view} t"
+        for view in VIEWS
+    )
     return {view: checksum for view, checksum in mailboxes.ask(query, [dsn])}  # noqa: C416 - rows are lists
 
 
@@ -185,8 +199,9 @@ def everything(settings: Settings) -> dict[str, Any]:
     tested = proved | known.get("tested", {})
     with run.collecting(problems):
         listed, seats = mailboxes.all_of_them(), fetch.Seats(settings)
-        proved, tested = ({one.address: times[one.address] for one in listed if one.address in times}
-                          for times in (proved, tested))
+        proved, tested = (
+            {one.address: times[one.address] for one in listed if one.address in times} for times in (proved, tested)
+        )
         chosen = _tonight(settings, listed, tested, proved)
         earlier = dict(mailboxes.in_parallel(lambda mailbox: _look(seats, mailbox), chosen, settings.workers))
         on_disks, rows = _on_disks(settings, listed, problems), _rows("service=directory")
@@ -209,7 +224,12 @@ def everything(settings: Settings) -> dict[str, Any]:
             if unknown := [name for name in absent if name not in existing]:
                 warnings.append(f"No backup has {state.named(unknown)}, which only a mail disk has.")
             archive.check(settings, f"{datetime.date.today().toordinal() % NIGHTS + 1}/{NIGHTS}")
-    report = {"began": began, "seconds": round(time.monotonic() - clock), "problems": problems[:state.MAX_NAMED * 2],
-              "warnings": warnings, "mailboxes": [mailbox.address for mailbox in chosen]}
+    report = {
+        "began": began,
+        "seconds": round(time.monotonic() - clock),
+        "problems": problems[: state.MAX_NAMED * 2],
+        "warnings": warnings,
+        "mailboxes": [mailbox.address for mailbox in chosen],
+    }
     state.note(settings, proof=report, proved=proved, tested=tested, **({} if problems else {"well_proved": began}))
     return report

@@ -19,8 +19,16 @@ from ha_mail_backup.settings import Settings
 NEW_DIRECTORY_DAYS = 30
 # For so long an account that a restore has created is recognized before it has got its mail.
 INTENT_SECONDS = 86400
-NOTHING: dict[str, Any] = {"mail_domains": [], "mail_accounts": [], "mail_aliases": [], "mailboxes": {}, "back": [],
-                           "changes": 0, "notes": [], "to_restore": {}}
+NOTHING: dict[str, Any] = {
+    "mail_domains": [],
+    "mail_accounts": [],
+    "mail_aliases": [],
+    "mailboxes": {},
+    "back": [],
+    "changes": 0,
+    "notes": [],
+    "to_restore": {},
+}
 
 
 def of_lost_directory(copies: Copies) -> Snapshot | None:
@@ -61,19 +69,33 @@ def _ownership(copies: Copies, then: accounts.Lists, now: accounts.Lists, by_add
     def ids_today(address: str, name: str) -> list[str]:
         ids = [later for system, later in copies.lineage.later((then["system"], name)) if system == current]
         intent = intents.get(address, {})
-        if intent.get("for") == [then["system"], name] and time.time() - intent["at"] < INTENT_SECONDS \
-                and passwords[0][address] == passwords[1].get(address):
+        if (
+            intent.get("for") == [then["system"], name]
+            and time.time() - intent["at"] < INTENT_SECONDS
+            and passwords[0][address] == passwords[1].get(address)
+        ):
             ids.append(now["mailboxes"][address])
         return ids
 
-    kept = {name for (name,) in mailboxes.ask("SELECT name FROM mail.removed_mailboxes "
-                                              "WHERE kept_until > now() + interval '10 minutes'")}
+    kept = {
+        name
+        for (name,) in mailboxes.ask(
+            "SELECT name FROM mail.removed_mailboxes WHERE kept_until > now() + interval '10 minutes'"
+        )
+    }
     is_first_restore = then["system"] != current and of_lost_directory(copies) is not None
     return accounts.Ownership(ids_today, kept, by_address and is_first_restore)
 
 
-def changes(settings: Settings, when: datetime.datetime | None, addresses: list[str], domains: list[str], *,
-            new_address: str = "", only_look: bool = False) -> dict[str, Any]:
+def changes(
+    settings: Settings,
+    when: datetime.datetime | None,
+    addresses: list[str],
+    domains: list[str],
+    *,
+    new_address: str = "",
+    only_look: bool = False,
+) -> dict[str, Any]:
     """As accounts.wanted(), with the ``system`` identifier of then, and the mailboxes ``to_restore`` afterwards.
 
     Without names it is about the whole directory.
@@ -87,12 +109,15 @@ def changes(settings: Settings, when: datetime.datetime | None, addresses: list[
         lost = None if when else of_lost_directory(copies)
         if not when and not lost:
             return {**NOTHING, "system": copies.systems.current}
-        with _source(copies, when) if when else _from_archive(copies, lost) as kept, \
-                directory.as_of(settings, kept, when) as dsn:
+        with (
+            _source(copies, when) if when else _from_archive(copies, lost) as kept,
+            directory.as_of(settings, kept, when) as dsn,
+        ):
             then = directory.as_lists(dsn, addresses, domains)
         now = directory.as_lists("service=writer", [], [])
         if (addresses and not then["mailboxes"].keys() & set(addresses) and not then["mail_aliases"]) or (
-                domains and not then["mail_domains"]):
+            domains and not then["mail_domains"]
+        ):
             raise Problem(f"{', '.join(addresses + domains)} was not there then, expected a time at which it was.")
         if new_address:
             if len(then["mailboxes"]) != 1:
@@ -102,12 +127,18 @@ def changes(settings: Settings, when: datetime.datetime | None, addresses: list[
             then |= accounts.under_other_address(then, new_address)
         as_it_was = not addresses and not domains
         found = accounts.wanted(then, now, _ownership(copies, then, now, as_it_was), as_it_was)
-    earlier = {address: intent for address, intent in state.read(settings).get("creating", {}).items()
-               if time.time() - intent["at"] < INTENT_SECONDS}
+    earlier = {
+        address: intent
+        for address, intent in state.read(settings).get("creating", {}).items()
+        if time.time() - intent["at"] < INTENT_SECONDS
+    }
     # Of a domain or the directory, only accounts that were gone get their mail, also when a restore is repeated.
     back = set(found["back"])
-    found["to_restore"] = {address: name for address, name in found["mailboxes"].items() if addresses or address in back
-                           or earlier.get(address, {}).get("for") == [then["system"], name]}
+    found["to_restore"] = {
+        address: name
+        for address, name in found["mailboxes"].items()
+        if addresses or address in back or earlier.get(address, {}).get("for") == [then["system"], name]
+    }
     if not only_look:
         state.note(
             settings,

@@ -27,9 +27,14 @@ def _top(name: str) -> str:
     return name.partition("/")[0]
 
 
-def differences(folders: Sequence[Folder], messages: Sequence[Message], live_folders: Sequence[Folder],
-                live_messages: Sequence[Message]) -> list[str]:
+def differences(
+    folders: Sequence[Folder],
+    messages: Sequence[Message],
+    live_folders: Sequence[Folder],
+    live_messages: Sequence[Message],
+) -> list[str]:
     """The names of a copy's folders that clients would not find as they were."""
+
     def contents(of_folders: Sequence[Folder], of_messages: Sequence[Message]) -> dict[str, tuple[int, list[object]]]:
         by_guid: dict[str, list[object]] = {folder.guid: [] for folder in of_folders}
         for message in sorted(of_messages):
@@ -42,10 +47,14 @@ def differences(folders: Sequence[Folder], messages: Sequence[Message], live_fol
 
 def _moved_since(live: store.Live, folders: list[Folder], messages: list[Message]) -> list[Message]:
     """The messages of a copy that an interrupted attempt has sent, and the user has since moved to another folder."""
+
     def by_place(of_folders: list[Folder], of_messages: list[Message]) -> dict[tuple[str, int, int, str], Message]:
         known = {folder.guid: folder for folder in of_folders if folder.name != live.runner.settings.deleted_folder}
-        return {(folder.name, folder.uidvalidity, message.uid, message.guid): message
-                for message in of_messages if (folder := known.get(message.folder))}
+        return {
+            (folder.name, folder.uidvalidity, message.uid, message.guid): message
+            for message in of_messages
+            if (folder := known.get(message.folder))
+        }
 
     then, now = by_place(folders, messages), by_place(live.folders(), live.messages())
     elsewhere, moved = collections.Counter(now[place].guid for place in now.keys() - then.keys()), []
@@ -62,8 +71,14 @@ def _drop_earlier_attempt(copy: store.Copy, live: store.Live, folders: list[Fold
     sent = {(names[message.folder], message.uid, message.guid) for message in messages}
     for folder in live.folders():
         if (key := (folder.name, folder.uidvalidity)) in names.values():
-            live.expunge(folder.guid, [message.uid for message in live.messages(live.within(folder.guid))
-                                       if (key, message.uid, message.guid) in sent])
+            live.expunge(
+                folder.guid,
+                [
+                    message.uid
+                    for message in live.messages(live.within(folder.guid))
+                    if (key, message.uid, message.guid) in sent
+                ],
+            )
     # dsync would take the folders that are set aside for the same ones.
     for folder in folders:
         copy.update(folder.name, "-g", folder.guid[:16] + os.urandom(8).hex())
@@ -86,8 +101,9 @@ def _watching(live: store.Live, on_progress: Callable[[int], None]) -> Iterator[
         ended.set()
 
 
-def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: float,
-         on_progress: Callable[[int], None]) -> None:
+def send(
+    copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: float, on_progress: Callable[[int], None]
+) -> None:
     """Give the live mailbox the folders of a temporary copy, and compare them.
 
     :raises Problem: they differ
@@ -111,11 +127,18 @@ def send(copy: store.Copy, live: store.Live, is_repeated: bool, age_seconds: flo
         live.delete_empty(name)
     gap = min(UID_GAP + int(UIDS_PER_SECOND * age_seconds), MAX_UID_GAP)
     for folder in folders:
-        live.update(folder.name, "-N", str(max(folder.next_uid, min(folder.next_uid + gap, HIGHEST_UID))),
-                    "-H", str(folder.modseq + MODSEQ_GAP))
+        live.update(
+            folder.name,
+            "-N",
+            str(max(folder.next_uid, min(folder.next_uid + gap, HIGHEST_UID))),
+            "-H",
+            str(folder.modseq + MODSEQ_GAP),
+        )
     if wrong := differences(folders, messages, live.folders(), live.messages()):
-        raise Problem(f"{', '.join(map(repr, wrong[:5]))} came back with other UIDs, flags or messages than the backup "
-                      "has. Run this again.")
+        raise Problem(
+            f"{', '.join(map(repr, wrong[:5]))} came back with other UIDs, flags or messages than the backup "
+            "has. Run this again."
+        )
     if moved:
         guids = {folder.name: folder.guid for folder in live.folders()}
         for folder in folders:

@@ -29,8 +29,9 @@ def _call(settings: Settings, at: Mailbox, operation: str, **arguments: Any) -> 
             with connection.makefile("rb") as stream:
                 reply = json.loads(stream.readline())
     except (OSError, ValueError) as error:
-        raise doveadm.Unreachable(f"the replicator at {at.seat}:{settings.replicator_port} does not answer "
-                                  f"({error}).") from None
+        raise doveadm.Unreachable(
+            f"the replicator at {at.seat}:{settings.replicator_port} does not answer ({error})."
+        ) from None
     if "error" in reply:
         raise doveadm.Unreachable(f"the replicator at {at.seat} says: {reply['error']}.")
     return reply["result"]
@@ -70,8 +71,10 @@ def confirm(settings: Settings, mailbox: Mailbox) -> None:
         if answer["confirmed"]:
             return
         if answer["reason"] or time.monotonic() > deadline:
-            raise Problem(f"the mail is restored on the primary only, expected on both copies "
-                          f"({answer['reason'] or 'timeout'}). Run this again when the seat is redundant.")
+            raise Problem(
+                f"the mail is restored on the primary only, expected on both copies "
+                f"({answer['reason'] or 'timeout'}). Run this again when the seat is redundant."
+            )
 
 
 def replay(settings: Settings, at: Mailbox, since: float, whole_seat: bool) -> None:

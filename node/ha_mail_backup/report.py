@@ -39,8 +39,14 @@ def overdue(known: State, now: datetime.datetime, installed: datetime.datetime) 
         last = datetime.datetime.fromisoformat(known[name]) if known.get(name) else None
         if now - (last or installed) > datetime.timedelta(hours=hours):
             reasons = known.get("run" if name == "saved" else "proof", {}).get("problems", [])
-            found.append(" ".join([f"The last {what} is of {f'{last:%Y-%m-%d %H:%M} UTC' if last else 'never'}, expected one of the last {hours} hours.",
-                                   *reasons[:2]]))
+            found.append(
+                " ".join(
+                    [
+                        f"The last {what} is of {f'{last:%Y-%m-%d %H:%M} UTC' if last else 'never'}, expected one of the last {hours} hours.",
+                        *reasons[:2],
+                    ]
+                )
+            )
     return found
 
 
@@ -50,13 +56,20 @@ def text(known: State) -> str:
     :param known: what state.py keeps; ``archive``: what archive.overview() says; ``key: {given, right}``: of a copy elsewhere, and whether it is this one
     """
     there, run, proof = known["archive"], known.get("run"), known.get("proof")
-    lines = [f"{len(there['times'])} backups, the first of {there['times'][0]} and the last of {there['times'][-1]} UTC; they take {size(there['bytes'])}"
-             if there["times"] else f"! {there['problem']}" if "problem" in there else "no backup yet"]
+    lines = [
+        f"{len(there['times'])} backups, the first of {there['times'][0]} and the last of {there['times'][-1]} UTC; they take {size(there['bytes'])}"
+        if there["times"]
+        else f"! {there['problem']}"
+        if "problem" in there
+        else "no backup yet"
+    ]
     held = {reason for reasons in known.get("held", {}).values() for reason in reasons[:5]}
     if run:
         new = f", {size(run['new_bytes'])} of {size(run['bytes'])} were new" if "new_bytes" in run else ""
         verdict = "" if run.get("complete", True) else ", INCOMPLETE"
-        lines.append(f"last run   {short(run['began'])}{verdict}, {run['mailboxes']} mailboxes in {run['seconds']} s{new}")
+        lines.append(
+            f"last run   {short(run['began'])}{verdict}, {run['mailboxes']} mailboxes in {run['seconds']} s{new}"
+        )
         lines += [f"  {warning}" for warning in run.get("warnings", []) if warning not in held]
         lines += [f"  ! {problem}" for problem in run["problems"]]
         late = sorted((when, address) for address, when in known.get("mailboxes", {}).items() if when != run["began"])
@@ -67,11 +80,19 @@ def text(known: State) -> str:
     for name, when in known.get("places", {}).items():
         lines.append(f"{name:10} has what was here {short(when)}")
     if run and "bytes" in run:
-        lines.append(f"all of it   would come back in about {-(-run['bytes'] // known.get('restore_rate', RATE) // 60):.0f} min")
+        lines.append(
+            f"all of it   would come back in about {-(-run['bytes'] // known.get('restore_rate', RATE) // 60):.0f} min"
+        )
     if not known["key"]["right"]:
-        lines.append(f"! mail_backups.key_kept is {known['key']['given']}, which is another key than the archive has" if known["key"]["given"] else KEY)
+        lines.append(
+            f"! mail_backups.key_kept is {known['key']['given']}, which is another key than the archive has"
+            if known["key"]["given"]
+            else KEY
+        )
     if proof:
-        lines.append(f"last proof {short(proof['began'])}, the directory and {len(proof['mailboxes'])} mailboxes restored and compared in {proof['seconds']} s")
+        lines.append(
+            f"last proof {short(proof['began'])}, the directory and {len(proof['mailboxes'])} mailboxes restored and compared in {proof['seconds']} s"
+        )
         lines += [f"  ! {problem}" for problem in proof["problems"]]
         lines += [f"  {warning}" for warning in proof.get("warnings", [])]
     return "\n".join(lines)
@@ -88,5 +109,9 @@ def prometheus(known: State) -> str:
             values |= {f"{name}_problems": len(known[name]["problems"]), f"{name}_seconds": known[name]["seconds"]}
     if known.get("run"):
         values["run_warnings"] = known["run"].get("warning_count", 0)
-    return "".join(f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:g}\n" if value < 1e6 else
-                   f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:.0f}\n" for name, value in values.items()).rstrip("\n")
+    return "".join(
+        f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:g}\n"
+        if value < 1e6
+        else f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:.0f}\n"
+        for name, value in values.items()
+    ).rstrip("\n")

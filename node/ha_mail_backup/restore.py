@@ -139,8 +139,9 @@ class Task:
 class Mailboxes:
     """A restore of whole mailboxes from one snapshot."""
 
-    def __init__(self, copies: Copies, snapshot: Snapshot, with_losses: bool, only_look: bool,
-                 empty_seats: Collection[str] = ()) -> None:
+    def __init__(
+        self, copies: Copies, snapshot: Snapshot, with_losses: bool, only_look: bool, empty_seats: Collection[str] = ()
+    ) -> None:
         """:param empty_seats: in a check, those that the restore would start to serve"""
         self.copies, self.settings, self.snapshot = copies, copies.settings, snapshot
         self.with_losses, self.only_look, self.empty_seats = with_losses, only_look, empty_seats
@@ -151,7 +152,8 @@ class Mailboxes:
     def _is_new(self, task: Task) -> bool:
         with self.seats.watching(task.mailbox.seat), task.mailbox.live(self.settings) as live:
             return bool(history.last_restore(self.settings, task.mailbox.name).get("stage")) or (
-                manifest.created(live.folders()) >= int(self.snapshot.time.timestamp()))
+                manifest.created(live.folders()) >= int(self.snapshot.time.timestamp())
+            )
 
     def _size(self, task: Task) -> int:
         for _system, name in task.identities:
@@ -165,8 +167,9 @@ class Mailboxes:
 
         def attempt() -> whole.Result:
             with state.scratch(self.settings) as work, mailbox.live(self.settings) as live:
-                sources = whole.versions(self.copies, self.snapshot, task.identities, mailbox, work,
-                                         with_losses=self.with_losses)
+                sources = whole.versions(
+                    self.copies, self.snapshot, task.identities, mailbox, work, with_losses=self.with_losses
+                )
                 if task.final and task.final > self.snapshot:
                     sources[:0] = whole.versions(self.copies, task.final, task.identities, mailbox, f"{work}/final")
                 if not sources:
@@ -176,8 +179,9 @@ class Mailboxes:
                 restore = whole.Restore(self.copies, mailbox, sources, live)
                 if shown.mailboxes == 1:
                     shown.total = sum(folder.size for folder in restore.then[0])
-                return restore.run(pause, lambda done: shown.update(mailbox.name, done),
-                                   lambda version: self._replay(mailbox, version))
+                return restore.run(
+                    pause, lambda done: shown.update(mailbox.name, done), lambda version: self._replay(mailbox, version)
+                )
 
         try:
             return _attempts(self.seats, mailbox, attempt, self.only_look) if task.exists else attempt()
@@ -196,16 +200,25 @@ class Mailboxes:
         since = self.copies.complete_until(version)
         if since < self._replayed.get(mailbox.seat, math.inf):
             self._requests[mailbox.seat, since] += 1
-            whole_seat = (self._requests[mailbox.seat, since] > SINGLE_REPLAYS_PER_SEAT
-                          or self._requests.total() > MAX_SINGLE_REPLAYS)
+            whole_seat = (
+                self._requests[mailbox.seat, since] > SINGLE_REPLAYS_PER_SEAT
+                or self._requests.total() > MAX_SINGLE_REPLAYS
+            )
             replicator.replay(self.settings, mailbox, since, whole_seat)
             if whole_seat:
                 self._replayed[mailbox.seat] = since
 
     def run(self, tasks: list[Task]) -> dict[str, Any]:
         """The smallest mailboxes first, so that most users soon have theirs."""
-        report: dict[str, Any] = {"backup": str(self.snapshot), "mailboxes": 0, "messages": 0, "changed": 0,
-                                  "accounts": {}, "notes": [], "problems": list(self.copies.doubts)}
+        report: dict[str, Any] = {
+            "backup": str(self.snapshot),
+            "mailboxes": 0,
+            "messages": 0,
+            "changed": 0,
+            "accounts": {},
+            "notes": [],
+            "problems": list(self.copies.doubts),
+        }
         lost, absent, clock = 0, list[str](), time.monotonic()
         with contextlib.nullcontext() if self.only_look else Pause(self.settings) as pause:
             if pause and len(tasks) > 1:
@@ -253,11 +266,16 @@ class Mailboxes:
         lacks = self.copies.summary(self.snapshot).get("lacks", {})
         stale = {task.mailbox.address for task in tasks if any(name in lacks for _system, name in task.identities)}
         # These had mail under another id, which is nowhere else.
-        moved = {task.mailbox.address for task in tasks
-                 if not task.exists or task.identities[0] != (self.copies.systems.current, task.mailbox.name)}
+        moved = {
+            task.mailbox.address
+            for task in tasks
+            if not task.exists or task.identities[0] != (self.copies.systems.current, task.mailbox.name)
+        }
         if never := sorted((stale | moved).intersection(absent)):
-            report["problems"].append(f"The backup of {self.snapshot} has no mailbox of {state.named(never)}, expected "
-                                      "one. Name another time.")
+            report["problems"].append(
+                f"The backup of {self.snapshot} has no mailbox of {state.named(never)}, expected "
+                "one. Name another time."
+            )
         if older := sorted(stale.difference(absent)):
             report["notes"].insert(0, f"That backup could not fetch {state.named(older)}, and has an earlier copy.")
         if newer := sorted(set(absent) - stale - moved):
@@ -279,8 +297,11 @@ def tasks_for(copies: Copies, system: str, places: dict[str, str], only_look: bo
     deleted = mailboxes.deleted_at() if system == current and not everybody else {}
     tasks, predecessors = dict[str, Task](), dict[Identity, Identity]()
     for address, name in places.items():
-        successors = [by_name[later] for its_system, later in copies.lineage.later((system, name))
-                      if its_system == current and later in by_name and (only_look or not by_name[later].removed)]
+        successors = [
+            by_name[later]
+            for its_system, later in copies.lineage.later((system, name))
+            if its_system == current and later in by_name and (only_look or not by_name[later].removed)
+        ]
         final = archive.before(copies.snapshots, deleted[name]) if name in deleted else None
         mailbox = next(iter(successors), None) or by_address.get(address)
         if mailbox:
@@ -297,8 +318,16 @@ def tasks_for(copies: Copies, system: str, places: dict[str, str], only_look: bo
     return list(tasks.values())
 
 
-def site(settings: Settings, when: datetime.datetime | None, places: dict[str, str], system: str = "", *,
-         everybody: bool = True, only_look: bool = False, empty_seats: Collection[str] = ()) -> dict[str, Any]:
+def site(
+    settings: Settings,
+    when: datetime.datetime | None,
+    places: dict[str, str],
+    system: str = "",
+    *,
+    everybody: bool = True,
+    only_look: bool = False,
+    empty_seats: Collection[str] = (),
+) -> dict[str, Any]:
     """Give whole mailboxes back; ``{backup, mailboxes, messages, changed, accounts, notes, problems}``.
 
     :param when: None for the last good copy of each mailbox in the directory with this system identifier

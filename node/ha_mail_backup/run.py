@@ -51,10 +51,17 @@ def _lacking(wanted: list[Mailbox], failed: dict[str, str]) -> list[str]:
         if mailbox.name in failed:
             by_reason[failed[mailbox.name]].append(mailbox.address)
     lines = [f"{state.named(addresses)}: {reason}" for reason, addresses in by_reason.items()]
-    for line in lines[state.MAX_NAMED:]:
+    for line in lines[state.MAX_NAMED :]:
         progress.say(line)
-    return [f"The backup is incomplete: {len(failed)} of {len(wanted)} mailboxes could not be fetched, so the archive "
-            "has them as they were.", *lines[:state.MAX_NAMED]] if failed else []
+    return (
+        [
+            f"The backup is incomplete: {len(failed)} of {len(wanted)} mailboxes could not be fetched, so the archive "
+            "has them as they were.",
+            *lines[: state.MAX_NAMED],
+        ]
+        if failed
+        else []
+    )
 
 
 def snapshot(settings: Settings) -> tuple[list[str], bool]:
@@ -82,19 +89,30 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
         flushed = time.time()
         commands.output("sync", "--file-system", "--", settings.present, seconds=3600)
         if is_listed:
-            state.write_json(settings, f"{settings.present}/{history.SUMMARY}",
-                             {"began": began_seconds, "system": system, "lacks": failed,
-                              "host_began": host_began if failed else 0})
+            state.write_json(
+                settings,
+                f"{settings.present}/{history.SUMMARY}",
+                {"began": began_seconds, "system": system, "lacks": failed, "host_began": host_began if failed else 0},
+            )
             # A copy that could not be fetched again may still be torn.
-            state.note(settings, flushed=flushed if not failed or known.get("boot") == manifest.boot() else
-                       known.get("flushed", 0), boot=known.get("boot") if failed else manifest.boot())
+            state.note(
+                settings,
+                flushed=flushed if not failed or known.get("boot") == manifest.boot() else known.get("flushed", 0),
+                boot=known.get("boot") if failed else manifest.boot(),
+            )
     with collecting(problems):
         remotes.create_archive(settings)
         tags = [*([archive.SYSTEM_TAG + system] if system else []), *(["incomplete"] if problems else [])]
         size = archive.save(settings, tags)
     earlier = known.get("mailboxes", {})
-    fetched = {mailbox.address: earlier.get(mailbox.address) if mailbox.name in failed or not size else began
-               for mailbox in wanted} if is_listed else earlier
+    fetched = (
+        {
+            mailbox.address: earlier.get(mailbox.address) if mailbox.name in failed or not size else began
+            for mailbox in wanted
+        }
+        if is_listed
+        else earlier
+    )
     report = {
         "began": began,
         "seconds": round(time.monotonic() - clock),
@@ -108,8 +126,12 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
     }
     for warning in warnings:
         progress.say(f"<4>{warning}")
-    state.note(settings, run=report, mailboxes={address: when for address, when in fetched.items() if when},
-               saved=known.get("saved") if problems else began)
+    state.note(
+        settings,
+        run=report,
+        mailboxes={address: when for address, when in fetched.items() if when},
+        saved=known.get("saved") if problems else began,
+    )
     return problems, bool(size)
 
 

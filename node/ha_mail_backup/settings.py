@@ -22,15 +22,15 @@ class Settings:
     """One host's backups."""
 
     folder: str
-    port: int                # where mailservers give copies of mailboxes, at their seats
-    slot: str                # by which databases know this host
+    port: int  # where mailservers give copies of mailboxes, at their seats
+    slot: str  # by which databases know this host
     workers: int
-    keep: dict[str, int]     # {hourly: 48, ...}
+    keep: dict[str, int]  # {hourly: 48, ...}
     directory_days: int
     places: tuple[Place, ...] = ()
-    rate: int = 0            # KiB a second to places elsewhere; 0 for no limit
-    key_kept: str = ""       # checksum of the archive's key, from a copy that somebody keeps elsewhere
-    times: str = "hourly"    # when backups are made, as systemd.time(7) has it
+    rate: int = 0  # KiB a second to places elsewhere; 0 for no limit
+    key_kept: str = ""  # checksum of the archive's key, from a copy that somebody keeps elsewhere
+    times: str = "hourly"  # when backups are made, as systemd.time(7) has it
     password: str = dataclasses.field(default="", repr=False)  # of doveadm on the mailservers
     replicator_port: int = 0  # at the seats; 0 on a shared store
     deleted_folder: str = ""  # where Dovecot keeps what users delete; empty if it does not
@@ -56,5 +56,10 @@ def read(path: str = f"{CONFIGURATION}/settings.json") -> Settings:
     """Read them."""
     with open(path, encoding="utf-8") as file:
         given = json.load(file)
-    return Settings(**{**given, "places": tuple(Place(**place) for place in given["places"]),
-                       "databases": tuple(given.get("databases", ()))})
+    return Settings(
+        **{
+            **given,
+            "places": tuple(Place(**place) for place in given["places"]),
+            "databases": tuple(given.get("databases", ())),
+        }
+    )

@@ -31,7 +31,9 @@ def now() -> str:
 
 def named(addresses: list[str]) -> str:
     """The first few of them."""
-    return ", ".join(addresses[:MAX_NAMED]) + (f" and {len(addresses) - MAX_NAMED} more" if addresses[MAX_NAMED:] else "")
+    return ", ".join(addresses[:MAX_NAMED]) + (
+        f" and {len(addresses) - MAX_NAMED} more" if addresses[MAX_NAMED:] else ""
+    )
 
 
 def read_json(path: str) -> dict[str, Any]:

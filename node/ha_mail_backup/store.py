@@ -65,7 +65,7 @@ def uid_sets(uids: Iterable[int]) -> Iterator[str]:
         else:
             ranges.append([uid, uid])
     for start in range(0, len(ranges), UIDS_PER_COMMAND // 2):
-        yield ",".join(f"{first}:{last}" for first, last in ranges[start:start + UIDS_PER_COMMAND // 2])
+        yield ",".join(f"{first}:{last}" for first, last in ranges[start : start + UIDS_PER_COMMAND // 2])
 
 
 def replays(first: dict[Message, str], second: dict[Message, str]) -> Iterator[tuple[Message, Message]]:
@@ -86,8 +86,10 @@ class Store:
         """By name."""
         rows = self.runner.rows(7, "mailbox status", "messages uidnext uidvalidity highestmodseq vsize guid", "*")
         self.names.update((row[6], row[0]) for row in rows)
-        return sorted(Folder(name, int(messages), int(next_uid), int(uidvalidity), int(modseq), int(size), guid)
-                      for name, messages, next_uid, uidvalidity, modseq, size, guid in rows)
+        return sorted(
+            Folder(name, int(messages), int(next_uid), int(uidvalidity), int(modseq), int(size), guid)
+            for name, messages, next_uid, uidvalidity, modseq, size, guid in rows
+        )
 
     def within(self, folder: str) -> list[str]:
         """A search for the folder with a GUID. Without its name too, doveadm would open every folder."""
@@ -96,12 +98,21 @@ class Store:
 
     def messages(self, query: Sequence[str] = ()) -> list[Message]:
         """All, or those that a doveadm search query finds."""
-        rows = self.runner.rows(6, "fetch", "mailbox-guid uid guid size.virtual date.received.unixtime flags",
-                                *(query or ["all"]))
+        rows = self.runner.rows(
+            6, "fetch", "mailbox-guid uid guid size.virtual date.received.unixtime flags", *(query or ["all"])
+        )
         flag_sets: dict[str, frozenset[str]] = {}
-        return [Message(folder, int(uid), guid, int(size), int(received),
-                        flag_sets.setdefault(flags, frozenset(flags.split()) - {"\\Recent"}))
-                for folder, uid, guid, size, received, flags in rows]
+        return [
+            Message(
+                folder,
+                int(uid),
+                guid,
+                int(size),
+                int(received),
+                flag_sets.setdefault(flags, frozenset(flags.split()) - {"\\Recent"}),
+            )
+            for folder, uid, guid, size, received, flags in rows
+        ]
 
     def deliveries(self, messages: Iterable[Message]) -> dict[Message, str]:
         """The queue id and recipient of those that were delivered. A replay of the queue journal has the same."""
@@ -228,8 +239,10 @@ class Live(Store):
     def scripts(self) -> Scripts:
         """With their texts."""
         rows = self.runner.rows(2, "sieve list")
-        return Scripts({name: b"".join(self.runner.values("sieve get", name)) for name, _active in rows},
-                       next((name for name, active in rows if active), ""))
+        return Scripts(
+            {name: b"".join(self.runner.values("sieve get", name)) for name, _active in rows},
+            next((name for name, active in rows if active), ""),
+        )
 
     def put_script(self, name: str, text: bytes, activate: bool) -> None:
         """Dovecot compiles it."""

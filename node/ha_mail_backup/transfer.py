@@ -96,14 +96,20 @@ def _tidy(live: store.Live, places: Plan, leftover_folder: str) -> None:
         live.delete_empty(folder.name)
 
 
-def carry_out(wanted: Plan, live: store.Live, open_copy: Callable[[int], store.Copy], undelete: bool,
-              on_progress: Callable[[int], None]) -> None:
+def carry_out(
+    wanted: Plan,
+    live: store.Live,
+    open_copy: Callable[[int], store.Copy],
+    undelete: bool,
+    on_progress: Callable[[int], None],
+) -> None:
     """Bring the messages of a plan into their folders, which exist, and count them there.
 
     :param undelete: without the flag that would have the next expunge delete them again
     :param on_progress: called with the bytes that are done
     :raises Problem: not all of them arrived
     """
+
     def key(step: Step) -> tuple[int, str, str]:
         return -1 if step.source is None else step.source, step.message.folder, step.target
 
@@ -123,6 +129,8 @@ def carry_out(wanted: Plan, live: store.Live, open_copy: Callable[[int], store.C
         return
     folders, messages = live.folders(), live.messages()
     if lacking := wanted.lacking(folders, messages):
-        raise Problem(f"{lacking} of {len(wanted.steps)} messages are not in the mailbox after the restore, expected "
-                      "all. Run this again.")
+        raise Problem(
+            f"{lacking} of {len(wanted.steps)} messages are not in the mailbox after the restore, expected "
+            "all. Run this again."
+        )
     _tidy(live, Plan(folders, messages, wanted.deleted_folder), "Restored")

@@ -36,8 +36,15 @@ def _clock(seconds: float) -> str:
     return f"{datetime.datetime.fromtimestamp(seconds, datetime.UTC):%Y-%m-%dT%H:%M:%S}"
 
 
-def versions(copies: Copies, snapshot: Snapshot, identities: Sequence[Identity], mailbox: Mailbox, work: str, *,
-             with_losses: bool = False) -> list[Version]:
+def versions(
+    copies: Copies,
+    snapshot: Snapshot,
+    identities: Sequence[Identity],
+    mailbox: Mailbox,
+    work: str,
+    *,
+    with_losses: bool = False,
+) -> list[Version]:
     """The copies to restore, the one whose UIDs clients most likely know first.
 
     :param with_losses: also the last copy from before each time that the mailbox or the directory was lost
@@ -106,8 +113,11 @@ class Restore:
         wanted = Plan(self.folders, messages, self.deleted_folder)
         for number in range(first, len(self.sources)):
             copy = self.sources[number].copy
-            ordinary = [folder for folder in self.then[number] if folder.name != self.deleted_folder
-                        and not plan.STAGING.fullmatch(folder.name)]
+            ordinary = [
+                folder
+                for folder in self.then[number]
+                if folder.name != self.deleted_folder and not plan.STAGING.fullmatch(folder.name)
+            ]
             names = plan.targets(ordinary, self.folders)
             theirs = [message for message in copy.messages() if message.folder in names]
             transfer.find_replays(wanted, self.live, copy, theirs)
@@ -115,15 +125,23 @@ class Restore:
         return wanted
 
     def _absent_folders(self) -> set[str]:
-        names = {name for folders in self.then for name in plan.targets(folders, self.folders).values()
-                 if name != self.deleted_folder and not plan.STAGING.fullmatch(name)}
+        names = {
+            name
+            for folders in self.then
+            for name in plan.targets(folders, self.folders).values()
+            if name != self.deleted_folder and not plan.STAGING.fullmatch(name)
+        }
         return names - {folder.name for folder in self.folders}
 
     def _settings_to_restore(self) -> tuple[set[str], store.Scripts]:
         """A user who has unsubscribed from a folder or deactivated a script since then keeps it that way."""
         absent, present = self._absent_folders(), self.live.scripts()
-        subscriptions = {name for version in self.sources for name in version.copy.subscriptions()
-                         if self.result.was_lost or name in absent} - self.live.subscriptions()
+        subscriptions = {
+            name
+            for version in self.sources
+            for name in version.copy.subscriptions()
+            if self.result.was_lost or name in absent
+        } - self.live.subscriptions()
         texts, active = dict[str, bytes](), ""
         for version in sorted(self.sources, key=lambda version: version.snapshot.time):
             scripts = version.copy.scripts()
@@ -144,8 +162,11 @@ class Restore:
         self.result.folders = wanted.counts()
         self.result.changes = self.replaces + len(self._absent_folders()) + len(subscriptions) + len(scripts.texts)
         if self.replaces:
-            self.result.folders |= {folder.name: folder.messages for folder in self.then[0]
-                                    if folder.name == self.deleted_folder and folder.messages}
+            self.result.folders |= {
+                folder.name: folder.messages
+                for folder in self.then[0]
+                if folder.name == self.deleted_folder and folder.messages
+            }
         if not pause:
             return self.result
         if self.result.was_lost:
@@ -153,8 +174,13 @@ class Restore:
         if self.replaces:
             times = [version.snapshot.time.timestamp() for version in self.sources]
             history.note_restore(self.settings, self.mailbox.name, stage=SENDING, sources=times)
-            replace.send(self.sources[0].copy, self.live, self.stage == SENDING,
-                         time.time() - self.sources[0].snapshot.time.timestamp(), on_progress)
+            replace.send(
+                self.sources[0].copy,
+                self.live,
+                self.stage == SENDING,
+                time.time() - self.sources[0].snapshot.time.timestamp(),
+                on_progress,
+            )
             history.note_restore(self.settings, self.mailbox.name, stage=SENT)
         replace.return_set_aside(self.live)
         self.folders = self.live.folders()

@@ -13,10 +13,28 @@ from typing import Any
 
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
-from ha_mail_backup import archive, directory, history, mailboxes, pause, progress, prove, recovery, report, restore, run, settings, state
+from ha_mail_backup import (
+    archive,
+    directory,
+    history,
+    mailboxes,
+    pause,
+    progress,
+    prove,
+    recovery,
+    report,
+    restore,
+    run,
+    settings,
+    state,
+)
 from ha_mail_backup.settings import Settings
 
-FORMS: dict[str, Callable[[state.State], str]] = {"json": json.dumps, "text": report.text, "prometheus": report.prometheus}
+FORMS: dict[str, Callable[[state.State], str]] = {
+    "json": json.dumps,
+    "text": report.text,
+    "prometheus": report.prometheus,
+}
 
 
 def moment(text: str) -> datetime.datetime:
@@ -48,8 +66,11 @@ def _parser() -> argparse.ArgumentParser:
     command = commands.add_parser("follow", help="for restore.yml: wait for the next lines of a restore's progress")
     command.add_argument("name")
     command.add_argument("--seconds", type=float, default=5)
-    for name, what in (("accounts", "what accounts.yml takes to have accounts again as they were"),
-                       ("site", "give whole mailboxes back"), ("mail", "give deleted messages back")):
+    for name, what in (
+        ("accounts", "what accounts.yml takes to have accounts again as they were"),
+        ("site", "give whole mailboxes back"),
+        ("mail", "give deleted messages back"),
+    ):
         command = commands.add_parser(name, help=what)
         command.add_argument("--at", type=moment, help="as in the last backup before this time")
         command.add_argument("--look", action="store_true", help="change nothing, and say what would come back")
@@ -60,8 +81,14 @@ def _parser() -> argparse.ArgumentParser:
             command.add_argument("--to", default="", type=address, help="under this address")
             command.add_argument("--lost", action="store_true", help="as they were before these databases were founded")
         elif name == "site":
-            command.add_argument("--only", action="store_true", help="the {system, to_restore} on standard input, from the command accounts")
-            command.add_argument("--empty-seat", action="append", default=[], help="with --look: a seat that is not served yet")
+            command.add_argument(
+                "--only",
+                action="store_true",
+                help="the {system, to_restore} on standard input, from the command accounts",
+            )
+            command.add_argument(
+                "--empty-seat", action="append", default=[], help="with --look: a seat that is not served yet"
+            )
         else:
             command.add_argument("--address", required=True, type=address)
             command.add_argument("--source", default="", help="id of the mailbox then, if it was another")
@@ -82,8 +109,11 @@ def _archive(ours: Settings) -> dict[str, Any]:
 
 def _show(ours: Settings, given: argparse.Namespace) -> str:
     key = {"given": ours.key_kept, "right": ours.key_kept == archive.key_checksum()}
-    held = {datetime.datetime.fromtimestamp(seconds, datetime.UTC).isoformat(timespec="seconds"): reasons
-            for seconds, reasons in sorted(history.holds(ours).items()) if reasons}
+    held = {
+        datetime.datetime.fromtimestamp(seconds, datetime.UTC).isoformat(timespec="seconds"): reasons
+        for seconds, reasons in sorted(history.holds(ours).items())
+        if reasons
+    }
     return FORMS[given.form]({**state.read(ours), "archive": _archive(ours), "key": key, "held": held})
 
 
@@ -97,14 +127,18 @@ def _site(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
         found = json.load(sys.stdin)
         return restore.site(ours, given.at, found["to_restore"], found["system"], everybody=False, only_look=given.look)
     found = recovery.changes(ours, given.at, [], [], only_look=True)
-    return restore.site(ours, given.at, found["mailboxes"], found["system"], only_look=given.look, empty_seats=given.empty_seat)
+    return restore.site(
+        ours, given.at, found["mailboxes"], found["system"], only_look=given.look, empty_seats=given.empty_seat
+    )
 
 
 def _mail(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
     mailbox = next((mailbox for mailbox in mailboxes.all_of_them() if mailbox.address == given.address), None)
     if not mailbox:
-        raise Problem(f"{given.address} is no account that can be opened, expected one; name a renamed account by its new "
-                      "address. An account that was removed comes back with what=account.")
+        raise Problem(
+            f"{given.address} is no account that can be opened, expected one; name a renamed account by its new "
+            "address. An account that was removed comes back with what=account."
+        )
     if given.source and not NAME.fullmatch(given.source):
         raise Problem(f"--source: found {given.source!r}, expected the id of a mailbox, such as example.org/anna+2.")
     folder, query = given.folder, given.query

@@ -118,7 +118,9 @@ def accounts(column: str, value: str) -> list[Account]:
         raise Problem(f"the directory does not answer: {' '.join(str(error).split())}") from None
 
 
-def run_locally(name: str, *values: str, user: str | None = None, options: tuple[str, ...] = ()) -> list[dict[str, str]]:
+def run_locally(
+    name: str, *values: str, user: str | None = None, options: tuple[str, ...] = ()
+) -> list[dict[str, str]]:
     """Run doveadm on this node's own files. A folder that does not exist gives no rows.
 
     :raises Problem: it fails
@@ -208,8 +210,10 @@ class Limiter:
         run_locally("expunge", "mailbox-guid", guid, "uid", f"1:{removed[-1].uid}", user=address)
         if full_since is not None:
             self.offset_uids[guid] = max(entry.uid for entry in entries)
-        log.notice(f"{address}: removed the {len(removed)} oldest messages ({sum(entry.size for entry in removed)} "
-                   f"bytes) from {self.config['folder']}: {reason}")
+        log.notice(
+            f"{address}: removed the {len(removed)} oldest messages ({sum(entry.size for entry in removed)} "
+            f"bytes) from {self.config['folder']}: {reason}"
+        )
 
     def trim_due(self) -> None:
         """Trim the pending accounts that were not checked just now."""
@@ -239,10 +243,17 @@ class Limiter:
         user_list = os.path.join(os.path.dirname(EVENTS), "users")
         with open(user_list, "w", encoding="utf-8") as file:
             file.writelines(f"{address}\n" for address in addresses)
-        run_locally("expunge", "mailbox", doveadm.folder_mask(self.config["folder"]), "savedbefore", f"{days}d",
-                    options=("-F", user_list))
-        log.notice(f"{seat}: the mail disk is nearly full; swept {self.config['folder']} of entries older than "
-                   f"{days} d")
+        run_locally(
+            "expunge",
+            "mailbox",
+            doveadm.folder_mask(self.config["folder"]),
+            "savedbefore",
+            f"{days}d",
+            options=("-F", user_list),
+        )
+        log.notice(
+            f"{seat}: the mail disk is nearly full; swept {self.config['folder']} of entries older than {days} d"
+        )
 
     def sweep_step(self) -> None:
         """Sweep one seat while the disk is full. One at a time, so that the sweep stops when enough is free."""

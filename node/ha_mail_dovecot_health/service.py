@@ -10,6 +10,7 @@ failure for nothing but those who waited for it. The journal has the reason too.
 Slow is not dead. A machine whose processors are overloaded, by all the mail that waited for it for instance, answers late, and whoever takes its
 work is overloaded next. So while processes wait for a processor nearly all the time, the last success counts for longer.
 """
+
 import asyncio
 import math
 import socket
@@ -23,7 +24,9 @@ QUESTION = b"USER\t1\tnobody@health.invalid\tprotocol=health\n"
 DEADLINE = 2
 PATIENCE = 120  # longer than the longest lookup, which Dovecot ends after 60
 OVERLOADED = 15  # for so long the last success counts on a machine that is overloaded
-RELOAD = 0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
+RELOAD = (
+    0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
+)
 
 PRESSURE = "/proc/pressure/cpu"
 WAITING = 0.8  # share of the time in which a process waits for a processor, above which the machine is overloaded
@@ -169,8 +172,11 @@ class Health:
             return False
         if now > self.told + 60:
             self.told = now
-            print(f"<5>Dovecot answers late, because the processors of this machine are overloaded. It counts as healthy for up to {OVERLOADED} s more",
-                  file=sys.stderr, flush=True)
+            print(
+                f"<5>Dovecot answers late, because the processors of this machine are overloaded. It counts as healthy for up to {OVERLOADED} s more",
+                file=sys.stderr,
+                flush=True,
+            )
         return True
 
     async def find_out(self) -> str:
@@ -186,7 +192,11 @@ class Health:
         elif all(isinstance(found, Late) for found in faults if found) and self.overloaded(started, waited):
             return ""
         if fault != self.known and (fault or self.known):
-            print(f"<4>Dovecot is of no use here: {fault}" if fault else "<5>Dovecot is of use again", file=sys.stderr, flush=True)
+            print(
+                f"<4>Dovecot is of no use here: {fault}" if fault else "<5>Dovecot is of use again",
+                file=sys.stderr,
+                flush=True,
+            )
         self.known = fault
         return fault
 

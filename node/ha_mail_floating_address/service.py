@@ -48,11 +48,22 @@ def has_quorum(voters: list[str]) -> bool:
 
 def call(settings: Settings, name: str, address: str) -> str:
     """What one of the site's commands prints."""
-    environment = {"PATH": os.environ["PATH"], "ADDRESS": address, "MACHINE": settings["machine"],
-                   "SECRETS": f"{DIRECTORY}/secrets"}
-    with subprocess.Popen(["bash", "-euo", "pipefail", "-c", settings["commands"][name]], env=environment,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                          errors="replace", start_new_session=True) as process:
+    environment = {
+        "PATH": os.environ["PATH"],
+        "ADDRESS": address,
+        "MACHINE": settings["machine"],
+        "SECRETS": f"{DIRECTORY}/secrets",
+    }
+    with subprocess.Popen(
+        ["bash", "-euo", "pipefail", "-c", settings["commands"][name]],
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        text=True,
+        errors="replace",
+        start_new_session=True,
+    ) as process:
         try:
             output, errors = process.communicate(timeout=settings["command_seconds"])
         except subprocess.TimeoutExpired:
@@ -156,8 +167,10 @@ def main(arguments: list[str]) -> int:
     if arguments not in (["run"], ["status"]):
         raise Problem(f"found {arguments}, expected a command.\n{__doc__}")
     settings = json.loads(pathlib.Path(DIRECTORY, "settings.json").read_text(encoding="utf-8"))
-    floating = [Floating(settings, str(ipaddress.ip_address(entry["address"])), entry["marker"])
-                for entry in settings["entries"]]
+    floating = [
+        Floating(settings, str(ipaddress.ip_address(entry["address"])), entry["marker"])
+        for entry in settings["entries"]
+    ]
     if arguments == ["status"]:
         return status(floating)
     set_addresses([one.address for one in floating])

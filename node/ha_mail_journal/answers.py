@@ -1,14 +1,14 @@
 """What other mailservers ask for. Who asks is known by his certificate, and gets at his own queue only, but for what is said about a node that is lost.
 
-    PUT  /copies/QUEUE/ID     take this copy: 204 when it is on the disk, 507 where there is no room
-    GET  /copies/QUEUE        the names of its copies here; it is alive
-    POST /copies/QUEUE        forget these; they have left the queue
-    POST /excluded/QUEUE      these recipients were not delivered, and must not get a replay
-    POST /lost/QUEUE          these have vanished from the queue: replay them
-    GET  /redundant/QUEUE     when all seats of this node last had two copies
-    GET  /delivered/QUEUE     those of them that were delivered, and are still here
-    GET  /replayed/QUEUE      what others have delivered in its place
-    POST /replayed/QUEUE      I have delivered these in its place
+PUT  /copies/QUEUE/ID     take this copy: 204 when it is on the disk, 507 where there is no room
+GET  /copies/QUEUE        the names of its copies here; it is alive
+POST /copies/QUEUE        forget these; they have left the queue
+POST /excluded/QUEUE      these recipients were not delivered, and must not get a replay
+POST /lost/QUEUE          these have vanished from the queue: replay them
+GET  /redundant/QUEUE     when all seats of this node last had two copies
+GET  /delivered/QUEUE     those of them that were delivered, and are still here
+GET  /replayed/QUEUE      what others have delivered in its place
+POST /replayed/QUEUE      I have delivered these in its place
 """
 
 from __future__ import annotations
@@ -64,7 +64,12 @@ class Handler(http_server.Handler):
         _nothing, asked, queue, *_name = [*self.path.split("/"), "", ""]
         mine = queue.rpartition(".")[0] == self.node
         # A node that is lost cannot speak for itself.
-        if self.node and asked == kind and QUEUE.fullmatch(queue) and (mine or self.command == "GET" or kind == "replayed"):
+        if (
+            self.node
+            and asked == kind
+            and QUEUE.fullmatch(queue)
+            and (mine or self.command == "GET" or kind == "replayed")
+        ):
             if mine:
                 self.server.kept.heard(queue)
             return queue
@@ -95,7 +100,9 @@ class Handler(http_server.Handler):
         if queue:
             try:
                 is_new = not os.path.exists(self.server.kept.path(queue, name))
-                self.server.kept.take(queue, name, cast(BinaryIO, self.rfile), int(self.headers.get("Content-Length", "")))
+                self.server.kept.take(
+                    queue, name, cast(BinaryIO, self.rfile), int(self.headers.get("Content-Length", ""))
+                )
                 # The node has timed out, so it does not count on this copy and may have refused the message.
                 if is_new and self._client_has_left():
                     self.server.kept.remove(queue, name)
@@ -111,7 +118,9 @@ class Handler(http_server.Handler):
 
     def do_GET(self) -> None:
         """What there is."""
-        kind = next((kind for kind in ("replayed", "delivered", "redundant") if self.path.startswith(f"/{kind}/")), "copies")
+        kind = next(
+            (kind for kind in ("replayed", "delivered", "redundant") if self.path.startswith(f"/{kind}/")), "copies"
+        )
         queue, kept = self._queue(kind), self.server.kept
         if queue and kind == "redundant":
             self.respond(200, kept.redundant_at(self.server.node))

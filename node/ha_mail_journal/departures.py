@@ -101,8 +101,11 @@ class Departures:
 
     def explain(self, names: Collection[str]) -> None:
         """Sort those messages that are not in the queue into ``outcomes`` and ``lost``, now or in a later call."""
-        unknown = {name for name in names
-                   if name not in self.descriptors and name not in self.outcomes and name not in self.lost}
+        unknown = {
+            name
+            for name in names
+            if name not in self.descriptors and name not in self.outcomes and name not in self.lost
+        }
         # Twice, because a scan can miss a message that moves from one stage to another.
         for _scan in range(2):
             unknown -= queue_file.waiting(self.spool).keys() if unknown else set()

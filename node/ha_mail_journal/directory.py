@@ -75,8 +75,11 @@ class OwnerLookup:
             self.connection.close()
             self.connection = None
         self.connection, self.connected_at = _connect(), time.monotonic()
-        _query(self.connection, "SET plan_cache_mode = force_generic_plan; PREPARE owners (text[]) AS "
-                                "SELECT address, mailbox, seat_name FROM mail.active_accounts WHERE address = ANY($1)")
+        _query(
+            self.connection,
+            "SET plan_cache_mode = force_generic_plan; PREPARE owners (text[]) AS "
+            "SELECT address, mailbox, seat_name FROM mail.active_accounts WHERE address = ANY($1)",
+        )
         return self._execute(accounts)
 
     def _execute(self, accounts: list[str]) -> Owners:
@@ -121,8 +124,9 @@ class Target:
 class Directory:
     """The directory at one moment."""
 
-    def __init__(self, mailboxes: Iterable[Mailbox], removed: Iterable[tuple[str, str]],
-                 domains: Iterable[str]) -> None:
+    def __init__(
+        self, mailboxes: Iterable[Mailbox], removed: Iterable[tuple[str, str]], domains: Iterable[str]
+    ) -> None:
         """:param removed: name and last address of each mailbox whose account was deleted"""
         self.by_name = {mailbox.name: mailbox for mailbox in mailboxes}
         self.by_address = {mailbox.address: mailbox for mailbox in self.by_name.values()}
@@ -142,11 +146,14 @@ class Directory:
         """
         try:
             with contextlib.closing(_connect()) as connection:
-                rows = _query(connection,
-                              "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes")
-                return cls((Mailbox(*row) for row in rows),
-                           _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),
-                           (name for (name,) in _query(connection, "SELECT name FROM mail.active_domains")))
+                rows = _query(
+                    connection, "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes"
+                )
+                return cls(
+                    (Mailbox(*row) for row in rows),
+                    _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),
+                    (name for (name,) in _query(connection, "SELECT name FROM mail.active_domains")),
+                )
         except Exception as error:
             raise Problem(f"The directory does not answer: {' '.join(str(error).split())}") from error
 
@@ -167,12 +174,17 @@ class Directory:
         :raises Problem: the database may be behind
         """
         account, names = account_of(address), self.candidates(message, address)
-        if account not in message.owners and account not in self.by_address \
-                and account.rpartition("@")[2] not in self.domains:
+        if (
+            account not in message.owners
+            and account not in self.by_address
+            and account.rpartition("@")[2] not in self.domains
+        ):
             return None
         if len(names) > 1:
-            raise Undeliverable(f"the address has belonged to the mailboxes {', '.join(sorted(names))}, "
-                                "and the copy does not record which one was meant")
+            raise Undeliverable(
+                f"the address has belonged to the mailboxes {', '.join(sorted(names))}, "
+                "and the copy does not record which one was meant"
+            )
         name = next(iter(names), "")
         if name in self.removed:
             raise AccountClosed(f"the account of the mailbox {name} was deleted")

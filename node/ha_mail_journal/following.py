@@ -49,7 +49,7 @@ class Following:
         gone = {name for name in has if name in outcomes}
         partial = sorted(name for name in gone if set(outcomes[name].values()) - {SENT})
         for start in range(0, len(partial), OUTCOMES_PER_REQUEST):
-            batch = partial[start:start + OUTCOMES_PER_REQUEST]
+            batch = partial[start : start + OUTCOMES_PER_REQUEST]
             peer.announce(f"/excluded/{queue}", {name: outcomes[name] for name in batch})
         if gone:
             peer.ask("POST", f"/copies/{queue}", json.dumps({name: {} for name in gone}).encode())

@@ -1,18 +1,18 @@
 """Copies of what other mailservers have in their queues, on this node's disk.
 
-    copies/NODE.MARK/ID       a queue file, as it was when the message was accepted
-    copies/NODE.MARK/.heard   touched whenever that node says something
-    copies/NODE.MARK/.lost    the messages that have vanished from that node's queue, and have to be replayed
-    accepted/NODE.MARK/ID     the copy of a message that waits in this node's own queue; only its trailer if no copies are kept after delivery
-    delivered/NODE.MARK/ID    the copy of one that has left the queue, for as long as a single disk may have the mail; of this node's own queue too
-    excluded/NODE.MARK/ID     its recipients that Postfix did not deliver (postfix_log.py)
-    departed/NODE.MARK/ID     the outcome of a message that left no copy here, until the peers know it; empty: delivered
-    lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
-    refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
-    awaited/NODE.MARK/ID      the same, while a peer has a copy that it has yet to replay
-    times/NODE.MARK/ID        when recipients had the message at the latest, where that is before the date of the copy (exemptions.py)
-    redundant/NODE            when all seats of that node were last known to have two copies
-    replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
+copies/NODE.MARK/ID       a queue file, as it was when the message was accepted
+copies/NODE.MARK/.heard   touched whenever that node says something
+copies/NODE.MARK/.lost    the messages that have vanished from that node's queue, and have to be replayed
+accepted/NODE.MARK/ID     the copy of a message that waits in this node's own queue; only its trailer if no copies are kept after delivery
+delivered/NODE.MARK/ID    the copy of one that has left the queue, for as long as a single disk may have the mail; of this node's own queue too
+excluded/NODE.MARK/ID     its recipients that Postfix did not deliver (postfix_log.py)
+departed/NODE.MARK/ID     the outcome of a message that left no copy here, until the peers know it; empty: delivered
+lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
+refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
+awaited/NODE.MARK/ID      the same, while a peer has a copy that it has yet to replay
+times/NODE.MARK/ID        when recipients had the message at the latest, where that is before the date of the copy (exemptions.py)
+redundant/NODE            when all seats of that node were last known to have two copies
+replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
 """
 
 from __future__ import annotations
@@ -58,8 +58,11 @@ def _sync(folder: str) -> None:
 
 
 def _owners(path: str) -> Owners:
-    with contextlib.suppress(FileNotFoundError, ValueError), open(path, "rb") as file, \
-            mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
+    with (
+        contextlib.suppress(FileNotFoundError, ValueError),
+        open(path, "rb") as file,
+        mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data,
+    ):
         return queue_file.owners_in(data)
     return {}
 
@@ -103,8 +106,13 @@ class Kept:
 
     def lost(self, queue: str) -> set[str]:
         """The copies whose messages have vanished from their node's queue."""
-        with contextlib.suppress(FileNotFoundError), open(f"{self._place(queue)}/.lost", encoding="ascii", errors="replace") as file:
-            return {name for name in file.read().split() if ID.fullmatch(name) and os.path.exists(self.path(queue, name))}
+        with (
+            contextlib.suppress(FileNotFoundError),
+            open(f"{self._place(queue)}/.lost", encoding="ascii", errors="replace") as file,
+        ):
+            return {
+                name for name in file.read().split() if ID.fullmatch(name) and os.path.exists(self.path(queue, name))
+            }
         return set()
 
     def note_lost(self, queue: str, names: Iterable[str]) -> None:
@@ -274,11 +282,16 @@ class Kept:
 
     def loss_report(self, queue: str, name: str) -> str:
         """What the administrator is told about a message in lost/."""
-        own_copy = (f'Its own copy is {self.path(queue, name, "lost")} ("postcat" reads it)' if self.keep
-                    else f'{self.path(queue, name, "lost")} names its local recipients')
-        return (f"{name} may be lost: it vanished from the queue without a recorded delivery, and no mailserver that "
-                f"answers has a copy. {own_copy}. Send it again or tell the recipients, then run "
-                f'"/usr/local/lib/ha-mail/queue-journal dismiss {name}".')
+        own_copy = (
+            f'Its own copy is {self.path(queue, name, "lost")} ("postcat" reads it)'
+            if self.keep
+            else f'{self.path(queue, name, "lost")} names its local recipients'
+        )
+        return (
+            f"{name} may be lost: it vanished from the queue without a recorded delivery, and no mailserver that "
+            f"answers has a copy. {own_copy}. Send it again or tell the recipients, then run "
+            f'"/usr/local/lib/ha-mail/queue-journal dismiss {name}".'
+        )
 
     def set_aside(self, queue: str, name: str, kind: str) -> None:
         """Keep a copy for the administrator."""
@@ -297,7 +310,10 @@ class Kept:
 
     def refusals(self) -> list[str]:
         """The reports."""
-        with contextlib.suppress(FileNotFoundError), open(f"{self.folder}/refused.log", encoding="utf-8", errors="replace") as file:
+        with (
+            contextlib.suppress(FileNotFoundError),
+            open(f"{self.folder}/refused.log", encoding="utf-8", errors="replace") as file,
+        ):
             return [line.rstrip() for line in file]
         return []
 
@@ -352,7 +368,10 @@ class Kept:
 
     def outcome(self, queue: str, name: str) -> dict[str, str]:
         """``{recipient: what became of it}``, of those that somebody has delivered in place of its node."""
-        with contextlib.suppress(FileNotFoundError), open(f"{self._place(queue, 'replayed')}/{name}", encoding="utf-8") as file:
+        with (
+            contextlib.suppress(FileNotFoundError),
+            open(f"{self._place(queue, 'replayed')}/{name}", encoding="utf-8") as file,
+        ):
             return dict(json.load(file))
         return {}
 

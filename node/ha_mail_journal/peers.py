@@ -71,7 +71,9 @@ class Peer:
                     link.connect()
                 link.sock.settimeout(patience)
                 content = body if body is None or isinstance(body, bytes) else _pieces(body, length, trailer)
-                link.request(method, path, content, {} if body is None else {"Content-Length": str(length + len(trailer))})
+                link.request(
+                    method, path, content, {} if body is None else {"Content-Length": str(length + len(trailer))}
+                )
                 response = link.getresponse()
                 said = response.read()
             except (OSError, http.client.HTTPException) as error:
@@ -124,7 +126,11 @@ class Copies:
         """
         with open(path, "rb") as file:
             message = queue_file.envelope(file.fileno())
-            owners = self.lookup(one.address for one in message.recipients) if arriving else self.kept.owners(self.queue, name)
+            owners = (
+                self.lookup(one.address for one in message.recipients)
+                if arriving
+                else self.kept.owners(self.queue, name)
+            )
             trailer = queue_file.trailer(owners)
             self.kept.keep_own(self.queue, name, file, trailer)
             for peer in sorted(self.peers, key=lambda peer: not (peer.there and peer.room)):

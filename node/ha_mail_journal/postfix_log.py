@@ -42,8 +42,16 @@ def created(name: str) -> int:
 
 
 def _search(pattern: str, since: float) -> list[str]:
-    done = commands.run("journalctl", "--quiet", "--all", "--output=short-unix", f"--since=@{max(since, 1):.0f}",
-                        "--case-sensitive=true", f"--grep={pattern}", "SYSLOG_FACILITY=2")
+    done = commands.run(
+        "journalctl",
+        "--quiet",
+        "--all",
+        "--output=short-unix",
+        f"--since=@{max(since, 1):.0f}",
+        "--case-sensitive=true",
+        f"--grep={pattern}",
+        "SYSLOG_FACILITY=2",
+    )
     # The exit code is 1 also when nothing matches.
     if done.returncode not in (0, 1) or (done.returncode and "Failed" in done.stderr):
         raise Problem(f"Postfix's log cannot be read: {done.stderr.strip() or done.returncode}")
@@ -74,7 +82,7 @@ def departures(names: Collection[str]) -> dict[str, Outcome]:
     """
     found, ordered = {}, sorted(names)
     for start in range(0, len(ordered), IDS_PER_SEARCH):
-        batch = ordered[start:start + IDS_PER_SEARCH]
+        batch = ordered[start : start + IDS_PER_SEARCH]
         outcomes, ended = parse(_search(f"^({'|'.join(batch)}): ", min(map(created, batch)) - 3600))
         found.update({name: outcomes[name] for name in ended})
     return found

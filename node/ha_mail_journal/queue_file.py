@@ -82,9 +82,9 @@ def has_trailer(descriptor: int) -> bool:
 def owners_in(data: bytes | mmap.mmap) -> Owners:
     """The owners that a copy records, if any."""
     end = len(data) - len(TRAILER_MARK) - 4
-    if end >= 0 and data[end + 4:] == TRAILER_MARK:
+    if end >= 0 and data[end + 4 :] == TRAILER_MARK:
         with contextlib.suppress(ValueError):
-            found = json.loads(data[end - int.from_bytes(data[end:end + 4]):end])
+            found = json.loads(data[end - int.from_bytes(data[end : end + 4]) : end])
             return {account: (mailbox, seat) for account, (mailbox, seat) in found.items()}
     return {}
 
@@ -96,7 +96,7 @@ def records(data: bytes | mmap.mmap, place: int = 0) -> Iterator[tuple[bytes, by
     """
     jumps = 0
     while True:
-        kind, length, shift = data[place:place + 1], 0, 0
+        kind, length, shift = data[place : place + 1], 0, 0
         while True:
             place += 1
             if place >= len(data):
@@ -107,7 +107,7 @@ def records(data: bytes | mmap.mmap, place: int = 0) -> Iterator[tuple[bytes, by
                 break
             if length > LONGEST or shift > 35:
                 raise Torn("a record has no length")
-        text = data[place + 1:place + 1 + length]
+        text = data[place + 1 : place + 1 + length]
         place += 1 + length
         if place > len(data):
             raise Torn("it is cut off")
@@ -130,7 +130,7 @@ def _envelope_records(data: mmap.mmap) -> Iterator[tuple[bytes, bytes]]:
         has_recipients |= kind in (b"R", b"D")
         if kind == b"C" and len(sizes := text.split()) > 1 and (sizes[0] + sizes[1]).isdigit():
             content_end = int(sizes[0]) + int(sizes[1])
-        elif kind == b"M" and content_end and data[content_end:content_end + 2] == b"X\0":
+        elif kind == b"M" and content_end and data[content_end : content_end + 2] == b"X\0":
             yield from records(data, content_end)
             return
         # Postfix writes the sizes after the milter has answered. Only "sendmail -t" has recipients after the content.

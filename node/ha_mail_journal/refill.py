@@ -59,12 +59,16 @@ def stored_deliveries(address: str) -> set[tuple[str, str]]:
     with contextlib.suppress(Problem, ValueError, KeyError):
         # Without a port doveadm would read this node's copy.
         if commands.output("doveconf", "-h", "doveadm_port").strip() not in ("", "0"):
-            command = doveadm.command("fetch", "hdr.received hdr.delivered-to", "savedsince", "7d",
-                                      user=account_of(address), output="json")
+            command = doveadm.command(
+                "fetch", "hdr.received hdr.delivered-to", "savedsince", "7d", user=account_of(address), output="json"
+            )
             mails = json.loads(commands.output(*command, seconds=10))
             # The topmost headers are ours; those below are the sender's.
-            return {(found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower())
-                    for mail in mails if (found := QUEUE_ID.search(mail["hdr.received"]))}
+            return {
+                (found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower())
+                for mail in mails
+                if (found := QUEUE_ID.search(mail["hdr.received"]))
+            }
     return set()
 
 
@@ -87,8 +91,11 @@ class Refill:
         """``(kind, queue, name)``, in the order in which copies move, so that none is missed."""
         for kind in ("accepted", "copies", "delivered"):
             for queue in self.kept.queues(kind):
-                names = (self.kept.delivered(queue, self.request.since) if kind == "delivered"
-                         else self.kept.names(queue, kind))
+                names = (
+                    self.kept.delivered(queue, self.request.since)
+                    if kind == "delivered"
+                    else self.kept.names(queue, kind)
+                )
                 yield from ((kind, queue, name) for name in names if (queue, name) not in self.finished_messages)
 
     def _has_reported(self, queue: str) -> bool:
@@ -117,8 +124,9 @@ class Refill:
             self.stored[target.mailbox] = stored_deliveries(target.address)
         return (name, target.address.lower()) in self.stored.get(target.mailbox, ())
 
-    def _replay(self, copy: tuple[str, str, str], live_path: str | None, directory: Directory, store: Store,
-                result: Result) -> None:
+    def _replay(
+        self, copy: tuple[str, str, str], live_path: str | None, directory: Directory, store: Store, result: Result
+    ) -> None:
         kind, queue, name = copy
         path = self.kept.path(queue, name, kind)
         with open(path, "rb") as file:
@@ -126,13 +134,20 @@ class Refill:
             # At the latest: a replay touches the copy.
             delivered_at = os.fstat(file.fileno()).st_mtime if kind == "delivered" and not live_path else math.inf
             has_trailer = queue_file.has_trailer(file.fileno())
-        ours = {recipient.address for recipient in envelope.recipients
-                if self.request.seat in directory.seats(envelope, recipient.address)
-                and self.request.mailbox in ("", *directory.candidates(envelope, recipient.address))}
+        ours = {
+            recipient.address
+            for recipient in envelope.recipients
+            if self.request.seat in directory.seats(envelope, recipient.address)
+            and self.request.mailbox in ("", *directory.candidates(envelope, recipient.address))
+        }
         times = self.kept.delivery_times(queue, name) if ours else {}
         # A trailer shows that this release made the copy, which it also does for a message that was waiting.
-        ours -= {address for address in ours if (address in times or not has_trailer)
-                 and self.exemptions.predates_conversion(times.get(address, delivered_at))}
+        ours -= {
+            address
+            for address in ours
+            if (address in times or not has_trailer)
+            and self.exemptions.predates_conversion(times.get(address, delivered_at))
+        }
         if envelope.arrived > self.request.until or not ours:
             self.finished_messages.add((queue, name))
             return
@@ -146,14 +161,21 @@ class Refill:
         message, deferred = None, False
         for recipient in recipients:
             key = (queue, name, recipient.address)
-            if recipient.address not in ours or key in self.finished_deliveries \
-                    or not was_delivered(exclusions, recipient.address) or replayed.get(recipient.address) == REFUSED:
+            if (
+                recipient.address not in ours
+                or key in self.finished_deliveries
+                or not was_delivered(exclusions, recipient.address)
+                or replayed.get(recipient.address) == REFUSED
+            ):
                 continue
             try:
                 target = directory.target(envelope, recipient.address)
                 at = times.get(recipient.address, delivered_at)
-                if target and not self.exemptions.went_to_shared_store(at, directory.by_name[target.mailbox]) \
-                        and not self._is_stored(name, target):
+                if (
+                    target
+                    and not self.exemptions.went_to_shared_store(at, directory.by_name[target.mailbox])
+                    and not self._is_stored(name, target)
+                ):
                     message = message or queue_file.parse(self.kept.read(queue, name, kind))
                     # This is a new delivery, which a later request has to cover. The others keep their time.
                     if delivered_at <= self.exemptions.latest:
@@ -181,8 +203,9 @@ class Refill:
         result, live = Result(), queue_file.waiting(self.settings.postfix)
         self.exemptions = Exemptions(self.settings, self.request.until)
         # Each node begins with its own queue, so that two seldom work on the same message.
-        copies = sorted(self._copies(),
-                        key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2]))
+        copies = sorted(
+            self._copies(), key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2])
+        )
         deadline = time.monotonic() + seconds
         for kind, queue, name in copies:
             if time.monotonic() > deadline and (result.handed_over or result.deferred):

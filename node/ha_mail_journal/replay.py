@@ -34,8 +34,13 @@ Deliver = Callable[[str, Message, Recipient], str]
 
 def _submit(message: Message, address: str) -> None:
     try:
-        done = subprocess.run(["sendmail", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
-                              input=message.content.replace(b"\r\n", b"\n"), capture_output=True, timeout=PATIENCE, check=False)
+        done = subprocess.run(
+            ["sendmail", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
+            input=message.content.replace(b"\r\n", b"\n"),
+            capture_output=True,
+            timeout=PATIENCE,
+            check=False,
+        )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Problem(f"Postfix did not take it: {error}") from error
     if done.returncode:
@@ -65,7 +70,9 @@ def delivery(settings: Settings, queue: str) -> Deliver:
     return deliver
 
 
-def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str], only: set[str] | None = None) -> tuple[dict[str, dict[str, str]], list[str]]:
+def replay(
+    kept: Kept, queue: str, deliver: Deliver, leave: set[str], only: set[str] | None = None
+) -> tuple[dict[str, dict[str, str]], list[str]]:
     """Deliver the messages of a queue.
 
     :param leave: messages that another one delivers
@@ -93,13 +100,18 @@ def replay(kept: Kept, queue: str, deliver: Deliver, leave: set[str], only: set[
             if recipient.address in outcome:
                 continue
             try:
-                outcome[recipient.address] = deliver(name, message, recipient) if was_delivered(exclusions, recipient.address) else SKIPPED
+                outcome[recipient.address] = (
+                    deliver(name, message, recipient) if was_delivered(exclusions, recipient.address) else SKIPPED
+                )
             except Exception as problem:  # one message must not block the others
                 problems.append(f"{name} to {recipient.address}: {problem}")
                 continue
             # Each at once: whoever goes on after this program was killed must know.
             kept.note(queue, name, outcome)
-            print(f"{name} of {queue}, from <{message.sender}> to <{recipient.address}>: {outcome[recipient.address]}", flush=True)
+            print(
+                f"{name} of {queue}, from <{message.sender}> to <{recipient.address}>: {outcome[recipient.address]}",
+                flush=True,
+            )
         if all(recipient.address in outcome for recipient in message.recipients):
             kept.note(queue, name, outcome)
             done[name] = outcome
@@ -133,7 +145,15 @@ def lost(kept: Kept, settings: Settings, queue: str, alive: set[str]) -> str:
     :param alive: mailservers that answer, whether they say something by themselves or not
     """
     node, silent = queue.rpartition(".")[0], time.time() - kept.last_heard(queue)
-    newer = [other for other in kept.queues() if other.rpartition(".")[0] == node and kept.last_heard(other) > kept.last_heard(queue)]
+    newer = [
+        other
+        for other in kept.queues()
+        if other.rpartition(".")[0] == node and kept.last_heard(other) > kept.last_heard(queue)
+    ]
     if newer:
         return ANEW
-    return f"it has been silent for {silent / 60:.0f} minutes" if silent > settings.lost_after and node not in alive else ""
+    return (
+        f"it has been silent for {silent / 60:.0f} minutes"
+        if silent > settings.lost_after and node not in alive
+        else ""
+    )

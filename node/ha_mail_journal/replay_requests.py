@@ -37,13 +37,23 @@ def pending(settings: Settings) -> list[Request]:
     """
     try:
         with open(settings.requests, "rb") as file:
-            listed = [Request(str(entry["id"]), entry["seat"], float(entry["since"]), float(entry["until"]),
-                              str(entry.get("mailbox", ""))) for entry in json.load(file)]
+            listed = [
+                Request(
+                    str(entry["id"]),
+                    entry["seat"],
+                    float(entry["since"]),
+                    float(entry["until"]),
+                    str(entry.get("mailbox", "")),
+                )
+                for entry in json.load(file)
+            ]
     except FileNotFoundError:
         return []
     except (OSError, ValueError, KeyError, TypeError) as error:
-        raise Problem(f"{settings.requests}: found {error!r}, expected a list of replay requests. "
-                      "Restart ha-mail-replicator, which writes it.") from error
+        raise Problem(
+            f"{settings.requests}: found {error!r}, expected a list of replay requests. "
+            "Restart ha-mail-replicator, which writes it."
+        ) from error
     completed = set(_completed(settings)) if listed else set()
     return [request for request in listed if request.id not in completed]
 

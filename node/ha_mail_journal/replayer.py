@@ -38,8 +38,11 @@ class Replayer:
 
     def _refill(self, request: Request) -> list[str]:
         if request not in self.refills:
-            print(f"<5>request {request.id}: replaying the deliveries to {request.seat} "
-                  f"from {time.ctime(request.since)} to {time.ctime(request.until)}", flush=True)
+            print(
+                f"<5>request {request.id}: replaying the deliveries to {request.seat} "
+                f"from {time.ctime(request.since)} to {time.ctime(request.until)}",
+                flush=True,
+            )
             self.refills[request] = Refill(self.settings, request)
         refill = self.refills[request]
         settled = refill.is_settled(time.time())
@@ -67,10 +70,14 @@ class Replayer:
         with contextlib.suppress(Problem):
             requests = replay_requests.pending(self.settings)
             self.refills = {request: refill for request, refill in self.refills.items() if request in requests}
-            self.idle = {request for request in self.idle & self.refills.keys()
-                         if not self.refills[request].is_settled(time.time())}
-            jobs.update({request: functools.partial(self._refill, request)
-                         for request in requests if request not in self.idle})
+            self.idle = {
+                request
+                for request in self.idle & self.refills.keys()
+                if not self.refills[request].is_settled(time.time())
+            }
+            jobs.update(
+                {request: functools.partial(self._refill, request) for request in requests if request not in self.idle}
+            )
         return jobs
 
     def step(self) -> None:

@@ -27,8 +27,9 @@ def is_redundant() -> bool:
         return True
     try:
         status = json.loads(commands.run(REPLICATOR, "status", "--json", seconds=20).stdout)
-        return not status.get("different") and all(seat["copy"] == "the same" and not seat.get("degraded")
-                                                   for seat in status["seats"].values())
+        return not status.get("different") and all(
+            seat["copy"] == "the same" and not seat.get("degraded") for seat in status["seats"].values()
+        )
     except (Problem, ValueError, KeyError):
         return False
 
@@ -75,5 +76,8 @@ def evict(settings: Settings) -> None:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(path)
         excess, count = excess - size, count + 1
-    print(f"<4>{count} copies of delivered messages were deleted early, for lack of disk space "
-          f"below {settings.folder}. A refill cannot use them any more.", flush=True)
+    print(
+        f"<4>{count} copies of delivered messages were deleted early, for lack of disk space "
+        f"below {settings.folder}. A refill cannot use them any more.",
+        flush=True,
+    )

@@ -30,6 +30,7 @@ def _keep_disk_free(settings: Settings, ending: threading.Event) -> None:
 
 def run(settings: Settings) -> None:
     """Until it is ended."""
+
     def failed(what: threading.ExceptHookArgs) -> None:
         traceback.print_exception(what.exc_type, what.exc_value, what.exc_traceback)
         os._exit(1)
@@ -49,8 +50,13 @@ def run(settings: Settings) -> None:
 
     signal.signal(signal.SIGTERM, lambda *_what: ending.set())
     signal.signal(signal.SIGHUP, renewed)
-    for work in (server.serve_forever, milter_server.serve_forever, lambda: Following(copies).run(ending),
-                 lambda: _keep_disk_free(settings, ending), lambda: exemptions.note_start(settings)):
+    for work in (
+        server.serve_forever,
+        milter_server.serve_forever,
+        lambda: Following(copies).run(ending),
+        lambda: _keep_disk_free(settings, ending),
+        lambda: exemptions.note_start(settings),
+    ):
         threading.Thread(target=work, daemon=True).start()
     while not ending.wait(ALIVE):
         systemd.notify("WATCHDOG=1")

@@ -69,5 +69,10 @@ def read(path: str = CONFIGURATION) -> Settings:
     """Read it."""
     with open(path, encoding="utf-8") as file:
         said = json.load(file)
-    return Settings(**{**said, "peers": tuple(Member(**member) for member in said["peers"]),
-                       "witnesses": tuple((address, int(port)) for address, port in said["witnesses"])})
+    return Settings(
+        **{
+            **said,
+            "peers": tuple(Member(**member) for member in said["peers"]),
+            "witnesses": tuple((address, int(port)) for address, port in said["witnesses"]),
+        }
+    )

@@ -49,8 +49,10 @@ class Storing:
         """
         began, reached = self.clock(), False
         if any(self.in_vain[place] >= IN_VAIN_SECONDS for place in (target.mailbox, target.seat)):
-            raise Problem("not tried, because this mailbox or its seat did not answer before. "
-                          "Try again when check-health.yml finds all seats served.")
+            raise Problem(
+                "not tried, because this mailbox or its seat did not answer before. "
+                "Try again when check-health.yml finds all seats served."
+            )
         marks = f"X-HA-Mail-Repeated: {name}\r\nX-HA-Mail-Repeated-For: {target.mailbox}\r\n"
         if recipient.address.lower() != target.address.lower():
             marks += f"X-HA-Mail-Accepted-For: {recipient.address}\r\n"  # by which the replicator knows the original

@@ -111,14 +111,21 @@ def _refill(settings: Settings, node: str) -> list[str]:
         for line in (line for result in results for line in result.closed):
             print(f"<4>{line}", flush=True)
         deferred = [line for result in results for line in result.deferred]
-        refills = [refill for refill, result in zip(refills, results, strict=True) if result.deferred or result.unfinished]
+        refills = [
+            refill for refill, result in zip(refills, results, strict=True) if result.deferred or result.unfinished
+        ]
         deadline = deadline or time.monotonic() + RETRY_SECONDS
         if refills and time.monotonic() > deadline:
-            deferred = deferred or ["The fate of some messages is not known yet. Check that ha-mail-queue-journal runs, and try again."]
+            deferred = deferred or [
+                "The fate of some messages is not known yet. Check that ha-mail-queue-journal runs, and try again."
+            ]
             break
         time.sleep(2 if refills else 0)
     if count:
-        print(f"<5>{count} deliveries to the seats of {node} were handed to Dovecot again, which stores those that are missing", flush=True)
+        print(
+            f"<5>{count} deliveries to the seats of {node} were handed to Dovecot again, which stores those that are missing",
+            flush=True,
+        )
     return refused + deferred
 
 
@@ -150,7 +157,9 @@ def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[
         # It delivers its own. What an empty machine has lost is older.
         found[newest] = kept.lost(newest)
         if not gone and not any(kept.names(queue) if only is None else only for queue, only in found.items()):
-            raise Problem(f"{node} is alive, and delivers by itself what it has. If it has lost its mail disk, add -e gone=true.")
+            raise Problem(
+                f"{node} is alive, and delivers by itself what it has. If it has lost its mail disk, add -e gone=true."
+            )
     return found
 
 
@@ -161,7 +170,9 @@ def look(settings: Settings, node: str, gone: bool = False) -> list[str]:
         for name in kept.names(queue) if only is None else sorted(only):
             with contextlib.suppress(Torn, FileNotFoundError):
                 message = parse(kept.read(queue, name))
-                print(f"{name}, from <{message.sender}> to {', '.join(f'<{recipient.address}>' for recipient in message.recipients)}")
+                print(
+                    f"{name}, from <{message.sender}> to {', '.join(f'<{recipient.address}>' for recipient in message.recipients)}"
+                )
     if gone and settings.keep:
         print(f"All kept deliveries to the seats of {node} would be repeated, and the missing ones stored.")
     return []
@@ -194,7 +205,10 @@ def tend(settings: Settings) -> None:
         if not os.path.exists(CUT_OFF):
             pathlib.Path(CUT_OFF).touch()
         if time.time() - os.stat(CUT_OFF).st_mtime > settings.lost_after / 2 and not os.path.exists(STOPPED):
-            print("<4>no other node answers: Postfix stops until one does, for the others may deliver what it has", flush=True)
+            print(
+                "<4>no other node answers: Postfix stops until one does, for the others may deliver what it has",
+                flush=True,
+            )
             commands.output("systemctl", "stop", "postfix.service")
             pathlib.Path(STOPPED).touch()
         return
@@ -238,13 +252,20 @@ def compare(settings: Settings) -> None:
         if waiting:
             time.sleep(0.5)
     if waiting:
-        print(f"<4>{', '.join(peer.member.name for peer in waiting)} did not say whether they have delivered what this node had in its queue", flush=True)
+        print(
+            f"<4>{', '.join(peer.member.name for peer in waiting)} did not say whether they have delivered what this node had in its queue",
+            flush=True,
+        )
     for name in sorted(delivered.keys() & queue.keys()):
         with open(queue[name], "rb") as file:
             left = {recipient.address for recipient in parse(file.read()).recipients} - delivered[name].keys()
         # Somebody has to look at those of which others delivered only a part.
         commands.output("postsuper", "-h" if left else "-d", name)
-        print(f"<5>{name}: others have delivered it" + (f" but for {', '.join(sorted(left))}, so it is on hold" if left else ""), flush=True)
+        print(
+            f"<5>{name}: others have delivered it"
+            + (f" but for {', '.join(sorted(left))}, so it is on hold" if left else ""),
+            flush=True,
+        )
 
 
 def _losses(kept: Kept) -> dict[str, str]:
@@ -260,8 +281,10 @@ def dismiss(settings: Settings, names: list[str]) -> None:
     kept = Kept.of(settings)
     losses = _losses(kept)
     for name in set(names) - {"all"} - losses.keys():
-        raise Problem(f'found {name!r}, expected "all" or a queue id that "queue-journal status" reports as lost. '
-                      "Nothing was changed.")
+        raise Problem(
+            f'found {name!r}, expected "all" or a queue id that "queue-journal status" reports as lost. '
+            "Nothing was changed."
+        )
     for name in losses if "all" in names else names:
         kept.set_aside(losses[name], name, "lost")
         kept.remove(losses[name], name, "lost")
@@ -274,13 +297,24 @@ def state(settings: Settings) -> dict[str, Any]:
     """
     kept, peers = Kept.of(settings), _peers(settings)
     found = _copies(settings, peers)
-    expected = [peer.member for peer in peers if os.path.exists(peer.known) or time.time() - os.stat(CONFIGURATION).st_ctime > NEW]
+    expected = [
+        peer.member
+        for peer in peers
+        if os.path.exists(peer.known) or time.time() - os.stat(CONFIGURATION).st_ctime > NEW
+    ]
     # One that is not there at all is a matter of its own.
-    problems = [f"{member.name} is there, and takes no copies." for member in expected
-                if found[member.name] is None and any(sockets.answers(witness, WITNESS) for witness in settings.witnesses if witness[0] == member.address)]
+    problems = [
+        f"{member.name} is there, and takes no copies."
+        for member in expected
+        if found[member.name] is None
+        and any(sockets.answers(witness, WITNESS) for witness in settings.witnesses if witness[0] == member.address)
+    ]
     if expected and all(count is None for count in found.values()):
-        problems.insert(0, "No other mailserver takes copies of what arrives here" +
-                        (", so it is accepted without one for a while." if settings.uncopied else ", so nothing is accepted."))
+        problems.insert(
+            0,
+            "No other mailserver takes copies of what arrives here"
+            + (", so it is accepted without one for a while." if settings.uncopied else ", so nothing is accepted."),
+        )
     losses = list(_losses(kept).items())
     problems += [kept.loss_report(queue, name) for name, queue in losses[:SHOWN_REFUSALS]]
     if len(losses) > SHOWN_REFUSALS:
@@ -291,25 +325,41 @@ def state(settings: Settings) -> dict[str, Any]:
         of_others[node] = of_others.get(node, 0) + len(kept.names(queue))
     disk = os.statvfs(settings.folder)
     if disk.f_bavail * disk.f_frsize < 2 * settings.reserve:
-        problems.append(f"{disk.f_bavail * disk.f_frsize // 1000000} MB are free below {settings.folder}, expected {2 * settings.reserve // 1000000} or more: "
-                        "copies are refused soon.")
+        problems.append(
+            f"{disk.f_bavail * disk.f_frsize // 1000000} MB are free below {settings.folder}, expected {2 * settings.reserve // 1000000} or more: "
+            "copies are refused soon."
+        )
     requests = list[Request]()
     try:
         requests = replay_requests.pending(settings)
     except Problem as problem:
         problems.append(str(problem))
-    if (requests or any(map(kept.lost, kept.queues()))) and commands.run("systemctl", "is-active", "ha-mail-queue-replay").returncode:
+    if (requests or any(map(kept.lost, kept.queues()))) and commands.run(
+        "systemctl", "is-active", "ha-mail-queue-replay"
+    ).returncode:
         problems.append("Mail waits for a replay, and ha-mail-queue-replay is not running. Start it.")
     # A node that was down gets its time from the moment at which it learned of the request.
-    problems += [f'The replay for {request.seat} (request {request.id}) is overdue. See "journalctl -u ha-mail-queue-replay".' for request in requests
-                 if time.time() - max(request.until, os.stat(settings.requests).st_mtime) > settings.lost_after + OVERDUE_SECONDS]
-    return {"peers": found, "of_others": of_others, "requests": [request.id for request in requests], "refused": kept.refusals()[-SHOWN_REFUSALS:],
-            "problems": problems}
+    problems += [
+        f'The replay for {request.seat} (request {request.id}) is overdue. See "journalctl -u ha-mail-queue-replay".'
+        for request in requests
+        if time.time() - max(request.until, os.stat(settings.requests).st_mtime) > settings.lost_after + OVERDUE_SECONDS
+    ]
+    return {
+        "peers": found,
+        "of_others": of_others,
+        "requests": [request.id for request in requests],
+        "refused": kept.refusals()[-SHOWN_REFUSALS:],
+        "problems": problems,
+    }
 
 
 def text(found: dict[str, Any]) -> str:
     """The same for people."""
-    lines = [f"{name} has copies of {count} messages that wait here" for name, count in found["peers"].items() if count is not None]
+    lines = [
+        f"{name} has copies of {count} messages that wait here"
+        for name, count in found["peers"].items()
+        if count is not None
+    ]
     lines += [f"here are copies of {count} messages that wait on {node}" for node, count in found["of_others"].items()]
     lines += [f"replay request {name} is open" for name in found["requests"]] + found["refused"]
     return "\n".join(lines + [f"! {problem}" for problem in found["problems"]])

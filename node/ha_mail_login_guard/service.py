@@ -7,6 +7,7 @@ Whoever has logged in from there before may go on for longer.
 Dovecot asks on PORT of the loopback interface. Mailservers tell each other on PORT of their ADDRESS (UDP), signed with the key on standard input.
 Names of accounts and passwords come here, and leave, as digests only. All is kept in memory: after a restart it is learned anew.
 """
+
 import asyncio
 import collections
 import hashlib
@@ -124,12 +125,20 @@ def answer(guard: Guard, peers: Peers, command: str, body: bytes) -> dict[str, o
     if not source:
         return {"status": 0}
     if command == "allow":
-        return {"status": -1, "msg": "Too many different passwords were tried from here"} if guard.guesses(source, account, now) else {"status": 0}
+        return (
+            {"status": -1, "msg": "Too many different passwords were tried from here"}
+            if guard.guesses(source, account, now)
+            else {"status": 0}
+        )
     if asked.get("success"):
         if guard.succeeded(source, account, now):
             peers.tell(source, account)
     # A directory that does not answer says nothing about a password.
-    elif not asked.get("policy_reject") and asked.get("fail_type") != "internal" and guard.failed(source, account, asked.get("pwhash", ""), now):
+    elif (
+        not asked.get("policy_reject")
+        and asked.get("fail_type") != "internal"
+        and guard.failed(source, account, asked.get("pwhash", ""), now)
+    ):
         peers.tell(source, account, asked.get("pwhash", ""))
     return {}
 
@@ -149,13 +158,18 @@ async def main(port: int, address: str, others: list[str], key: bytes) -> None:
     """Answer Dovecot, and listen to the others."""
     guard = Guard()
     peers = Peers(guard, key, [(other, port) for other in others])
-    peers.transport, _protocol = await asyncio.get_running_loop().create_datagram_endpoint(lambda: peers, local_addr=(address, port))
+    peers.transport, _protocol = await asyncio.get_running_loop().create_datagram_endpoint(
+        lambda: peers, local_addr=(address, port)
+    )
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             while True:
                 text = json.dumps(answer(guard, peers, *await request(reader))).encode()
-                writer.write(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%b" % (len(text), text))
+                writer.write(
+                    b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%b"
+                    % (len(text), text)
+                )
                 await writer.drain()
         except (asyncio.IncompleteReadError, ConnectionError):
             pass  # it has left

@@ -11,6 +11,7 @@ header that says so, for Dovecot to look whether it is stored already. It comes 
 
 In doubt it comes again. Only when nothing can be known at all the answer is "try later".
 """
+
 import asyncio
 import contextlib
 import ctypes
@@ -44,10 +45,17 @@ class History:
         self.last_cookie = 0
         libc = ctypes.CDLL(None, use_errno=True)
         self.events = libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC)
-        self.incoming, self.active = (libc.inotify_add_watch(self.events, os.fsencode(f"{queue}/{stage}"), IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE)
-                                      for stage in ("incoming", "active"))
+        self.incoming, self.active = (
+            libc.inotify_add_watch(
+                self.events, os.fsencode(f"{queue}/{stage}"), IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE
+            )
+            for stage in ("incoming", "active")
+        )
         if min(self.incoming, self.active) < 0:
-            print(f"{queue} cannot be watched ({os.strerror(ctypes.get_errno())}), so more deliveries are marked than necessary", file=sys.stderr)
+            print(
+                f"{queue} cannot be watched ({os.strerror(ctypes.get_errno())}), so more deliveries are marked than necessary",
+                file=sys.stderr,
+            )
 
     def _apply(self, watch: int, mask: int, cookie: int, name: str) -> None:
         if mask & IN_Q_OVERFLOW:
@@ -72,7 +80,7 @@ class History:
                 while place < len(data):
                     watch, mask, cookie, length = EVENT.unpack_from(data, place)
                     place += EVENT.size + length
-                    self._apply(watch, mask, cookie, os.fsdecode(data[place - length:place].rstrip(b"\0")))
+                    self._apply(watch, mask, cookie, os.fsdecode(data[place - length : place].rstrip(b"\0")))
 
 
 def comes_again(queue_id: str, date: str, queue: str = QUEUE, history: History | None = None) -> bool:
@@ -121,7 +129,9 @@ def reply(request: str, queue: str = QUEUE, history: History | None = None) -> s
     if not queue_id.isalnum():
         return f"PERM expected a queue id and a date, found {key!r}"
     try:
-        return f"OK PREPEND X-HA-Mail-Repeated: {queue_id}" if comes_again(queue_id, date, queue, history) else "NOTFOUND "
+        return (
+            f"OK PREPEND X-HA-Mail-Repeated: {queue_id}" if comes_again(queue_id, date, queue, history) else "NOTFOUND "
+        )
     except OSError as error:
         return f"TEMP {error}"
 

@@ -45,8 +45,10 @@ def _stamp(home: Home) -> list[str] | None:
 
 def stamps(service: Service, seat: str, mailboxes: list[str]) -> dict[str, Any]:
     """The last unplanned promotion, and for each mailbox a stamp of its folders and one of its small files."""
-    return {"promotion": service.seats.states[seat].floor,
-            "stamps": [_stamp(Home(f"{service.settings.root}/{_checked(name)}")) for name in mailboxes]}
+    return {
+        "promotion": service.seats.states[seat].floor,
+        "stamps": [_stamp(Home(f"{service.settings.root}/{_checked(name)}")) for name in mailboxes],
+    }
 
 
 def stored(service: Service, _seat: str) -> list[str]:
@@ -96,7 +98,8 @@ def replay(service: Service, seat: str, since: float, mailbox: str = "") -> None
 
 
 OPERATIONS: dict[str, Callable[..., Any]] = {
-    function.__name__: function for function in (stamps, stored, deletions, end_sessions, confirm, replay)}
+    function.__name__: function for function in (stamps, stored, deletions, end_sessions, confirm, replay)
+}
 
 
 def answer(service: Service, operation: str, seat: str, arguments: dict[str, Any]) -> Any:

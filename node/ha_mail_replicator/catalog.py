@@ -85,8 +85,10 @@ class Catalog:
 
     def _connect(self) -> None:
         self.database = sqlite3.connect(self.path, check_same_thread=False, isolation_level=None, cached_statements=32)
-        self.database.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = 64;"
-                                    "PRAGMA wal_autocheckpoint = 256; PRAGMA journal_size_limit = 1048576;")
+        self.database.executescript(
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = 64;"
+            "PRAGMA wal_autocheckpoint = 256; PRAGMA journal_size_limit = 1048576;"
+        )
         version = self.database.execute("PRAGMA user_version").fetchone()[0]
         if not version:
             self.database.executescript(SCHEMA)
@@ -143,8 +145,10 @@ class Catalog:
 
     def folders(self) -> dict[str, Folder]:
         """By GUID."""
-        return {guid: Folder(name, uidvalidity, Position(*position), stamp)
-                for guid, (name, uidvalidity, position, stamp) in self.get("folders", {}).items()}
+        return {
+            guid: Folder(name, uidvalidity, Position(*position), stamp)
+            for guid, (name, uidvalidity, position, stamp) in self.get("folders", {}).items()
+        }
 
     def rows(self, condition: str, *values: object) -> list[Row]:
         """Messages that meet a condition, which is always a literal of ours."""
@@ -156,12 +160,15 @@ class Catalog:
 
     def uids(self, folder: str) -> frozenset[int]:
         """The UIDs in a folder."""
-        return frozenset(uid for uid, in self.database.execute("SELECT uid FROM messages WHERE folder = ?", (folder,)))
+        return frozenset(
+            uid for (uid,) in self.database.execute("SELECT uid FROM messages WHERE folder = ?", (folder,))
+        )
 
     def add(self, rows: Iterable[Row]) -> None:
         """Add or replace messages."""
-        self.database.executemany("INSERT OR REPLACE INTO messages VALUES (?, ?, ?, ?, ?, ?)",
-                                  ((*row, self.serial) for row in rows))
+        self.database.executemany(
+            "INSERT OR REPLACE INTO messages VALUES (?, ?, ?, ?, ?, ?)", ((*row, self.serial) for row in rows)
+        )
 
     def drop(self, rows: Iterable[Row]) -> None:
         """Forget messages, without a statement about why they are gone."""
@@ -175,8 +182,10 @@ class Catalog:
 
     def add_tombstones(self, tombstones: dict[str, int]) -> None:
         """Store ``{id or key: time}``."""
-        self.database.executemany("INSERT OR REPLACE INTO tombstones VALUES (?, ?, ?)",
-                                  ((name, at, self.serial) for name, at in tombstones.items()))
+        self.database.executemany(
+            "INSERT OR REPLACE INTO tombstones VALUES (?, ?, ?)",
+            ((name, at, self.serial) for name, at in tombstones.items()),
+        )
 
     def tombstones(self, after_serial: int = -1) -> dict[str, int]:
         """``{id or key: time}``."""
@@ -192,8 +201,11 @@ class Catalog:
 
     def deleted_rows(self) -> list[Row]:
         """Messages that are present although a tombstone covers them."""
-        return self.rows("id IN (SELECT id FROM tombstones) OR (id NOT LIKE ? AND "
-                         "folder || '.' || uid || '.' || guid IN (SELECT id FROM tombstones))", f"{RESTORED}%")
+        return self.rows(
+            "id IN (SELECT id FROM tombstones) OR (id NOT LIKE ? AND "
+            "folder || '.' || uid || '.' || guid IN (SELECT id FROM tombstones))",
+            f"{RESTORED}%",
+        )
 
     def registers(self, after_serial: int = -1) -> dict[str, Register]:
         """By key. Keys are stored as JSON, because file names need not be valid UTF-8."""
@@ -204,7 +216,8 @@ class Catalog:
         """Store registers."""
         self.database.executemany(
             "INSERT OR REPLACE INTO registers VALUES (?, ?, ?, ?)",
-            ((json.dumps(key), json.dumps(value), at, self.serial) for key, (value, at) in registers.items()))
+            ((json.dumps(key), json.dumps(value), at, self.serial) for key, (value, at) in registers.items()),
+        )
 
     def drop_registers(self, keys: Iterable[str]) -> None:
         """Forget registers, so that those of another copy win."""

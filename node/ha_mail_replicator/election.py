@@ -114,8 +114,13 @@ def _rank(state: State, node: str, holders: tuple[str, ...]) -> tuple[Epoch, boo
 def _outranks(name: str, view: View, state: State, inputs: Inputs) -> bool:
     """Before the first epoch there is no evidence for either copy, and VRRP alone decides."""
     theirs = view.state
-    return (theirs.filled and theirs.eligible and theirs.epoch != NO_EPOCH and theirs.successor != inputs.node
-            and _rank(theirs, name, inputs.holders) > _rank(state, inputs.node, inputs.holders))
+    return (
+        theirs.filled
+        and theirs.eligible
+        and theirs.epoch != NO_EPOCH
+        and theirs.successor != inputs.node
+        and _rank(theirs, name, inputs.holders) > _rank(state, inputs.node, inputs.holders)
+    )
 
 
 def veto(state: State, inputs: Inputs) -> str:
@@ -147,8 +152,11 @@ def _update_filled(state: State, inputs: Inputs) -> State:
             state = replace(state, complete_until=max(state.complete_until, view.complete_until))
             if view.confirms_us:
                 state = replace(state, filled=True, confirmed_at=inputs.now)
-    new_seat = (state.epoch == NO_EPOCH and inputs.holders[:1] == (inputs.node,)
-                and all(view and not view.state.filled for view in others))
+    new_seat = (
+        state.epoch == NO_EPOCH
+        and inputs.holders[:1] == (inputs.node,)
+        and all(view and not view.state.filled for view in others)
+    )
     if new_seat or inputs.forced:
         return replace(state, filled=True)
     if not inputs.keeper and all(view and view.state.filled for view in others):
@@ -162,7 +170,8 @@ def _have_answers(state: State, inputs: Inputs) -> bool:
     witnessed = inputs.connected and (not inputs.silent or inputs.witnessed_at >= state.role_since)
     return (witnessed or inputs.forced) and all(
         name in inputs.silent or (name in inputs.views and inputs.views[name].asked_at >= state.role_since)
-        for name in inputs.other_holders())
+        for name in inputs.other_holders()
+    )
 
 
 def _new_epoch(state: State, inputs: Inputs) -> State:
@@ -190,8 +199,11 @@ def _as_replica(state: State, inputs: Inputs) -> State:
 def _promote(state: State, inputs: Inputs) -> State:
     rivals = {name: view for name, view in inputs.views.items() if view.state.role is Role.PROMOTING}
     mine = _rank(state, inputs.node, inputs.holders)
-    if not inputs.master_since or veto(state, inputs) or any(
-            _rank(view.state, name, inputs.holders) > mine for name, view in rivals.items()):
+    if (
+        not inputs.master_since
+        or veto(state, inputs)
+        or any(_rank(view.state, name, inputs.holders) > mine for name, view in rivals.items())
+    ):
         return _enter(state, Role.REPLICA, inputs)
     if not inputs.connected and not inputs.forced:
         waited = inputs.now - state.role_since > REFUSAL_SECONDS
@@ -204,7 +216,8 @@ def _promote(state: State, inputs: Inputs) -> State:
     # Only a process that was confirmed itself: after a restart the disk may be an older one.
     handed_over = state.confirmed_at and any(
         view.state.successor == inputs.node and view.state.epoch == state.epoch and view.state.floor
-        for view in inputs.views.values())
+        for view in inputs.views.values()
+    )
     uninterrupted = state.own and state.intact and not inputs.silent
     state = _new_epoch(state, inputs)
     name = f"{state.epoch[0]}.{inputs.node}"
@@ -214,8 +227,10 @@ def _promote(state: State, inputs: Inputs) -> State:
 
 def _serve(state: State, inputs: Inputs, had_address_since: float) -> State:
     # A holder that got the address later asks for it even if our keepalived is frozen and reports nothing.
-    claimed = any(name in inputs.in_sync and view.direct and view.state.master_since > inputs.master_since
-                  and view.state.eligible for name, view in inputs.views.items())
+    claimed = any(
+        name in inputs.in_sync and view.direct and view.state.master_since > inputs.master_since and view.state.eligible
+        for name, view in inputs.views.items()
+    )
     if inputs.master_since != had_address_since or not inputs.master_since or claimed:
         return _enter(state, Role.CLOSING, inputs)
     if not inputs.connected:
@@ -230,8 +245,9 @@ def _serve(state: State, inputs: Inputs, had_address_since: float) -> State:
 
 def _close(state: State, inputs: Inputs) -> State:
     reachable = [name for name in inputs.other_holders() if name in inputs.views and inputs.views[name].direct]
-    ready = sorted((name for name in reachable if name in inputs.flushed),
-                   key=lambda name: -inputs.views[name].state.master_since)
+    ready = sorted(
+        (name for name in reachable if name in inputs.flushed), key=lambda name: -inputs.views[name].state.master_since
+    )
     timeout = HANDOVER_SECONDS if inputs.healthy else HANDOVER_UNHEALTHY_SECONDS
     if ready or not reachable or inputs.now - state.role_since >= timeout:
         floor = "" if inputs.incomplete else state.floor
@@ -280,8 +296,13 @@ def step(state: State, inputs: Inputs) -> State:
         elif inputs.stored_epoch == state.epoch:
             state = _enter(replace(state, intact=True), Role.PRIMARY, inputs)
         elif inputs.now - state.role_since > STORE_SECONDS:
-            state = _enter(replace(state, own=False, refused="the mail disk cannot be written",
-                                   fault_until=inputs.now + FAULT_SECONDS), Role.REPLICA, inputs)
+            state = _enter(
+                replace(
+                    state, own=False, refused="the mail disk cannot be written", fault_until=inputs.now + FAULT_SECONDS
+                ),
+                Role.REPLICA,
+                inputs,
+            )
     elif state.role in SERVING:
         state = _serve(state, inputs, had_address_since)
     else:

@@ -64,8 +64,10 @@ def promote(service: Service, seat: str, force: bool) -> list[str]:
         log.warning(f"{seat}: an administrator forces the promotion of this node")
         seats.forced_until[seat] = time.monotonic() + FORCE_SECONDS
         if not seats.wait_until_serving(seat, FORCE_SECONDS):
-            raise Problem(f"{settings.node} did not get the address of {seat} within {FORCE_SECONDS} s. Its copy "
-                          'counts as complete from now on. Look at "journalctl -u keepalived".')
+            raise Problem(
+                f"{settings.node} did not get the address of {seat} within {FORCE_SECONDS} s. Its copy "
+                'counts as complete from now on. Look at "journalctl -u keepalived".'
+            )
         lines.append(f"{settings.node} serves {seat} now.")
     return lines
 
@@ -85,8 +87,10 @@ def serve_empty(service: Service, force: bool) -> list[str]:
         ):
             continue
         if silent := [name for name, state in states.items() if not state]:
-            raise Problem(f"{seat} has no copy here, and {' and '.join(silent)} does not answer. Start it, or use "
-                          "promote-seat.yml if it is lost.")
+            raise Problem(
+                f"{seat} has no copy here, and {' and '.join(silent)} does not answer. Start it, or use "
+                "promote-seat.yml if it is lost."
+            )
         if filled := [name for name, state in states.items() if state and state.filled]:
             raise Problem(f'{filled[0]} has a copy of {seat}; run "replicator give-back {seat}" there first.')
         empty.append(seat)

@@ -19,8 +19,11 @@ FOLDERS, MESSAGES = "mail/mailboxes", "dbox-Mails"
 # Where the small files are: Sieve scripts, the link to the active one, subscriptions, vacation replies that were sent.
 FILE_DIRECTORIES = ("", "mail/", "sieve/")
 # Locks, temporary files, and what Dovecot derives again.
-LOCAL_FILES = re.compile(r"\.?temp\..*|.*\.(lock|svbin|tmp|log)|.*\.svbin\.[^/]*|\.dovecot\.sieve\..+|"
-                         r"dovecot(\.list\.index|\.mailbox\.log|-uidvalidity|-acl-list).*|subscriptions\..+", re.DOTALL)
+LOCAL_FILES = re.compile(
+    r"\.?temp\..*|.*\.(lock|svbin|tmp|log)|.*\.svbin\.[^/]*|\.dovecot\.sieve\..+|"
+    r"dovecot(\.list\.index|\.mailbox\.log|-uidvalidity|-acl-list).*|subscriptions\..+",
+    re.DOTALL,
+)
 MESSAGE_FILE = re.compile(r"u\.([1-9][0-9]{0,9})")
 FOLDER_DELETED = 1
 # A RENAME of a parent can push a folder past PATH_MAX, where Dovecot cannot use it either. It counts as lost, so its
@@ -97,7 +100,8 @@ class Home:
                     continue
                 if entry.name == MESSAGES and parent:
                     listing.folders[parent[:-1]] = " ".join(
-                        _stamp(entry.path + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}"))
+                        _stamp(entry.path + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}")
+                    )
                 elif entry.name != MESSAGES and entry.is_dir(follow_symlinks=False):
                     parents.append(f"{parent}{entry.name}/")
         for parent in FILE_DIRECTORIES:
@@ -138,7 +142,7 @@ class Home:
         else:
             temporary = f"{self.path}/.temp.ha-mail.link"
             disk.remove(temporary)
-            os.symlink(os.fsdecode(content[len(LINK):]), temporary)
+            os.symlink(os.fsdecode(content[len(LINK) :]), temporary)
             os.replace(temporary, path)
         disk.sync(os.path.dirname(path))
 
@@ -159,7 +163,7 @@ class Home:
         found = {}
         for name in ("dovecot.mailbox.log.2", "dovecot.mailbox.log"):
             content = disk.read(f"{self.path}/mail/{name}") or b""
-            for kind, guid, at in struct.iter_unpack(">B3x16sI", content[:len(content) - len(content) % 24]):
+            for kind, guid, at in struct.iter_unpack(">B3x16sI", content[: len(content) - len(content) % 24]):
                 if kind == FOLDER_DELETED:
                     found[guid.hex()] = at
         return found

@@ -1,7 +1,7 @@
 """HTTP on the loopback interface: requests of the hook in Dovecot, the status, and the metrics.
 
-    POST /open, /changed, /committed    with the body "SECRET SEAT MAILBOX"; /committed waits for the replica
-    GET /, /metrics
+POST /open, /changed, /committed    with the body "SECRET SEAT MAILBOX"; /committed waits for the replica
+GET /, /metrics
 """
 
 from __future__ import annotations
@@ -89,8 +89,11 @@ def server(service: Service) -> socketserver.TCPServer:
                     code, text = _post(service, path, body) if method == "POST" else _get(service, path)
                     kind = "application/json" if path == "/" else "text/plain; version=0.0.4"
                     content = text.encode(errors="replace")
-                    self.wfile.write(f"HTTP/1.1 {code} {'OK' if code == 200 else 'Error'}\r\nContent-Type: {kind}\r\n"
-                                     f"Content-Length: {len(content)}\r\n\r\n".encode() + content)
+                    self.wfile.write(
+                        f"HTTP/1.1 {code} {'OK' if code == 200 else 'Error'}\r\nContent-Type: {kind}\r\n"
+                        f"Content-Length: {len(content)}\r\n\r\n".encode()
+                        + content
+                    )
 
     class Server(socketserver.ThreadingTCPServer):
         allow_reuse_address = daemon_threads = True
@@ -100,5 +103,7 @@ def server(service: Service) -> socketserver.TCPServer:
     try:
         return Server(("127.0.0.1", port), Handler)
     except OSError as error:
-        raise Problem(f"port {port}: {error.strerror}, expected it to be free. Does the service run already? "
-                      '"replicator status" tells.') from None
+        raise Problem(
+            f"port {port}: {error.strerror}, expected it to be free. Does the service run already? "
+            '"replicator status" tells.'
+        ) from None

@@ -96,7 +96,7 @@ def log_header(log: bytes) -> LogHeader:
 
 def _record_size(log: bytes, offset: int) -> int:
     """The size is stored in units of 4 bytes, 7 bits a byte; the high bits mark it as completely written."""
-    word = int.from_bytes(log[offset:offset + 4], "big")
+    word = int.from_bytes(log[offset : offset + 4], "big")
     if word & 0x80808080 != 0x80808080:
         return 0
     return 4 * (word & 0x7F | word >> 1 & 0x3F80 | word >> 2 & 0x1FC000 | word >> 3 & 0xFE00000)
@@ -106,8 +106,8 @@ def records(log: bytes, offset: int) -> Iterator[tuple[int, bytes, int]]:
     """``(type, body, end offset)`` of the records of complete transactions."""
     pending, transaction_end = [], offset
     while (size := _record_size(log, offset)) >= 8 and offset + size <= len(log):
-        kind = int.from_bytes(log[offset + 4:offset + 8], "little") & TYPE_MASK
-        body = log[offset + 8:offset + size]
+        kind = int.from_bytes(log[offset + 4 : offset + 8], "little") & TYPE_MASK
+        body = log[offset + 8 : offset + size]
         if kind == BOUNDARY:
             transaction_end = offset + int.from_bytes(body[:4], "little")
         offset += size
@@ -128,8 +128,11 @@ def _expunged(kind: int, body: bytes, next_uid: int) -> list[int]:
     if kind == EXPUNGE_GUID:
         return [uid for uid, _guid in struct.iter_unpack("<I16s", body)]
     if kind == EXPUNGE:
-        return [uid for first, last in struct.iter_unpack("<II", body)
-                for uid in range(first, min(last, next_uid, first + 1_000_000) + 1)]
+        return [
+            uid
+            for first, last in struct.iter_unpack("<II", body)
+            for uid in range(first, min(last, next_uid, first + 1_000_000) + 1)
+        ]
     return []
 
 
@@ -137,7 +140,7 @@ def _updates(body: bytes) -> Iterator[tuple[int, bytes]]:
     offset = 0
     while offset < len(body):
         start, size = struct.unpack_from("<HH", body, offset)
-        yield start, body[offset + 4:offset + 4 + size]
+        yield start, body[offset + 4 : offset + 4 + size]
         offset += 4 + size + -size % 4
 
 
@@ -153,8 +156,8 @@ def _update_keywords(index: Index, body: bytes) -> None:
     remove, size = struct.unpack_from("<BxH", body)
     if KEYWORDS_EXTENSION not in index.extensions:
         index.extensions.append(KEYWORDS_EXTENSION)
-    holders = index.keywords.setdefault(body[4:4 + size].decode("latin-1"), set())
-    for first, last in struct.iter_unpack("<II", body[4 + size + -size % 4:]):
+    holders = index.keywords.setdefault(body[4 : 4 + size].decode("latin-1"), set())
+    for first, last in struct.iter_unpack("<II", body[4 + size + -size % 4 :]):
         (holders.difference_update if remove else holders.update)(_in_range(index.flags, first, last))
 
 
@@ -162,7 +165,7 @@ def _introduce(index: Index, body: bytes) -> bytes:
     number, size = struct.unpack_from("<I14xH", body)
     if number != NEW_EXTENSION:
         return index.extensions[number] if number < len(index.extensions) else b""
-    name = body[20:20 + size]
+    name = body[20 : 20 + size]
     if name not in index.extensions:
         index.extensions.append(name)
     return name
@@ -226,7 +229,7 @@ def _snapshot(content: bytes) -> Index:
     uidvalidity, next_uid, count = struct.unpack_from("<III", content, UIDVALIDITY_OFFSET)
     if record_size < 5 or header_size + count * record_size > len(content):
         raise Unreadable("the index file is truncated")
-    table = content[header_size:header_size + count * record_size]
+    table = content[header_size : header_size + count * record_size]
     index = Index(uidvalidity=uidvalidity, next_uid=next_uid)
     index.flags = {uid: flags & SYSTEM_FLAGS for uid, flags in struct.iter_unpack(f"<IB{record_size - 5}x", table)}
     if len(index.flags) != count or 0 in index.flags or max(index.flags, default=0) >= next_uid:
@@ -234,9 +237,9 @@ def _snapshot(content: bytes) -> Index:
     offset = base_size + -base_size % 8
     while offset < header_size:
         size, field_offset, field_size, name_size = struct.unpack_from("<I4xHH2xH", content, offset)
-        name = content[offset + 16:offset + 16 + name_size]
+        name = content[offset + 16 : offset + 16 + name_size]
         offset += 16 + name_size + -name_size % 8
-        data = content[offset:offset + size]
+        data = content[offset : offset + size]
         offset += size + -size % 8
         index.extensions.append(name)
         if name == SDBOX_EXTENSION:
@@ -245,9 +248,10 @@ def _snapshot(content: bytes) -> Index:
             known = int.from_bytes(data[:4], "little")
             for number in range(min(known, 8 * field_size)):
                 start = 4 + 8 * known + struct.unpack_from("<I", data, 8 + 8 * number)[0]
-                column = table[field_offset + number // 8::record_size]
+                column = table[field_offset + number // 8 :: record_size]
                 index.keywords[data[start:].partition(b"\0")[0].decode("latin-1")] = {
-                    uid for uid, bits in zip(index.flags, column, strict=True) if bits >> number % 8 & 1}
+                    uid for uid, bits in zip(index.flags, column, strict=True) if bits >> number % 8 & 1
+                }
     return index
 
 
@@ -307,7 +311,7 @@ def read_log(directory: str, position: Position) -> bytes | None:
 
 def continues(log: bytes, position: Position) -> bool:
     """Whether a log starts with exactly what another one had at a position."""
-    return 0 < position.offset <= len(log) and zlib.crc32(memoryview(log)[:position.offset]) == position.checksum
+    return 0 < position.offset <= len(log) and zlib.crc32(memoryview(log)[: position.offset]) == position.checksum
 
 
 def read_changes(directory: str, position: Position) -> Index | None:
@@ -320,5 +324,5 @@ def read_changes(directory: str, position: Position) -> Index | None:
         end = replay(changes, log, position.offset)
     except Unreadable:
         return None
-    changes.position = Position(position.sequence, end, zlib.crc32(log[position.offset:end], position.checksum))
+    changes.position = Position(position.sequence, end, zlib.crc32(log[position.offset : end], position.checksum))
     return changes

@@ -86,8 +86,11 @@ def new_log(guid: str, uidvalidity: int, records: bytes = b"") -> bytes:
     intro = struct.pack("<IIIHHHH", index.NEW_EXTENSION, 0, 24, 0, 0, 1, len(index.SDBOX_EXTENSION))
     sdbox = struct.pack("<HHI16s4x", 0, 24, 0, bytes.fromhex(guid))
     return header + transaction(
-        set_uidvalidity(uidvalidity) + _record(index.EXT_INTRO, intro + index.SDBOX_EXTENSION)
-        + _record(index.EXT_HEADER_UPDATE, sdbox) + records)
+        set_uidvalidity(uidvalidity)
+        + _record(index.EXT_INTRO, intro + index.SDBOX_EXTENSION)
+        + _record(index.EXT_HEADER_UPDATE, sdbox)
+        + records
+    )
 
 
 class LockedFolder:

@@ -38,7 +38,8 @@ LAG_BOUNDS_SECONDS = (0.01, 0.03, 0.1, 0.2, 0.5, 1.0, 10.0)
 def is_disk_trouble(error: BaseException) -> bool:
     """Whether an error is about the whole disk, not about one mailbox."""
     return (isinstance(error, OSError) and error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EROFS, errno.EIO)) or (
-        getattr(error, "sqlite_errorcode", 0) & 0xFF in (sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR))
+        getattr(error, "sqlite_errorcode", 0) & 0xFF in (sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR)
+    )
 
 
 @dataclasses.dataclass
@@ -78,17 +79,25 @@ class Link:
     def update(self, now: float) -> None:
         """Follow the election and the heartbeats. Called by the loop of the seats."""
         states, theirs, up = self.service.seats.states, self.member.states, self.is_up(now)
-        owed = {seat for seat, state in states.items()
-                if state.role in (*SENDING, Role.SUSPECT) and self.name in self.service.settings.keepers(seat)}
-        ready = {seat for seat in owed if up and states[seat].role in SENDING
-                 and seat in theirs and theirs[seat].epoch == states[seat].epoch}
+        owed = {
+            seat
+            for seat, state in states.items()
+            if state.role in (*SENDING, Role.SUSPECT) and self.name in self.service.settings.keepers(seat)
+        }
+        ready = {
+            seat
+            for seat in owed
+            if up and states[seat].role in SENDING and seat in theirs and theirs[seat].epoch == states[seat].epoch
+        }
         if self._owed - owed:
             self.queue.discard(self._owed - owed)
         # While this node is a suspect it may have missed changes, so that forces a new catch-up too.
         keys = {seat: (states[seat].epoch, self.member.report["instance"]) for seat in ready}
         if keys != {seat: catch_up.key for seat, catch_up in self.catch_ups.items()}:
-            self.catch_ups = {seat: known if (known := self.catch_ups.get(seat)) and known.key == key else CatchUp(key)
-                              for seat, key in keys.items()}
+            self.catch_ups = {
+                seat: known if (known := self.catch_ups.get(seat)) and known.key == key else CatchUp(key)
+                for seat, key in keys.items()
+            }
             self._sweep_now.set()
         more, self.ready, self._owed = ready - self.ready, ready, owed
         if more:
@@ -107,9 +116,12 @@ class Link:
     def is_in_sync(self, seat: str) -> bool:
         """Whether the node has every mailbox of a seat, but for the very last changes and a rare bad mailbox."""
         catch_up = self.catch_ups.get(seat)
-        return bool(catch_up and catch_up.finished_at
-                    and time.time() - self._oldest.get(seat, time.time()) < MAX_LAG_SECONDS
-                    and self._bad_count[seat] <= max(1, catch_up.total // 100))
+        return bool(
+            catch_up
+            and catch_up.finished_at
+            and time.time() - self._oldest.get(seat, time.time()) < MAX_LAG_SECONDS
+            and self._bad_count[seat] <= max(1, catch_up.total // 100)
+        )
 
     def is_idle(self, seat: str) -> bool:
         """Whether no change of a seat is outstanding."""
@@ -131,8 +143,11 @@ class Link:
         timeout, state = self.service.settings.sync_timeout_seconds, self.service.seats.states[seat]
         wait = wait and timeout > 0 and self.name in self.service.settings.seats[seat]
         # A suspect, and a primary whose epoch the node is about to hear of, can send again within moments.
-        reachable = seat in self.ready or self.member.is_direct(time.monotonic()) or (
-            state.role is Role.SUSPECT and time.monotonic() - self.service.membership.awake_since < timeout)
+        reachable = (
+            seat in self.ready
+            or self.member.is_direct(time.monotonic())
+            or (state.role is Role.SUSPECT and time.monotonic() - self.service.membership.awake_since < timeout)
+        )
         if not wait or not reachable or self.degraded or mailbox in self._slow or mailbox in self.bad:
             self.queue.add(mailbox, seat)
             self.unprotected_writes += wait
@@ -260,7 +275,14 @@ class Link:
     def status(self, seats: set[str]) -> dict[str, object]:
         """For people, checks and metrics."""
         jobs = [job for job in self.queue.jobs() if job.seat in seats and job.mailbox not in self.bad]
-        return {"there": self.is_up(time.monotonic()), "waiting": len(jobs),
-                "oldest": round(max((time.time() - job.since for job in jobs), default=0), 3),
-                "copied": self.copied, "failed": self.failed, "within": self.within, "degraded": self.degraded,
-                "timeouts": self.timeouts, "unprotected_writes": self.unprotected_writes}
+        return {
+            "there": self.is_up(time.monotonic()),
+            "waiting": len(jobs),
+            "oldest": round(max((time.time() - job.since for job in jobs), default=0), 3),
+            "copied": self.copied,
+            "failed": self.failed,
+            "within": self.within,
+            "degraded": self.degraded,
+            "timeouts": self.timeouts,
+            "unprotected_writes": self.unprotected_writes,
+        }

@@ -56,8 +56,9 @@ class Membership:
 
     def __init__(self, settings: Settings, on_report: Callable[[Member], None]) -> None:
         self.settings, self._on_report = settings, on_report
-        self.members = {name: Member(name, wire.Client(f"{settings.tunnels}/{name}", settings.node))
-                        for name in settings.members}
+        self.members = {
+            name: Member(name, wire.Client(f"{settings.tunnels}/{name}", settings.node)) for name in settings.members
+        }
         self.report: Report = {}
         self._lock = threading.Lock()
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
@@ -87,8 +88,11 @@ class Membership:
         if sender in self.members:
             self._record(self.members[sender], arguments["report"], now, NEVER)
             self._on_report(self.members[sender])
-        relayed = {name: [member.report, now - member.asked_at] for name in arguments["relay"]
-                   if (member := self.members.get(name)) and member.is_direct(now)}
+        relayed = {
+            name: [member.report, now - member.asked_at]
+            for name in arguments["relay"]
+            if (member := self.members.get(name)) and member.is_direct(now)
+        }
         return {"report": self.report, "relayed": relayed}
 
     def beat(self, member: Member, stopping: threading.Event) -> None:
@@ -97,11 +101,15 @@ class Membership:
         while not stopping.is_set():
             member.wake.clear()
             asked_at = time.monotonic()
-            relay = [name for name, other in self.members.items()
-                     if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)]
+            relay = [
+                name
+                for name, other in self.members.items()
+                if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)
+            ]
             try:
-                answer = client.call("heartbeat", {"report": self.report, "relay": relay},
-                                     timeout=HEARTBEAT_TIMEOUT_SECONDS)[0]
+                answer = client.call(
+                    "heartbeat", {"report": self.report, "relay": relay}, timeout=HEARTBEAT_TIMEOUT_SECONDS
+                )[0]
             except (wire.Unavailable, wire.Failed):
                 if not member.is_direct(time.monotonic(), 2 * HEARTBEAT_TIMEOUT_SECONDS):
                     member.client.abort()
@@ -154,5 +162,8 @@ class Membership:
         listening_since = max(self.awake_since, self._reconnecting_until)
         # This node may have been cut off since the last answer. Once that is known, only force promotes it.
         listening_until = self.witnessed_at() if self._disconnected_at is None else now
-        return frozenset(name for name, member in self.members.items()
-                         if listening_until - max(member.heard_at, listening_since) >= SILENCE_SECONDS)
+        return frozenset(
+            name
+            for name, member in self.members.items()
+            if listening_until - max(member.heard_at, listening_since) >= SILENCE_SECONDS
+        )

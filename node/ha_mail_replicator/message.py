@@ -12,8 +12,11 @@ HEADERS = re.compile(rb"[12] [^\n]*\n\x01\x02N .{8} ([0-9A-Fa-f]{16})[^\n]*\n")
 METADATA_MAGIC = b"\n\x01\x03\n"
 # What LMTP and our own Postfix put on top. Headers further down are the sender's and prove nothing.
 DELIVERED_TO = re.compile(rb"\AReturn-Path:[^\n]*\nDelivered-To: *([^\r\n]+)")
-QUEUE_ID = re.compile(rb"^[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)|"
-                      rb"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)", re.MULTILINE)
+QUEUE_ID = re.compile(
+    rb"^[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)|"
+    rb"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)",
+    re.MULTILINE,
+)
 # A replay to an account that was renamed names the address of the original, so that both have one id.
 ACCEPTED_FOR = re.compile(rb"^X-HA-Mail-Repeated-For:[^\n]*\nX-HA-Mail-Accepted-For: *([^\r\n]+)", re.MULTILINE)
 DELIVERY_PREFIX = "d:"
@@ -77,4 +80,4 @@ def read(path: str, checksum: bool = True) -> Message:
         raise Damaged("it is truncated")
     # Imported messages may have any text as their GUID; ours becomes part of file names.
     name = guid[1].decode() if re.fullmatch(rb"[0-9a-f]{32}", guid[1]) else hashlib.sha256(guid[1]).hexdigest()[:32]
-    return Message(name, _delivery(head[headers.end():end]), crc if checksum else None)
+    return Message(name, _delivery(head[headers.end() : end]), crc if checksum else None)

@@ -32,8 +32,10 @@ def _ask_primary_to_push(service: Service, mailbox: str, seat: str, target: str)
     deadline = time.monotonic() + PRIMARY_WAIT_SECONDS
     while not (primary := service.seats.primary_of(seat)):
         if time.monotonic() > deadline:
-            raise Problem(f"{mailbox} is on {' and '.join(service.settings.seats[seat])}, and neither answers as the "
-                          f"primary of {seat}. Run this again when \"replicator status\" shows one")
+            raise Problem(
+                f"{mailbox} is on {' and '.join(service.settings.seats[seat])}, and neither answers as the "
+                f"primary of {seat}. Run this again when \"replicator status\" shows one"
+            )
         time.sleep(0.2)
     arguments = {"mailbox": mailbox, "seat": seat, "target": target}
     if primary == service.settings.node:
@@ -70,14 +72,19 @@ def _inventory(copy: Mailbox) -> tuple[list[Kept], str]:
         for name, guid in copy.unreadable.items():
             quarantine.keep(copy, guid, name, copy.home.uids(name))
         folders = copy.catalog.folders()
-        entries = [Kept("", folders[row.folder].name, row.folder, row.uid, row.guid, row.id, 0, [], [])
-                   for row in copy.catalog.rows("1") if row[:2] not in copy.missing]
+        entries = [
+            Kept("", folders[row.folder].name, row.folder, row.uid, row.guid, row.id, 0, [], [])
+            for row in copy.catalog.rows("1")
+            if row[:2] not in copy.missing
+        ]
         return entries + quarantine.entries(copy.home), copy.home.scan().digest()
 
 
 def _lacking(service: Service, mailbox: str, holder: str, entries: list[Kept]) -> int:
-    requests: list[dict[str, Any]] = [{"mailbox": mailbox, "entries": entries[start:start + VERIFY_BATCH]}
-                                      for start in range(0, len(entries), VERIFY_BATCH)]
+    requests: list[dict[str, Any]] = [
+        {"mailbox": mailbox, "entries": entries[start : start + VERIFY_BATCH]}
+        for start in range(0, len(entries), VERIFY_BATCH)
+    ]
     return sum(service.links[holder].member.client.call("lacking", request)[0] for request in requests)
 
 
@@ -97,8 +104,10 @@ def retire(service: Service, mailbox: str, seat: str) -> bool:
         entries, digest = _inventory(copy)
         for holder in settings.seats[seat]:
             if count := _lacking(service, mailbox, holder, entries):
-                raise Problem(f"{holder} lacks {count} of the {len(entries)} messages that {mailbox} has on "
-                              f"{settings.node}, so it stays here. Run \"replicator scrub\" on the primary of {seat}")
+                raise Problem(
+                    f"{holder} lacks {count} of the {len(entries)} messages that {mailbox} has on "
+                    f"{settings.node}, so it stays here. Run \"replicator scrub\" on the primary of {seat}"
+                )
         with copy.locked():
             if copy.home.scan().digest() != digest:
                 raise Problem(f"{mailbox} changed on {settings.node} while it was verified; run this again")

@@ -158,8 +158,11 @@ class _Pass:
         if not gone or self.authority is Authority.REPLICA:
             return set()
         recorded, registers = self.home.deleted_folders(), self.catalog.registers()
-        deletions = {guid for guid in gone & recorded.keys()
-                     if recorded[guid] + DELETION_SLACK_SECONDS >= registers.get(FOLDER + guid, Register(None, 0)).at}
+        deletions = {
+            guid
+            for guid in gone & recorded.keys()
+            if recorded[guid] + DELETION_SLACK_SECONDS >= registers.get(FOLDER + guid, Register(None, 0)).at
+        }
         if deletions != gone and self.wait:
             raise _Unsettled
         self.deleted = self.needs_another = bool(deletions)
@@ -288,9 +291,13 @@ class _Pass:
             values |= dict.fromkeys(earlier) | dict.fromkeys((SUBSCRIPTION + line for line in subscribed), True)
         self.lost |= bool(lost)
         self.catalog.drop_registers(lost)
-        self.catalog.set_registers({
-            key: Register(value, self._change_time(key, registers.get(key))) for key, value in values.items()
-            if key not in registers or registers[key].value != value})
+        self.catalog.set_registers(
+            {
+                key: Register(value, self._change_time(key, registers.get(key)))
+                for key, value in values.items()
+                if key not in registers or registers[key].value != value
+            }
+        )
 
     def _sync_script(self, name: str) -> None:
         """Dovecot does not sync the directory. A change that a power cut undid would count as a newer one."""

@@ -64,8 +64,10 @@ def _rebuild(mailbox: Mailbox, name: str, guid: str, ask_replica: AskReplica) ->
     """Write a new index for the files of a folder. Dovecot would do that too, but lose the flags and the GUID."""
     home, uids = mailbox.home, sorted(mailbox.home.uids(name))
     theirs = (ask_replica(guid) if guid else None) or {}
-    log.warning(f"{mailbox.name}: the index of {name!r} is damaged and is rebuilt, "
-                f"{'with the flags of the replica' if theirs else 'without flags'}")
+    log.warning(
+        f"{mailbox.name}: the index of {name!r} is damaged and is rebuilt, "
+        f"{'with the flags of the replica' if theirs else 'without flags'}"
+    )
     messages = [(uid, *theirs.get("messages", {}).get(str(uid), (0, []))) for uid in uids]
     next_uid = max(theirs.get("next_uid", 0), max(uids, default=0)) + UID_GAP
     uidvalidity = theirs.get("uidvalidity") or set_uidvalidity_counter(mailbox)
@@ -101,8 +103,11 @@ def _raise_floor(mailbox: Mailbox, elapsed_seconds: int) -> None:
         directory = mailbox.home.folder(folder.name)
         with index_writer.locked(directory) as locked:
             next_uid = locked.index.next_uid + UID_GAP + UIDS_PER_SECOND * elapsed_seconds
-            records = (index_writer.set_next_uid(next_uid) if next_uid < HIGHEST_FLOOR
-                       else index_writer.set_uidvalidity(set_uidvalidity_counter(mailbox)))
+            records = (
+                index_writer.set_next_uid(next_uid)
+                if next_uid < HIGHEST_FLOOR
+                else index_writer.set_uidvalidity(set_uidvalidity_counter(mailbox))
+            )
             undelete = index_writer.undelete() if locked.index.marked_deleted else b""
             locked.commit(records + index_writer.raise_modseq() + undelete)
             # Dovecot does not sync its cache, so a power cut may have torn it.

@@ -1,9 +1,9 @@
 """Messages that leave a copy without a tombstone. They stay here until the primary has them or a tombstone comes.
 
-    .replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
-    .replication/kept/BATCH/u.UID          hard links to their files
-    .replication/removed/BATCH.unreadable  a batch whose files could not be read
-    .replication/removed/u.UID.INODE.torn  a file that the catalog never had, and that is no complete message
+.replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
+.replication/kept/BATCH/u.UID          hard links to their files
+.replication/removed/BATCH.unreadable  a batch whose files could not be read
+.replication/removed/u.UID.INODE.torn  a file that the catalog never had, and that is no complete message
 """
 
 from __future__ import annotations
@@ -80,8 +80,10 @@ def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: lis
     disk.write_json(f"{directory}/folder.json", about)
     os.link(path, f"{directory}/u.{uid}")
     disk.sync(directory)
-    log.error(f"{mailbox.name}: UID {uid} of {name!r} cannot be read for a salvage. Each scrub tries {directory} "
-              "again; otherwise restore a backup")
+    log.error(
+        f"{mailbox.name}: UID {uid} of {name!r} cannot be read for a salvage. Each scrub tries {directory} "
+        "again; otherwise restore a backup"
+    )
 
 
 def _set_torn_aside(home: Home, path: str) -> None:
@@ -196,6 +198,7 @@ def is_present(mailbox: Mailbox, entry: Kept, names: dict[str, str]) -> bool:
 
     :param names: of its folders, by GUID
     """
+
     def is_same(row: Row) -> bool:
         if row.id == entry.id or row.key == entry.row.key:
             return True

@@ -32,9 +32,17 @@ class Replays:
 
     def add(self, name: str, seat: str, since: float, mailbox: str = "") -> None:
         """Ask for the deliveries to a seat, or to one of its mailboxes, from a time until now."""
-        self.merge([{"id": f"{seat}-{name}".replace(".", "-"), "seat": seat,
-                     **({"mailbox": mailbox} if mailbox else {}),
-                     "since": max(0, int(since) - MARGIN_SECONDS), "until": int(time.time()) + MARGIN_SECONDS}])
+        self.merge(
+            [
+                {
+                    "id": f"{seat}-{name}".replace(".", "-"),
+                    "seat": seat,
+                    **({"mailbox": mailbox} if mailbox else {}),
+                    "since": max(0, int(since) - MARGIN_SECONDS),
+                    "until": int(time.time()) + MARGIN_SECONDS,
+                }
+            ]
+        )
 
     def merge(self, requests: Iterable[dict[str, Any]]) -> None:
         """Add the requests of another node."""

@@ -84,10 +84,19 @@ class Replica:
         listing = self.home.scan()
         files = {name: content for name in listing.files if (content := self.home.read_file(name)) is not None}
         return {
-            "digest": listing.digest(), "registers": catalog.registers(), "tombstones": tombstones_digest(mailbox),
-            "files": list(files), "kept": bool(disk.names(f"{self.home.state}/kept")),
-            "folders": {guid: {"position": folder.position, "next_uid": mailbox.next_uids.get(guid, 0),
-                               "rows": rows_digest(mailbox, guid)} for guid, folder in catalog.folders().items()},
+            "digest": listing.digest(),
+            "registers": catalog.registers(),
+            "tombstones": tombstones_digest(mailbox),
+            "files": list(files),
+            "kept": bool(disk.names(f"{self.home.state}/kept")),
+            "folders": {
+                guid: {
+                    "position": folder.position,
+                    "next_uid": mailbox.next_uids.get(guid, 0),
+                    "rows": rows_digest(mailbox, guid),
+                }
+                for guid, folder in catalog.folders().items()
+            },
         }, list(files.values())
 
     def rows(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
@@ -107,8 +116,11 @@ class Replica:
 
     def fetch(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
         """A piece of a message file, and whether it is the last one."""
-        path = (quarantine.path_of(self.home, arguments["batch"], arguments["uid"]) if "batch" in arguments
-                else self.home.message(self._names()[arguments["folder"]], int(arguments["uid"])))
+        path = (
+            quarantine.path_of(self.home, arguments["batch"], arguments["uid"])
+            if "batch" in arguments
+            else self.home.message(self._names()[arguments["folder"]], int(arguments["uid"]))
+        )
         try:
             with open(path, "rb") as file:
                 file.seek(arguments["offset"])
@@ -159,8 +171,9 @@ class Replica:
         damaged = set(map(tuple, arguments["damaged"]))
         present = {row[:2]: catalog.row(row.folder, row.uid) for row in added}
         new = [row for row in added if row[:2] in damaged or not (old := present[row[:2]]) or old.guid != row.guid]
-        needed = {name_of(row): row[:2] for row in new
-                  if not self.incoming.has(row) and not self._link_twin(row, names)}
+        needed = {
+            name_of(row): row[:2] for row in new if not self.incoming.has(row) and not self._link_twin(row, names)
+        }
         if needed:
             return {"need": list(needed.values())}, []
 
@@ -173,8 +186,11 @@ class Replica:
         self._arrange_folders(names, {guid: folder["name"] for guid, folder in wanted.items()})
         self._link_messages(new, names, damaged)
         for guid, folder in wanted.items():
-            self._write_index(self.home.folder(names[guid]), folder,
-                              {file: parts["index", guid, file] for file in folder.get("files", [])})
+            self._write_index(
+                self.home.folder(names[guid]),
+                folder,
+                {file: parts["index", guid, file] for file in folder.get("files", [])},
+            )
         for name in arguments["files"]:
             self.home.write_file(name, parts.get(("file", name, "")))
         self.home.drop_list_index()
@@ -218,11 +234,15 @@ class Replica:
 
     def _link_twin(self, row: Row, names: dict[str, str]) -> bool:
         twins = self.mailbox.catalog.rows("guid = ? AND +checksum = ? LIMIT 3", row.guid, row.checksum)
-        return any(self.incoming.link(self.home.message(names[twin.folder], twin.uid), row)
-                   for twin in twins if twin.folder in names)
+        return any(
+            self.incoming.link(self.home.message(names[twin.folder], twin.uid), row)
+            for twin in twins
+            if twin.folder in names
+        )
 
-    def _dropped(self, arguments: Arguments, present: dict[Any, Row | None], new: list[Row],
-                 names: dict[str, str]) -> list[Row]:
+    def _dropped(
+        self, arguments: Arguments, present: dict[Any, Row | None], new: list[Row], names: dict[str, str]
+    ) -> list[Row]:
         """The messages here that the primary does not have."""
         catalog = self.mailbox.catalog
         rows = [old for row in new if (old := present[row[:2]]) and old.guid != row.guid]
@@ -289,14 +309,22 @@ class Replica:
 
     def _finish(self, wanted: dict[str, dict[str, Any]], token: str) -> None:
         mailbox, catalog, listing = self.mailbox, self.mailbox.catalog, self.home.scan()
-        folders = {guid: Folder(one["name"], one["uidvalidity"], Position(*one["position"]),
-                                listing.folders[one["name"]]) for guid, one in wanted.items()}
+        folders = {
+            guid: Folder(one["name"], one["uidvalidity"], Position(*one["position"]), listing.folders[one["name"]])
+            for guid, one in wanted.items()
+        }
         with catalog.transaction():
             catalog.set("folders", folders)
             catalog.set("files", listing.files)
-            catalog.set(f"peer {self.sender}", {
-                "token": token, "digest": listing.digest(), "serial": catalog.serial,
-                "folders": {guid: (folder.name, folder.position) for guid, folder in folders.items()}})
+            catalog.set(
+                f"peer {self.sender}",
+                {
+                    "token": token,
+                    "digest": listing.digest(),
+                    "serial": catalog.serial,
+                    "folders": {guid: (folder.name, folder.position) for guid, folder in folders.items()},
+                },
+            )
         mailbox.missing, mailbox.unreadable = set(), {}
         mailbox.mark_synced(self.sender, token, listing.digest())
 
@@ -305,5 +333,7 @@ def lacking(mailbox: Mailbox, entries: list[quarantine.Kept]) -> int:
     """How many of another copy's messages this one has neither in a readable file nor as a tombstone."""
     with mailbox.locked():
         names = {guid: folder.name for guid, folder in mailbox.catalog.folders().items()}
-        return sum(not mailbox.catalog.is_deleted(entry.row) and not quarantine.is_present(mailbox, entry, names)
-                   for entry in entries)
+        return sum(
+            not mailbox.catalog.is_deleted(entry.row) and not quarantine.is_present(mailbox, entry, names)
+            for entry in entries
+        )

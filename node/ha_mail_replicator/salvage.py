@@ -91,8 +91,11 @@ class Editor:
     def wanted(self, entries: Iterable[Kept]) -> list[Kept]:
         """The kept messages that are neither deleted nor here."""
         names = self.names()
-        return [entry for entry in {entry.id: entry for entry in entries}.values()
-                if not self.catalog.is_deleted(entry.row) and not quarantine.is_present(self.mailbox, entry, names)]
+        return [
+            entry
+            for entry in {entry.id: entry for entry in entries}.values()
+            if not self.catalog.is_deleted(entry.row) and not quarantine.is_present(self.mailbox, entry, names)
+        ]
 
     def restore_file(self, folder: str, uid: int, source: str) -> None:
         """Put back the file of a message that the index still lists, under its UID."""
@@ -134,14 +137,17 @@ class Editor:
             first = max(locked.index.next_uid, max(self.home.uids(name), default=0) + 1)
             # The rows come first. After a crash the message is then known by its old id, and not salvaged twice.
             with self.catalog.transaction():
-                self.catalog.add(Row(folder, uid, entry.guid, entry.id, checksum)
-                                 for uid, entry, checksum in zip(itertools.count(first), entries, checksums))
+                self.catalog.add(
+                    Row(folder, uid, entry.guid, entry.id, checksum)
+                    for uid, entry, checksum in zip(itertools.count(first), entries, checksums)
+                )
             self.catalog.flush()
             for uid, entry in enumerate(entries, first):
                 os.link(path_of(entry), self.home.message(name, uid))
             disk.sync(self.home.folder(name))
-            locked.commit(index_writer.append([(uid, entry.flags, entry.keywords)
-                                               for uid, entry in enumerate(entries, first)]))
+            locked.commit(
+                index_writer.append([(uid, entry.flags, entry.keywords) for uid, entry in enumerate(entries, first)])
+            )
 
     def _remove(self, folder: str, uids: list[int], label: str) -> None:
         name = self.names()[folder]
@@ -179,8 +185,10 @@ class Editor:
         records = index_writer.set_next_uid(min(next_uid + UID_GAP, 2**32 - 1))
         name = self.names()[folder]
         if collision:
-            log.warning(f"{self.mailbox.name}: two copies gave out conflicting UIDs in {name!r}, "
-                        "so the folder gets a new UIDVALIDITY")
+            log.warning(
+                f"{self.mailbox.name}: two copies gave out conflicting UIDs in {name!r}, "
+                "so the folder gets a new UIDVALIDITY"
+            )
             self.exclude_sessions()
             records += index_writer.set_uidvalidity(set_uidvalidity_counter(self.mailbox))
         with index_writer.locked(self.home.folder(name)) as locked:
@@ -189,8 +197,13 @@ class Editor:
     def newer(self, theirs: dict[str, Register], prefix: str) -> dict[str, Register]:
         """Registers of one kind that were changed on another copy after ours, without the prefix."""
         ours, unknown = self.catalog.registers(), Register(None, 0)
-        return {key.removeprefix(prefix): register for key, register in theirs.items() if key.startswith(prefix)
-                and register.at > ours.get(key, unknown).at and register.value != ours.get(key, unknown).value}
+        return {
+            key.removeprefix(prefix): register
+            for key, register in theirs.items()
+            if key.startswith(prefix)
+            and register.at > ours.get(key, unknown).at
+            and register.value != ours.get(key, unknown).value
+        }
 
     def adopt_folders(self, theirs: dict[str, Register]) -> None:
         """Repeat the renames, creations and deletions of another copy. Only an empty folder is deleted."""
@@ -205,8 +218,14 @@ class Editor:
         names = self.names()
         taken = set(names.values())
         renamed = {name: guid for guid, name in reversed(pending.items()) if name and name not in taken}
-        deleted = [guid for guid, name in pending.items() if name is None and names.get(guid, "INBOX") != "INBOX"
-                   and not self.catalog.uids(guid) and not self.home.uids(names[guid])]
+        deleted = [
+            guid
+            for guid, name in pending.items()
+            if name is None
+            and names.get(guid, "INBOX") != "INBOX"
+            and not self.catalog.uids(guid)
+            and not self.home.uids(names[guid])
+        ]
         return {**{guid: name for name, guid in renamed.items()}, **dict.fromkeys(deleted)}
 
     def _adopt(self, changes: dict[str, str | None]) -> set[str]:
@@ -234,6 +253,9 @@ class Editor:
             self.exclude_sessions()
             lines = dict.fromkeys(self.home.subscriptions() or [], True)
             lines |= {line: register.value for line, register in self.newer(theirs, SUBSCRIPTION).items()}
-            self.home.write_file(SUBSCRIPTIONS, SUBSCRIPTIONS_HEADER + b"".join(
-                os.fsencode(line) + b"\n" for line, subscribed in lines.items() if subscribed))
+            self.home.write_file(
+                SUBSCRIPTIONS,
+                SUBSCRIPTIONS_HEADER
+                + b"".join(os.fsencode(line) + b"\n" for line, subscribed in lines.items() if subscribed),
+            )
         self._observe()

@@ -44,8 +44,14 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
     if completed:
         with catalog.transaction():
             catalog.add(completed)
-    return {"damaged": damaged + changed, "changed": changed, "completed": [row[:2] for row in completed],
-            "unreadable": unreadable, "bytes": size, "last": last}
+    return {
+        "damaged": damaged + changed,
+        "changed": changed,
+        "completed": [row[:2] for row in completed],
+        "unreadable": unreadable,
+        "bytes": size,
+        "last": last,
+    }
 
 
 def purge(mailbox: Mailbox, before: float) -> None:
@@ -60,8 +66,11 @@ def purge(mailbox: Mailbox, before: float) -> None:
 
 def _created_before(directory: str, before: float) -> list[str]:
     """The entries of a directory whose names start with an earlier time, in nanoseconds."""
-    return [f"{directory}/{name}" for name in disk.names(directory)
-            if (created := name.partition(".")[0]).isdecimal() and int(created) < before * 1e9]
+    return [
+        f"{directory}/{name}"
+        for name in disk.names(directory)
+        if (created := name.partition(".")[0]).isdecimal() and int(created) < before * 1e9
+    ]
 
 
 def purge_retired(root: str, before: float) -> None:

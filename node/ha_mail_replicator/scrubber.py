@@ -24,8 +24,11 @@ def served(service: Service) -> dict[str, str]:
     if not service.placement.refresh(0):
         raise Problem("no database answers, so the mailboxes are not known")
     states = service.seats.states
-    return {name: seat for name, seat in service.placement.seats.items()
-            if seat in states and states[seat].role is Role.PRIMARY}
+    return {
+        name: seat
+        for name, seat in service.placement.seats.items()
+        if seat in states and states[seat].role is Role.PRIMARY
+    }
 
 
 def _scrub(service: Service, mailbox: str, seat: str, pause: Callable[[int], None]) -> dict[str, int]:
@@ -69,14 +72,19 @@ def _is_due(service: Service, mailbox: str) -> bool:
 
 def run(service: Service) -> None:
     """Until the service stops."""
+
     def pause(size: int) -> None:
         time.sleep(STEP_PAUSE_SECONDS + size / BYTES_PER_SECOND)
 
     while not service.stopping.wait(ROUND_PAUSE_SECONDS):
         for mailbox, seat in service.placement.seats.items():
             try:
-                if (seat in service.seats.states and service.seats.states[seat].role is Role.PRIMARY
-                        and all(link.is_in_sync(seat) for link in service.targets(seat)) and _is_due(service, mailbox)):
+                if (
+                    seat in service.seats.states
+                    and service.seats.states[seat].role is Role.PRIMARY
+                    and all(link.is_in_sync(seat) for link in service.targets(seat))
+                    and _is_due(service, mailbox)
+                ):
                     _scrub(service, mailbox, seat, pause)
             except Exception as error:  # one bad mailbox must not stop the others
                 log.warning(f"{mailbox}: the scrub failed, and is repeated later: {type(error).__name__}: {error}")

@@ -28,7 +28,7 @@ class SeatStore:
     def _filled_by_previous_release(self) -> set[str]:
         try:
             with contextlib.closing(sqlite3.connect(f"file:{self._legacy_path}?mode=rw", uri=True)) as database:
-                return {seat for seat, in database.execute("SELECT seat FROM filled WHERE copy = ?", (self.mark,))}
+                return {seat for (seat,) in database.execute("SELECT seat FROM filled WHERE copy = ?", (self.mark,))}
         except sqlite3.Error:
             return set()
 
@@ -47,8 +47,10 @@ class SeatStore:
 
     def save(self, states: dict[str, State]) -> None:
         """Write it durably."""
-        seats = {seat: {field: getattr(state, field) for field in ("epoch", "own", "filled", "complete_until", "floor")}
-                 for seat, state in states.items()}
+        seats = {
+            seat: {field: getattr(state, field) for field in ("epoch", "own", "filled", "complete_until", "floor")}
+            for seat, state in states.items()
+        }
         disk.make_directory(f"{self.settings.root}/.replication")
         disk.write_json(self._path, {"format": FORMAT, "mark": self.mark, "seats": seats})
 

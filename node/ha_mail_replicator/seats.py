@@ -76,8 +76,15 @@ class Seats:
             state = dataclasses.replace(state, weight=int(files.read_word(f"{self.settings.copies}/{seat}")))
         gate = self.service.sessions.gate(seat)
         if gate and state.own and state.filled and gate[1] == read_vrrp(self.settings.vrrp, seat)[1]:
-            return dataclasses.replace(state, role=Role.SUSPECT, term=gate[0], master_since=gate[1], intact=True,
-                                       role_since=time.monotonic(), complete_until=time.time())
+            return dataclasses.replace(
+                state,
+                role=Role.SUSPECT,
+                term=gate[0],
+                master_since=gate[1],
+                intact=True,
+                role_since=time.monotonic(),
+                complete_until=time.time(),
+            )
         return state
 
     def inputs(self, seat: str, now: float) -> Inputs:
@@ -89,21 +96,35 @@ class Seats:
             if state := member.states.get(seat):
                 instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
                 direct = member.is_direct(now)
-                views[name] = View(state, direct, member.asked_at, direct and instance == self.service.instance,
-                                   complete_until if instance == self.service.instance else 0)
+                views[name] = View(
+                    state,
+                    direct,
+                    member.asked_at,
+                    direct and instance == self.service.instance,
+                    complete_until if instance == self.service.instance else 0,
+                )
         sending = self.states[seat].role in SENDING
         in_sync = frozenset(name for name, link in links.items() if sending and link.is_in_sync(seat))
         closed = self.states[seat].role is Role.CLOSING and seat not in self.draining
         return Inputs(
-            node=settings.node, holders=holders, now=now, wall=time.time(), views=views,
-            silent=nodes.silent(now) & set(holders), master_since=master_since,
+            node=settings.node,
+            holders=holders,
+            now=now,
+            wall=time.time(),
+            views=views,
+            silent=nodes.silent(now) & set(holders),
+            master_since=master_since,
             healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
-            connected=self.connected, witnessed_at=nodes.witnessed_at(),
+            connected=self.connected,
+            witnessed_at=nodes.witnessed_at(),
             booting=now - self._booted_at < settings.boot_wait_seconds,
-            keeper=settings.node in settings.keepers(seat), stored_epoch=self._stored.get(seat, State()).epoch,
-            in_sync=in_sync, flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
+            keeper=settings.node in settings.keepers(seat),
+            stored_epoch=self._stored.get(seat, State()).epoch,
+            in_sync=in_sync,
+            flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
             incomplete=closed and any(links[name].has_bad_mailbox(seat) for name in in_sync & set(holders)),
-            forced=now < self.forced_until.get(seat, 0))
+            forced=now < self.forced_until.get(seat, 0),
+        )
 
     def start(self) -> None:
         """Close what an earlier process left open, and publish the first report."""
@@ -131,15 +152,18 @@ class Seats:
                 self._tick(now)
             if now - announced >= 1:
                 announced = now
-                self.service.sessions.announce(self.settings.port, self.service.secret,
-                                               self.settings.sync_timeout_seconds)
+                self.service.sessions.announce(
+                    self.settings.port, self.service.secret, self.settings.sync_timeout_seconds
+                )
                 systemd.notify("READY=1\nWATCHDOG=1")
             self.wake.wait(TICK_SECONDS)
 
     def is_steady(self) -> bool:
         """Whether no election or handover is under way here."""
-        return all(state.role is Role.PRIMARY or (state.role is Role.REPLICA and not state.master_since)
-                   for state in self.states.values())
+        return all(
+            state.role is Role.PRIMARY or (state.role is Role.REPLICA and not state.master_since)
+            for state in self.states.values()
+        )
 
     def _tick(self, now: float) -> None:
         self.connected = self.service.membership.is_connected(now)
@@ -163,8 +187,13 @@ class Seats:
             self.service.sessions.set_gate(seat, (new.term, new.master_since))
             self.forced_until.pop(seat, None)
         unplanned = new.floor != old.floor or old.role is Role.SUSPECT
-        if new.own and new.epoch != old.epoch and unplanned and old.epoch != NO_EPOCH \
-                and seat not in self.awaiting_restore:
+        if (
+            new.own
+            and new.epoch != old.epoch
+            and unplanned
+            and old.epoch != NO_EPOCH
+            and seat not in self.awaiting_restore
+        ):
             self.service.replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
         if (new.epoch, new.filled) != (old.epoch, old.filled):
             self._save_now.set()
@@ -201,14 +230,29 @@ class Seats:
 
     def _publish(self) -> None:
         service, self._report_number = self.service, self._report_number + 1
-        copies = {seat: {name: copy for name, link in service.links.items() if (copy := link.confirmation(seat))}
-                  for seat, state in self.states.items() if state.role in SENDING}
-        shape = [(state.role, state.epoch, state.filled, state.master_since, list(copies.get(seat, ())))
-                 for seat, state in self.states.items()], service.replays.digest
+        copies = {
+            seat: {name: copy for name, link in service.links.items() if (copy := link.confirmation(seat))}
+            for seat, state in self.states.items()
+            if state.role in SENDING
+        }
+        shape = (
+            [
+                (state.role, state.epoch, state.filled, state.master_since, list(copies.get(seat, ())))
+                for seat, state in self.states.items()
+            ],
+            service.replays.digest,
+        )
         urgent, self._shape = shape != self._shape, shape
-        service.membership.publish({
-            "instance": service.instance, "number": self._report_number, "replays": service.replays.digest,
-            "seats": {seat: membership.encode(state) for seat, state in self.states.items()}, "copies": copies}, urgent)
+        service.membership.publish(
+            {
+                "instance": service.instance,
+                "number": self._report_number,
+                "replays": service.replays.digest,
+                "seats": {seat: membership.encode(state) for seat, state in self.states.items()},
+                "copies": copies,
+            },
+            urgent,
+        )
 
     def save(self) -> None:
         """Store the state when it changes, and stop the service if the mail disk is another one."""
@@ -247,5 +291,11 @@ class Seats:
         """The node that is primary, as far as this one knows."""
         if self.states[seat].role is Role.PRIMARY:
             return self.settings.node
-        return next((name for name, member in self.service.membership.heard(time.monotonic()).items()
-                     if member.states.get(seat, State()).role is Role.PRIMARY), "")
+        return next(
+            (
+                name
+                for name, member in self.service.membership.heard(time.monotonic()).items()
+                if member.states.get(seat, State()).role is Role.PRIMARY
+            ),
+            "",
+        )

@@ -38,8 +38,10 @@ class Service:
         """:param query: returns ``{mailbox: seat}``"""
         mark = files.read_word(settings.mark)
         if not mark:
-            raise Problem(f"{settings.mark} is not there, expected the mark of this node's mail disk. Is the disk "
-                          "mounted? If it is a new one, run site.yml with --tags mail_store.")
+            raise Problem(
+                f"{settings.mark} is not there, expected the mark of this node's mail disk. Is the disk "
+                "mounted? If it is a new one, run site.yml with --tags mail_store."
+            )
         self.settings, self.stopping = settings, threading.Event()
         self.instance = os.urandom(6).hex()
         # Sessions that began under an earlier process go on using its secret.
@@ -56,9 +58,15 @@ class Service:
     def _heard(self, member: Member) -> None:
         """Most heartbeats change nothing, and can wait for the next tick."""
         if not self.seats.is_steady() or any(
-                theirs.epoch != state.epoch or (state.role is Role.PRIMARY and seat not in self.links[member.name].ready
-                                                and member.name in self.settings.keepers(seat))
-                for seat, state in self.seats.states.items() if (theirs := member.states.get(seat))):
+            theirs.epoch != state.epoch
+            or (
+                state.role is Role.PRIMARY
+                and seat not in self.links[member.name].ready
+                and member.name in self.settings.keepers(seat)
+            )
+            for seat, state in self.seats.states.items()
+            if (theirs := member.states.get(seat))
+        ):
             self.seats.wake.set()
 
     def targets(self, seat: str) -> list[Link]:
@@ -160,7 +168,8 @@ class Service:
         if self.has_moved(mailbox, seat) or self._is_on_shared_store(mailbox, peer):
             return False
         if not os.path.isdir(f"{self.settings.root}/{mailbox}") and self.links[peer].member.client.call(
-                "tokens", {"mailboxes": [mailbox], "seat": seat})[0] == [ABSENT]:
+            "tokens", {"mailboxes": [mailbox], "seat": seat}
+        )[0] == [ABSENT]:
             return True
         with self.syncing(mailbox, seat, peer) as sync:
             sync.run(compare)
@@ -211,8 +220,14 @@ class Service:
         """Start all threads."""
         servers = [module.server(self) for module in (hook_api, sieve_barrier, peer_api, backup_api)]
         self.seats.start()
-        for target in (*(server.serve_forever for server in servers), self.seats.run, self.seats.save,
-                       self._follow_directory, self._exchange_replays, self._watch_sessions):
+        for target in (
+            *(server.serve_forever for server in servers),
+            self.seats.run,
+            self.seats.save,
+            self._follow_directory,
+            self._exchange_replays,
+            self._watch_sessions,
+        ):
             self.spawn(target)
         self.spawn(self.membership.ask_witnesses, self.stopping)
         self.spawn(scrubber.run, self)
@@ -223,6 +238,7 @@ class Service:
 
     def run(self) -> None:
         """Until SIGTERM."""
+
         def failed(details: threading.ExceptHookArgs) -> None:
             log.error("a thread failed, so the service restarts")
             traceback.print_exception(details.exc_value)

@@ -98,8 +98,10 @@ def retry(mailbox: Mailbox) -> list[str]:
                 is_readable = True
             except message.Damaged:
                 identity, guid = _id_and_guid(about, file[1])
-                if not (_is_present_or_deleted(mailbox, batch, identity, guid)
-                        or (not guid and _is_replaced(mailbox, folder, int(file[1])))):
+                if not (
+                    _is_present_or_deleted(mailbox, batch, identity, guid)
+                    or (not guid and _is_replaced(mailbox, folder, int(file[1])))
+                ):
                     absent.append(identity)
         if is_readable:
             disk.write_json(f"{directory}/folder.json", about)

@@ -61,5 +61,10 @@ def read(path: str = CONFIGURATION) -> Settings:
     """Read the configuration."""
     with open(path, encoding="utf-8") as file:
         values = json.load(file)
-    return Settings(**{**values, "witnesses": [(address, int(port)) for address, port in values["witnesses"]],
-                       "seats": {seat: holders[:2] for seat, holders in values["seats"].items()}})
+    return Settings(
+        **{
+            **values,
+            "witnesses": [(address, int(port)) for address, port in values["witnesses"]],
+            "seats": {seat: holders[:2] for seat, holders in values["seats"].items()},
+        }
+    )

@@ -38,11 +38,16 @@ def _seat(service: Service, seat: str) -> Status:
     confirmed = bool(primary) and time.monotonic() - state.confirmed_at < WEIGHT_HOLD_SECONDS / 2
     catch_up = links[0].catch_ups.get(seat) if links else None
     return {
-        "peer": others[0] if others else "", "serving": state.role in SERVING, "role": state.role, "primary": primary,
+        "peer": others[0] if others else "",
+        "serving": state.role in SERVING,
+        "role": state.role,
+        "primary": primary,
         "copy": NEW if not state.filled else SAME if sending or confirmed else BEHIND,
-        "epoch": state.epoch[0], "refused": _refusal(service, seat, state, primary),
+        "epoch": state.epoch[0],
+        "refused": _refusal(service, seat, state, primary),
         "degraded": sending and any(link.degraded or not link.is_in_sync(seat) for link in links),
-        "done": catch_up.checked - len(catch_up.backlog) if catch_up else 0, "of": catch_up.total if catch_up else 0,
+        "done": catch_up.checked - len(catch_up.backlog) if catch_up else 0,
+        "of": catch_up.total if catch_up else 0,
         "compared": catch_up.finished_at if catch_up else 0,
     }
 
@@ -50,8 +55,11 @@ def _seat(service: Service, seat: str) -> Status:
 def collect(service: Service) -> Status:
     """All of it."""
     settings, states = service.settings, service.seats.states
-    own = [seat for seat, holders in settings.seats.items()
-           if settings.node in holders or states[seat].role not in RECEIVING]
+    own = [
+        seat
+        for seat, holders in settings.seats.items()
+        if settings.node in holders or states[seat].role not in RECEIVING
+    ]
     peers, further = {}, {}
     for name, link in service.links.items():
         if shared := {seat for seat in own if name in settings.seats[seat]}:
@@ -63,29 +71,46 @@ def collect(service: Service) -> Status:
     for name, link in service.links.items():
         for mailbox, reason in link.bad.copy().items():
             different.setdefault(mailbox, []).append(f"to {name}: {reason}")
-    return {"node": settings.node, "cut_off": not service.seats.connected, "different": different, "peers": peers,
-            "further": further, "seats": {seat: _seat(service, seat) for seat in own},
-            "counters": {key: service.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")}}
+    return {
+        "node": settings.node,
+        "cut_off": not service.seats.connected,
+        "different": different,
+        "peers": peers,
+        "further": further,
+        "seats": {seat: _seat(service, seat) for seat in own},
+        "counters": {key: service.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")},
+    }
 
 
 def metrics(status: Status) -> str:
     """In Prometheus's text format."""
     gauges = Gauges("ha_mail_replicator")
     for key, description in {
-        "there": "Whether the peer answers.", "waiting": "Mailboxes that wait for a sync.",
-        "oldest": "Seconds that the oldest change has waited.", "copied": "Syncs that succeeded.",
-        "failed": "Syncs that failed.", "timeouts": "Writes that waited for the peer in vain.",
+        "there": "Whether the peer answers.",
+        "waiting": "Mailboxes that wait for a sync.",
+        "oldest": "Seconds that the oldest change has waited.",
+        "copied": "Syncs that succeeded.",
+        "failed": "Syncs that failed.",
+        "timeouts": "Writes that waited for the peer in vain.",
         "unprotected_writes": "Writes that were acknowledged before the peer had them.",
     }.items():
         for kind, group in (("peer", "peers"), ("further", "further")):
-            gauges.add(f"{kind}_{key}", description, ["peer"],
-                       {(name,): peer[key] for name, peer in status[group].items()})
-    gauges.add("peer_copied_within", "Changes that were replicated within so many seconds.", ["peer", "seconds"], {
-        (name, bound): count
-        for name, peer in status["peers"].items() for bound, count in peer["within"].items()})
+            gauges.add(
+                f"{kind}_{key}", description, ["peer"], {(name,): peer[key] for name, peer in status[group].items()}
+            )
+    gauges.add(
+        "peer_copied_within",
+        "Changes that were replicated within so many seconds.",
+        ["peer", "seconds"],
+        {(name, bound): count for name, peer in status["peers"].items() for bound, count in peer["within"].items()},
+    )
     seats = {(name,): seat for name, seat in status["seats"].items()}
-    gauges.add("copy_good", "Whether this node serves the seat or is in sync with its primary.", ["seat"],
-               {labels: seat["copy"] == SAME for labels, seat in seats.items()})
+    gauges.add(
+        "copy_good",
+        "Whether this node serves the seat or is in sync with its primary.",
+        ["seat"],
+        {labels: seat["copy"] == SAME for labels, seat in seats.items()},
+    )
     for name, key, description in (
         ("serving", "serving", "Whether this node serves the seat."),
         ("degraded", "degraded", "Whether this node serves the seat without a replica that is in sync."),
@@ -93,17 +118,21 @@ def metrics(status: Status) -> str:
     ):
         gauges.add(name, description, ["seat"], {labels: seat[key] for labels, seat in seats.items()})
     gauges.add("different", "Mailboxes that cannot be replicated.", [], {(): len(status["different"])})
-    for key, description in {"salvaged": "Messages that were returned from another copy's quarantine.",
-                             "repaired": "Damaged or missing files that were replaced.",
-                             "lost": "Messages of which no copy had a good file."}.items():
+    for key, description in {
+        "salvaged": "Messages that were returned from another copy's quarantine.",
+        "repaired": "Damaged or missing files that were replaced.",
+        "lost": "Messages of which no copy had a good file.",
+    }.items():
         gauges.add(f"messages_{key}", description, [], {(): status["counters"][key]})
     return gauges.text()
 
 
 def _peer_text(peer: Status) -> str:
     waiting = f", the oldest for {peer['oldest']:.1f} s" if peer["waiting"] else ""
-    return (f"{'up' if peer['there'] else 'DOWN'}, {peer['waiting']} mailboxes wait{waiting}; {peer['copied']} syncs, "
-            f"{peer['unprotected_writes']} writes acknowledged without it")
+    return (
+        f"{'up' if peer['there'] else 'DOWN'}, {peer['waiting']} mailboxes wait{waiting}; {peer['copied']} syncs, "
+        f"{peer['unprotected_writes']} writes acknowledged without it"
+    )
 
 
 def _seat_text(seat: Status) -> str:
@@ -135,12 +164,20 @@ def outstanding(status: Status) -> list[str]:
             lines.append(f"{name} does not answer.")
         elif peer["oldest"] > SETTLED_SECONDS:
             lines.append(f"{peer['waiting']} mailboxes wait for their sync to {name}.")
-    return lines + [f"{name}: {_seat_text(seat)}." for name, seat in status["seats"].items()
-                    if seat["copy"] != SAME or seat["degraded"]]
+    return lines + [
+        f"{name}: {_seat_text(seat)}."
+        for name, seat in status["seats"].items()
+        if seat["copy"] != SAME or seat["degraded"]
+    ]
 
 
-def wait(ask: Callable[[], Status], timeout_seconds: float, report: Callable[[str], None] = lambda _line: None,
-         clock: Callable[[], float] = time.monotonic, sleep: Callable[[float], None] = time.sleep) -> None:
+def wait(
+    ask: Callable[[], Status],
+    timeout_seconds: float,
+    report: Callable[[str], None] = lambda _line: None,
+    clock: Callable[[], float] = time.monotonic,
+    sleep: Callable[[float], None] = time.sleep,
+) -> None:
     """Wait until the node is fully redundant, for as long as the catch-up makes progress.
 
     :param timeout_seconds: without progress; 0 looks once

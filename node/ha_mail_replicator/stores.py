@@ -127,7 +127,9 @@ def bring(mailbox: str, source: str, goal: str, last: bool) -> None:
             os.replace(coming, new)
     except OSError as error:
         if error.errno == errno.ENOSPC:
-            raise Problem(f"{goal} is full, expected room for all mailboxes that this mailserver gets. Make room, and run this again.") from None
+            raise Problem(
+                f"{goal} is full, expected room for all mailboxes that this mailserver gets. Make room, and run this again."
+            ) from None
         raise Problem(f"{old} cannot be copied to {goal}: {error}") from error
 
 

@@ -123,8 +123,10 @@ class Sync:
             self.damaged_there |= set(map(tuple, step["damaged"]))
             unreadable |= set(step.get("unreadable", ()))  # an older peer does not report them
             for folder, uid in unproven.intersection(map(tuple, step["changed"])):
-                log.error(f"{self.mailbox.name}: UID {uid} of the folder {folder} differs on {self.peer}, and has no "
-                          "older checksum. The version here stays; the other one goes to .replication/removed there")
+                log.error(
+                    f"{self.mailbox.name}: UID {uid} of the folder {folder} differs on {self.peer}, and has no "
+                    "older checksum. The version here stays; the other one goes to .replication/removed there"
+                )
                 self.lost.append(f"{folder}.{uid}")
             after = step["last"]
             pause(step["bytes"])
@@ -147,11 +149,18 @@ class Sync:
         with self._locked(full=True):
             opening.repair(Editor(self.mailbox, self.host.end_sessions), self._ask_flags)
             catalog = self.mailbox.catalog
-            remote = Remote(summary, dict(zip(summary["files"], contents, strict=True)), catalog.serial,
-                            catalog.get("generation", 0))
+            remote = Remote(
+                summary,
+                dict(zip(summary["files"], contents, strict=True)),
+                catalog.serial,
+                catalog.get("generation", 0),
+            )
             suspect = {folder for folder, _uid in self.mailbox.missing | self.damaged_here | self.damaged_there}
-            differing = [guid for guid, folder in summary["folders"].items()
-                         if guid in suspect or folder["rows"] != rows_digest(self.mailbox, guid)]
+            differing = [
+                guid
+                for guid, folder in summary["folders"].items()
+                if guid in suspect or folder["rows"] != rows_digest(self.mailbox, guid)
+            ]
             same_tombstones = summary["tombstones"] == tombstones_digest(self.mailbox)
         for guid in differing:
             remote.rows[guid] = {row[1]: Row(*row) for row in self.call("rows", {"folder": guid}, [])[0]}
@@ -206,8 +215,10 @@ class Sync:
                     hopeless.setdefault(place[0], []).append(place[1])
                     self.lost.append(ours.id if ours else f"{place[0]}.{place[1]}")
             for folder, uids in hopeless.items():
-                log.error(f"{self.mailbox.name}: {len(uids)} messages in {editor.names()[folder]!r} have no usable "
-                          f"file here or on {self.peer}; look in its .replication/removed, or restore a backup")
+                log.error(
+                    f"{self.mailbox.name}: {len(uids)} messages in {editor.names()[folder]!r} have no usable "
+                    f"file here or on {self.peer}; look in its .replication/removed, or restore a backup"
+                )
                 editor.give_up(folder, uids)
         if sources:
             log.notice(f"{self.mailbox.name}: {len(sources)} message files were repaired from {self.peer}")
@@ -231,8 +242,10 @@ class Sync:
         except message.Damaged:
             return False
         if row and (row.guid != found.guid or row.checksum not in (None, found.checksum)):
-            log.error(f"{self.mailbox.name}: UID {row.uid} in {names[row.folder]!r} has changed on the disk, and "
-                      f"{self.peer} has no good copy; it stays as it is")
+            log.error(
+                f"{self.mailbox.name}: UID {row.uid} in {names[row.folder]!r} has changed on the disk, and "
+                f"{self.peer} has no good copy; it stays as it is"
+            )
             self.lost.append(row.key)
             with self.mailbox.catalog.transaction():
                 changed = row._replace(guid=found.guid, checksum=found.checksum)
@@ -259,8 +272,12 @@ class Sync:
         with self._locked():
             kept = [Kept(*entry) for entry in listed]
             readable = {entry.row.key for entry in kept}
-            unreadable = [row for folder, uids in extra.items() for uid in uids
-                          if (row := remote.rows[folder][uid]).key not in readable]
+            unreadable = [
+                row
+                for folder, uids in extra.items()
+                for uid in uids
+                if (row := remote.rows[folder][uid]).key not in readable
+            ]
             kept += [entry for row in unreadable if (entry := self._substitute(row, remote, registers))]
             entries = Editor(self.mailbox, self.host.end_sessions).wanted(kept)
         entries = [entry for entry in entries if entry.id not in (remote.tombstones or {})]
@@ -300,8 +317,9 @@ class Sync:
                 siblings = [one.uid for one in remote.rows[row.folder].values() if one.guid == row.guid and one != row]
                 # The user marked our copy for deletion, which says nothing about the other one.
                 flags = state.flags.get(ours.uid, 0) & ~index.DELETED_FLAG
-                return Kept("", name, row.folder, row.uid, row.guid, row.id, flags, state.keywords_of(ours.uid),
-                            siblings)
+                return Kept(
+                    "", name, row.folder, row.uid, row.guid, row.id, flags, state.keywords_of(ours.uid), siblings
+                )
         if not catalog.rows("id = ?", row.id):
             self.lost.append(row.id)
         return None
@@ -351,20 +369,40 @@ class Sync:
             files = {name: content for name, content in files.items() if content != remote.files.get(name)}
         else:
             positions = {guid: position for guid, (_name, position) in last["folders"].items()}
-            files = {key.removeprefix(FILE): self.home.read_file(key.removeprefix(FILE))
-                     for key in registers if key.startswith(FILE)}
+            files = {
+                key.removeprefix(FILE): self.home.read_file(key.removeprefix(FILE))
+                for key in registers
+                if key.startswith(FILE)
+            }
         token = os.urandom(8).hex()
-        record = {"token": token, "digest": mailbox.listing.digest(), "serial": catalog.serial,
-                  "folders": {guid: [folder.name, list(folder.position)] for guid, folder in folders.items()}}
+        record = {
+            "token": token,
+            "digest": mailbox.listing.digest(),
+            "serial": catalog.serial,
+            "folders": {guid: [folder.name, list(folder.position)] for guid, folder in folders.items()},
+        }
         if not remote and not (added or tombstones or registers) and record["folders"] == last["folders"]:
             unchanged = {**last, "digest": record["digest"]}
             return Request({}, [], unchanged, generation, empty=True)
-        request = Request({
-            "base": "" if remote else last["token"], "digest": remote.summary["digest"] if remote else "",
-            "token": token, "folders": {}, "add": list(added.values()), "drop": list(dropped),
-            "damaged": list(self.damaged_there), "tombstones": tombstones, "registers": registers,
-            "files": list(files), "parts": [],
-            "preserve": time.time() - catalog.get(LOST_AT, 0) < PRESERVE_SECONDS}, [], record, generation)
+        request = Request(
+            {
+                "base": "" if remote else last["token"],
+                "digest": remote.summary["digest"] if remote else "",
+                "token": token,
+                "folders": {},
+                "add": list(added.values()),
+                "drop": list(dropped),
+                "damaged": list(self.damaged_there),
+                "tombstones": tombstones,
+                "registers": registers,
+                "files": list(files),
+                "parts": [],
+                "preserve": time.time() - catalog.get(LOST_AT, 0) < PRESERVE_SECONDS,
+            },
+            [],
+            record,
+            generation,
+        )
         for guid, folder in folders.items():
             entry = {"name": folder.name, "uidvalidity": folder.uidvalidity, "position": folder.position}
             theirs = Position(*positions[guid]) if guid in positions and not self.deep else None
@@ -389,14 +427,14 @@ class Sync:
         directory, ours = self.home.folder(entry["name"]), entry["position"]
         content = index.read_log(directory, ours)
         if content and theirs and theirs.offset <= ours.offset and index.continues(content, theirs):
-            entry["start"], files = theirs.offset, {index.LOG: content[theirs.offset:ours.offset]}
+            entry["start"], files = theirs.offset, {index.LOG: content[theirs.offset : ours.offset]}
         else:
             snapshot = disk.read(f"{directory}/{index.INDEX}")
             previous = disk.read(f"{directory}/{index.OLD_LOG}")
             content = index.read_log(directory, ours)
             if not content or (snapshot and index.snapshot_position(snapshot)[1:] > ours[:2]):
                 raise Busy(f"the index of {entry['name']!r} was rewritten while it was read")
-            files = {index.LOG: content[:ours.offset], index.INDEX: snapshot or b"", index.OLD_LOG: previous or b""}
+            files = {index.LOG: content[: ours.offset], index.INDEX: snapshot or b"", index.OLD_LOG: previous or b""}
         entry["files"] = [name for name, content in files.items() if content]
         for name in entry["files"]:
             request.attach("index", guid, name, files[name])
@@ -425,7 +463,7 @@ class Sync:
         for start in range(0, len(places), CHUNK_FILES):
             with self._locked():
                 folders = self.mailbox.catalog.folders()
-                rows = [self.mailbox.catalog.row(*place) for place in places[start:start + CHUNK_FILES]]
+                rows = [self.mailbox.catalog.row(*place) for place in places[start : start + CHUNK_FILES]]
             for row in rows:
                 try:
                     if not row:

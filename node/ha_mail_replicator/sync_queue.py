@@ -49,8 +49,12 @@ class SyncQueue:
                 may_compare = comparing < self._max_comparisons
                 for jobs in (self._reported, self._background if may_compare else {}):
                     for job in jobs.values():
-                        if (job.seat in seats and job.not_before <= now and job.mailbox not in self._running
-                                and (comparing <= self._max_comparisons or not job.compare)):
+                        if (
+                            job.seat in seats
+                            and job.not_before <= now
+                            and job.mailbox not in self._running
+                            and (comparing <= self._max_comparisons or not job.compare)
+                        ):
                             self._running[job.mailbox] = jobs.pop(job.mailbox)
                             return job
                 if may_wait:

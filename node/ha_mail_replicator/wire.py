@@ -54,7 +54,7 @@ def receive(connection: socket.socket) -> tuple[dict[str, Any], list[bytes]]:
     header, contents, offset = json.loads(_read(connection, size)), [], 0
     body = memoryview(_read(connection, sum(header["sizes"])))
     for size in header["sizes"]:
-        contents.append(bytes(body[offset:offset + size]))
+        contents.append(bytes(body[offset : offset + size]))
         offset += size
     return header, contents
 
@@ -93,8 +93,13 @@ class Client:
             self._busy.add(connection)
         return connection
 
-    def call(self, operation: str, arguments: dict[str, Any], contents: list[bytes] | None = None,
-             timeout: float | None = REQUEST_TIMEOUT_SECONDS) -> tuple[Any, list[bytes]]:
+    def call(
+        self,
+        operation: str,
+        arguments: dict[str, Any],
+        contents: list[bytes] | None = None,
+        timeout: float | None = REQUEST_TIMEOUT_SECONDS,
+    ) -> tuple[Any, list[bytes]]:
         """Send a request and return the result and its binary parts."""
         connection = None
         try:

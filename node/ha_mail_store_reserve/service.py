@@ -149,8 +149,9 @@ class Reserve:
 def run(*command: str) -> None:
     """Run a command that reports its own errors, without waiting long for it."""
     try:
-        subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, timeout=COMMAND_SECONDS,
-                       check=False)
+        subprocess.run(
+            command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, timeout=COMMAND_SECONDS, check=False
+        )
     except subprocess.TimeoutExpired:
         log.warning(f"{' '.join(command)} did not end within {COMMAND_SECONDS} s")
 
@@ -160,8 +161,10 @@ def announce(store: str, full: bool) -> None:
     if full and not os.path.exists(DISK_FULL):
         with open(DISK_FULL, "w", encoding="utf-8") as file:
             os.fchmod(file.fileno(), 0o644)
-        log.error(f"{store} is nearly full: deliveries are deferred and IMAP takes no new messages. Enlarge the file "
-                  "system or delete mail.")
+        log.error(
+            f"{store} is nearly full: deliveries are deferred and IMAP takes no new messages. Enlarge the file "
+            "system or delete mail."
+        )
     elif not full and os.path.exists(DISK_FULL):
         os.unlink(DISK_FULL)
         log.notice(f"{store} has free space again")

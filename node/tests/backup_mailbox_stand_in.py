@@ -90,12 +90,18 @@ class Account:
         return next(folder for folder in self._of(where).values() if folder["guid"] == guid)
 
     def _folders(self, where):
-        return sorted(Folder(name, len(one["messages"]), one["next"], one["uidvalidity"], 1, len(one["messages"]),
-                             one["guid"]) for name, one in self._of(where).items())
+        return sorted(
+            Folder(name, len(one["messages"]), one["next"], one["uidvalidity"], 1, len(one["messages"]), one["guid"])
+            for name, one in self._of(where).items()
+        )
 
     def _messages(self, where, query=()):
-        return [Message(folder["guid"], uid, guid, 1) for folder in self._of(where).values()
-                for uid, guid in folder["messages"] if not query or folder["guid"] in query]
+        return [
+            Message(folder["guid"], uid, guid, 1)
+            for folder in self._of(where).values()
+            for uid, guid in folder["messages"]
+            if not query or folder["guid"] in query
+        ]
 
     def _expunge(self, where, guid, uids):
         folder, uids = self._by_guid(where, guid), set(uids)
@@ -117,8 +123,13 @@ class Account:
 
     def _dsync(self, held, options):
         if options[0] != "backup":
-            self.folders.update({name: copy.deepcopy(folder) for name, folder in self._of(held).items()
-                                 if "-m" not in options or name == options[-1]})
+            self.folders.update(
+                {
+                    name: copy.deepcopy(folder)
+                    for name, folder in self._of(held).items()
+                    if "-m" not in options or name == options[-1]
+                }
+            )
         event, self.during_dsync = self.during_dsync, None
         if event:
             event()

@@ -58,8 +58,10 @@ class Site:
 
     @staticmethod
     def _folders(messages):
-        return [Folder(name, messages * (name == "INBOX"), 1000, 1, messages, messages * 5000, f"{number:032}")
-                for number, name in enumerate(("Archive", "Drafts", "INBOX", "Junk", "Sent", "Trash"))]
+        return [
+            Folder(name, messages * (name == "INBOX"), 1000, 1, messages, messages * 5000, f"{number:032}")
+            for number, name in enumerate(("Archive", "Drafts", "INBOX", "Junk", "Sent", "Trash"))
+        ]
 
     @staticmethod
     def _listing(messages):

@@ -23,6 +23,7 @@ def fixture_environment():
 @pytest.fixture(name="load", scope="session")
 def fixture_load():
     """A function that gives a program without a suffix as a module; its path is that in the repository."""
+
     def load(path):
         sys.dont_write_bytecode = True  # nothing of it among the files of roles
         name = pathlib.Path(path).stem.replace("-", "_")
@@ -30,6 +31,7 @@ def fixture_load():
         module = importlib.util.module_from_spec(importlib.util.spec_from_loader(name, loader))
         loader.exec_module(module)
         return module
+
     return load
 
 
@@ -64,8 +66,15 @@ class StandIns:
 
     def run(self, program, *words, seconds=60):
         """Exit code and everything that a program says."""
-        done = subprocess.run([program, *words], env=os.environ | {"PATH": self.path}, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                              timeout=seconds, check=False)
+        done = subprocess.run(
+            [program, *words],
+            env=os.environ | {"PATH": self.path},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=seconds,
+            check=False,
+        )
         return done.returncode, done.stdout
 
 

@@ -16,8 +16,14 @@ NAME = "example.org/anna"
 
 
 def message_file(guid, queue_id="", body=b"text", recipient="Anna@example.org", marks=""):
-    head = (f"Return-Path: <a@example.net>\nDelivered-To: {recipient}\n{marks}Received: from client\n"
-            f"\tby mail1.example.org (Postfix) with ESMTP id {queue_id}\n") if queue_id else ""
+    head = (
+        (
+            f"Return-Path: <a@example.net>\nDelivered-To: {recipient}\n{marks}Received: from client\n"
+            f"\tby mail1.example.org (Postfix) with ESMTP id {queue_id}\n"
+        )
+        if queue_id
+        else ""
+    )
     text = f"{head}Subject: {guid}\n\n".encode() + body
     return b"2 M1e C1\n\x01\x02N          %016X\n" % len(text) + text + f"\n\x01\x03\nR1\nG{guid}\n\n".encode()
 
@@ -115,15 +121,18 @@ class Copy:
 
     def contents(self):
         """{folder: {UID: GUID}} as a client would see it; None for a message whose file is bad."""
+
         def guid(name, uid):
             try:
                 return message.read(self.home.message(name, uid)).guid
             except message.Damaged:
                 return None
 
-        return {name: {uid: guid(name, uid) for uid in index.read(self.home.folder(name)).flags}
-                for name in self.folders()}
+        return {
+            name: {uid: guid(name, uid) for uid in index.read(self.home.folder(name)).flags} for name in self.folders()
+        }
 
     def guids(self, name=None):
-        return sorted(guid for folder, messages in self.contents().items() if name in (None, folder)
-                      for guid in messages.values())
+        return sorted(
+            guid for folder, messages in self.contents().items() if name in (None, folder) for guid in messages.values()
+        )

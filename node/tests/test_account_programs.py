@@ -30,7 +30,11 @@ class Dovecot:
         if words[1:4] == ("-f", "json", "who"):
             now = self.who.pop(0) if len(self.who) > 1 else self.who[0]
             return json.dumps([{"username": user, "service": service, "pid": "7"} for user, service in now])
-        return (self.lookups.pop(0) if len(self.lookups) > 1 else self.lookups[0]) if words[1:3] == ("auth", "lookup") else ""
+        return (
+            (self.lookups.pop(0) if len(self.lookups) > 1 else self.lookups[0])
+            if words[1:3] == ("auth", "lookup")
+            else ""
+        )
 
     def run(self, *words, **_how):
         return subprocess.CompletedProcess(words, 0, self.output(*words), "")
@@ -45,29 +49,41 @@ def fixture_program(load, monkeypatch):
 
     def serve(dovecot, files=None):
         monkeypatch.setattr(program, "commands", dovecot)
-        monkeypatch.setattr(program, "time", types.SimpleNamespace(monotonic=lambda: dovecot.clock, sleep=dovecot.sleep))
+        monkeypatch.setattr(
+            program, "time", types.SimpleNamespace(monotonic=lambda: dovecot.clock, sleep=dovecot.sleep)
+        )
         monkeypatch.setattr(program.processes, "named", lambda name: (files or {}).get(name, []))
         return program
+
     return serve
 
 
 def test_everybody_is_asked_to_leave_and_nobody_may_come_back(program):
     dovecot = Dovecot([("anna@a.test", "imap-login"), ("ben@a.test", "imap")], [], [("smith@a.test", "imap")], [])
     program(dovecot).main("before", ABOUT)
-    assert [words for words in dovecot.asked if words.startswith("kick")] == ["kick -- anna@a.test", "kick -- smith@a.test"]
-    assert dovecot.asked[0] == "auth cache flush" and not any(words.startswith("auth lookup") for words in dovecot.asked)
+    assert [words for words in dovecot.asked if words.startswith("kick")] == [
+        "kick -- anna@a.test",
+        "kick -- smith@a.test",
+    ]
+    assert dovecot.asked[0] == "auth cache flush" and not any(
+        words.startswith("auth lookup") for words in dovecot.asked
+    )
     assert dovecot.clock >= 1.5, "a second without anybody after the last one"
 
 
 def test_a_delivery_is_waited_for_and_a_session_unknown_to_dovecot_is_ended(program, monkeypatch):
     place = {"9": "/srv/mail/a.test/anna/mail/mailboxes/INBOX/dbox-Mails/dovecot.index.log"}
-    files = {"lmtp": [(71, place)], "imap": [(72, place), (73, {"9": "/srv/mail/a.test/anna+2/mail/dovecot.list.index.log"})]}
+    files = {
+        "lmtp": [(71, place)],
+        "imap": [(72, place), (73, {"9": "/srv/mail/a.test/anna+2/mail/dovecot.list.index.log"})],
+    }
     ended = []
     used = program(Dovecot([]), files)
 
     def kill(pid, signal):
         ended.append((pid, signal))
         files["imap"] = []
+
     monkeypatch.setattr(used.os, "kill", kill)
     with pytest.raises(used.Problem, match=r"after 40 s still found: lmtp 71\. Expected nobody"):
         used.main("before", ABOUT)
@@ -81,7 +97,10 @@ def test_the_node_has_to_know_where_they_are_served_now(program):
     assert dovecot.asked.count("auth lookup -x protocol=imap -- smith@a.test gone@a.test") >= 4
     with pytest.raises(program(Dovecot([])).Problem, match=r"has smith@a\.test at 192\.0\.2\.1, expected 2001:db8::2"):
         program(Dovecot([], lookups=[late])).main("after", ABOUT)
-    still = KNOWN.replace("passdb lookup: user gone@a.test doesn't exist", "passdb: gone@a.test\n  user      : gone@a.test\n  host      : 192.0.2.1")
+    still = KNOWN.replace(
+        "passdb lookup: user gone@a.test doesn't exist",
+        "passdb: gone@a.test\n  user      : gone@a.test\n  host      : 192.0.2.1",
+    )
     with pytest.raises(program(Dovecot([])).Problem, match=r"has gone@a\.test at 192\.0\.2\.1, expected none"):
         program(Dovecot([], lookups=[still])).main("after", ABOUT)
 
@@ -93,6 +112,7 @@ def test_no_account_is_no_question(program):
 
 
 # ---- mailboxes whose time is over ----------------------------------------------------------------------------------------
+
 
 @pytest.fixture(name="expired")
 def fixture_expired(load, monkeypatch, tmp_path):
@@ -134,6 +154,7 @@ def fixture_expired(load, monkeypatch, tmp_path):
     def run(*rows):
         driver.connect = lambda service: asked.append(service) or Link(list(rows))
         return program.main(str(tmp_path))
+
     run.program, run.driver, run.asked = program, driver, asked
     return run
 
@@ -145,7 +166,9 @@ def test_only_what_the_directory_names_is_removed(expired, tmp_path, capsys):
     assert expired.asked[0] == "service=mail" and "kept_until < now()" in expired.asked[1]
 
 
-@pytest.mark.parametrize("name", ["", "a.test", "a.test/", "../a.test", "a.test/..", "a.test/anna/mail", "/etc/ssl", "a.test/anna+2/../anna"])
+@pytest.mark.parametrize(
+    "name", ["", "a.test", "a.test/", "../a.test", "a.test/..", "a.test/anna/mail", "/etc/ssl", "a.test/anna+2/../anna"]
+)
 def test_what_is_no_mailbox_stays(expired, tmp_path, capsys, name):
     assert expired((name, "anna@a.test")) == 1
     assert len(list((tmp_path / "a.test").iterdir())) == 2
@@ -155,6 +178,7 @@ def test_what_is_no_mailbox_stays(expired, tmp_path, capsys, name):
 def test_without_the_leader_nothing_is_removed(expired, tmp_path):
     def connect(_service):
         raise expired.driver.Error("no\nleader")
+
     expired.driver.connect = connect
     with pytest.raises(expired.program.Problem, match=r"the leader of the directory does not answer \(no leader\)"):
         expired.program.main(str(tmp_path))

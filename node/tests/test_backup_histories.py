@@ -104,8 +104,9 @@ def test_a_loss_during_the_fetch_holds_the_snapshot_before_it(account, kept, pro
 @pytest.mark.parametrize("paused_and_moved", [("t", "f"), ("f", "t")])
 def test_a_restore_that_overlaps_a_store_migration_fails(account, monkeypatch, paused_and_moved):
     ask = mailboxes.ask
-    monkeypatch.setattr(mailboxes, "ask",
-                        lambda query, *_: iter([paused_and_moved]) if "NOT restoring" in query else ask(query))
+    monkeypatch.setattr(
+        mailboxes, "ask", lambda query, *_: iter([paused_and_moved]) if "NOT restoring" in query else ask(query)
+    )
     account.folders["INBOX"]["messages"].pop()
     with pytest.raises(Problem, match="has paused or moved"):
         restore.mail(account.site.settings, restore.Wish(mailboxes.all_of_them()[0], merge=True))

@@ -15,15 +15,22 @@ DELETED, STAGED = "Deleted", f"{plan.STAGING_PREFIX}{'0' * 12}"
 
 def mailbox(contents):
     """From {folder: one letter for each message}; a folder's GUID is its name."""
-    return ([Folder(name, len(guids), 1, 1, 1, 0, name) for name, guids in contents.items()],
-            [Message(name, uid, guid, 10) for name, guids in contents.items() for uid, guid in enumerate(guids, 1)])
+    return (
+        [Folder(name, len(guids), 1, 1, 1, 0, name) for name, guids in contents.items()],
+        [Message(name, uid, guid, 10) for name, guids in contents.items() for uid, guid in enumerate(guids, 1)],
+    )
 
 
 def planned(live, *backups, folder="", rename=str):
     wanted = plan.Plan(*mailbox(live), DELETED)
     for number, backup in enumerate(backups):
-        wanted.compare(number, mailbox(backup)[1], {name: name for name in backup},
-                       lambda message: folder in ("", message.folder), rename)
+        wanted.compare(
+            number,
+            mailbox(backup)[1],
+            {name: name for name in backup},
+            lambda message: folder in ("", message.folder),
+            rename,
+        )
     return wanted
 
 
@@ -79,10 +86,16 @@ def test_the_result_is_counted():
     )
 
 
-@pytest.mark.parametrize("wanted, names, selected", [
-    ("*Tax", ["*Tax", "Work/Tax", "*Tax/2025", "*Taxes"], ["*Tax", "*Tax/2025"]),
-    ("inbox/", ["INBOX", "INBOX/a", "Inboxes"], ["INBOX", "INBOX/a"]),
-    ("e\u0301", ["\u00e9", "e"], ["\u00e9"]), ("e\u0301", ["\u00e9", "e\u0301"], ["e\u0301"]), ("work", ["Work"], [])])
+@pytest.mark.parametrize(
+    "wanted, names, selected",
+    [
+        ("*Tax", ["*Tax", "Work/Tax", "*Tax/2025", "*Taxes"], ["*Tax", "*Tax/2025"]),
+        ("inbox/", ["INBOX", "INBOX/a", "Inboxes"], ["INBOX", "INBOX/a"]),
+        ("e\u0301", ["\u00e9", "e"], ["\u00e9"]),
+        ("e\u0301", ["\u00e9", "e\u0301"], ["e\u0301"]),
+        ("work", ["Work"], []),
+    ],
+)
 def test_a_folder_is_selected_by_its_name(wanted, names, selected):
     assert list(filter(plan.selector(wanted, names), names)) == selected
 
@@ -149,8 +162,11 @@ def test_the_directory_as_it_was():
     entries, found = wanted(
         {"anna": "a", "ben": "b", "cora": "c"}, {"berta": "a", "ben": "b+2", "cora": "c", "new": "n"}, True, ["b"]
     )
-    assert entries == {"anna": {"enabled": True, "renamed_from": "berta", "keep_old_address": False},
-                       "ben": {"enabled": True, "mailbox": "b"}, "new": {"state": "absent"}}
+    assert entries == {
+        "anna": {"enabled": True, "renamed_from": "berta", "keep_old_address": False},
+        "ben": {"enabled": True, "mailbox": "b"},
+        "new": {"state": "absent"},
+    }
     assert found["changes"] == 3 and wanted({"anna": "a"}, {"anna": "a"}, True)[1]["changes"] == 0
     assert wanted({"anna": "a+2"}, {"anna": "a"}, True, is_new_directory=True)[1]["mailboxes"] == {"anna": "a+2"}
 

@@ -81,9 +81,15 @@ def test_copies_that_a_power_cut_may_have_torn_are_fetched_in_full(site, monkeyp
     assert site.back_up() == [] and site.dsyncs == 0
 
 
-@pytest.mark.parametrize("left, promotion, reason", [
-    (9, "first", "shrank from 20 to 9 messages"), (10, "first", ""), (20, "second", ""),
-    (19, "second", "is served by a copy that was behind, and lacks 1 messages")])
+@pytest.mark.parametrize(
+    "left, promotion, reason",
+    [
+        (9, "first", "shrank from 20 to 9 messages"),
+        (10, "first", ""),
+        (20, "second", ""),
+        (19, "second", "is served by a copy that was behind, and lacks 1 messages"),
+    ],
+)
 def test_the_snapshot_before_a_loss_is_held(site, left, promotion, reason):
     site.messages[user(1)], site.promotion = left, promotion
     assert site.back_up() == [] and warnings(site) == [f"user1@example.org {reason}."] * bool(reason)
@@ -108,14 +114,17 @@ def inbox(messages=1, next_uid=2, uidvalidity=100, guid="a", name="INBOX"):
     return Folder(name, messages, next_uid, uidvalidity, 1, 0, f"{guid * 8}{created}{'0' * 16}")
 
 
-@pytest.mark.parametrize("before, now, reason", [
-    ([inbox()], [inbox(0, 1, 200, "b")], "is a new mailbox"),
-    ([inbox(0, 1, 200, "b")], [inbox()], ""),
-    ([inbox()], [inbox(name="Old"), inbox(0, 1, 200, "b")], ""),
-    ([inbox(5, 6)], [inbox(4, 5)], "is in an older state"),
-    ([inbox(9, 10)], [inbox(0, 10), inbox(9, guid="d", name="Deleted")], ""),
-    ([inbox(30, 31)], [inbox(0, 31), inbox(30, guid="d", name="Deleted")], "shrank from 30 to 0"),
-])
+@pytest.mark.parametrize(
+    "before, now, reason",
+    [
+        ([inbox()], [inbox(0, 1, 200, "b")], "is a new mailbox"),
+        ([inbox(0, 1, 200, "b")], [inbox()], ""),
+        ([inbox()], [inbox(name="Old"), inbox(0, 1, 200, "b")], ""),
+        ([inbox(5, 6)], [inbox(4, 5)], "is in an older state"),
+        ([inbox(9, 10)], [inbox(0, 10), inbox(9, guid="d", name="Deleted")], ""),
+        ([inbox(30, 31)], [inbox(0, 31), inbox(30, guid="d", name="Deleted")], "shrank from 30 to 0"),
+    ],
+)
 def test_what_counts_as_damage(before, now, reason):
     found = manifest.damage(before, now, "Deleted")
     assert found.startswith(reason) and bool(found) == bool(reason)

@@ -27,8 +27,26 @@ def fixture_certificates(tmp_path_factory):
     made = []
     for name in ("ours", "other"):
         place = tmp_path_factory.mktemp("tls") / f"{name}.pem"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}.test",
-                        "-keyout", f"{place}.key", "-out", place], check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:prime256v1",
+                "-nodes",
+                "-subj",
+                f"/CN={name}.test",
+                "-keyout",
+                f"{place}.key",
+                "-out",
+                place,
+            ],
+            check=True,
+            capture_output=True,
+        )
         place.write_text(place.read_text() + (place.parent / f"{place.name}.key").read_text())
         made.append(str(place))
     return made
@@ -59,9 +77,14 @@ class Port:
             peer.sendall(b"220 mail.test ESMTP\r\n")
             while line := peer.recv(1000).upper():
                 if line.startswith(b"EHLO"):
-                    offers = ["mail.test"] + (["AUTH PLAIN"] if self.login and (inside or self.login == "before") else [])
+                    offers = ["mail.test"] + (
+                        ["AUTH PLAIN"] if self.login and (inside or self.login == "before") else []
+                    )
                     offers += [] if inside else ["STARTTLS"]
-                    peer.sendall("".join(f"{self.ehlo}-{offer}\r\n" for offer in offers).encode() + f"{self.ehlo} SIZE\r\n".encode())
+                    peer.sendall(
+                        "".join(f"{self.ehlo}-{offer}\r\n" for offer in offers).encode()
+                        + f"{self.ehlo} SIZE\r\n".encode()
+                    )
                 elif line.startswith(b"STARTTLS"):
                     peer.sendall(b"220 go on\r\n")
                     peer, inside = self.context.wrap_socket(peer, server_side=True), True
@@ -78,20 +101,28 @@ class Port:
         self.server.close()
 
 
-@pytest.mark.parametrize("kind", [{}, {"proxied": True}, {"proxied": True, "login": True}, {"proxied": True, "implicit_tls": True, "login": True}], ids=str)
+@pytest.mark.parametrize(
+    "kind",
+    [{}, {"proxied": True}, {"proxied": True, "login": True}, {"proxied": True, "implicit_tls": True, "login": True}],
+    ids=str,
+)
 def test_a_port_that_serves_what_it_should(program, certificates, kind):
     port = Port(certificates[0], **kind | {"login": "inside" if kind.get("login") else ""})
     program.check_port(port.number, certificates[0], **{"proxied": False} | kind)
     port.close()
 
 
-@pytest.mark.parametrize("which, port, said", [
-    (1, {}, r"serves another certificate than .*ours.pem; try: systemctl reload postfix"),
-    (0, {"login": "before"}, "offers AUTH before TLS"),
-    (0, {"login": "inside"}, "offers AUTH inside TLS: True; expected: False"),
-    (0, {"ehlo": 451}, r"(?s)answers EHLO with 451 .*does the directory answer"),
-    (0, {"proxied": True}, r"port \d+: .*; see: journalctl -u postfix"),
-], ids=str)
+@pytest.mark.parametrize(
+    "which, port, said",
+    [
+        (1, {}, r"serves another certificate than .*ours.pem; try: systemctl reload postfix"),
+        (0, {"login": "before"}, "offers AUTH before TLS"),
+        (0, {"login": "inside"}, "offers AUTH inside TLS: True; expected: False"),
+        (0, {"ehlo": 451}, r"(?s)answers EHLO with 451 .*does the directory answer"),
+        (0, {"proxied": True}, r"port \d+: .*; see: journalctl -u postfix"),
+    ],
+    ids=str,
+)
 def test_one_that_does_not(program, certificates, which, port, said):
     made = Port(certificates[which], **port)
     with pytest.raises(program.Problem, match=said):
@@ -107,15 +138,20 @@ def test_somebody_has_to_deliver(program, monkeypatch, tmp_path):
         program.check_queue_manager()
     for name in ("qmgr", "pickup"):
         shutil.copy(shutil.which("sleep"), tmp_path / name)
-    with subprocess.Popen(["sh", "-c", f"{tmp_path}/pickup 60 & {tmp_path}/$0 60 & echo; wait", "qmgr"], stdout=subprocess.PIPE,
-                          start_new_session=True) as process:
+    with subprocess.Popen(
+        ["sh", "-c", f"{tmp_path}/pickup 60 & {tmp_path}/$0 60 & echo; wait", "qmgr"],
+        stdout=subprocess.PIPE,
+        start_new_session=True,
+    ) as process:
         try:
             process.stdout.readline()
             master.write_text(f"  {process.pid}\n")
             time.sleep(0.7)
             program.check_queue_manager()
             monkeypatch.setattr(program, "SETTLED", 1000)
-            with pytest.raises(program.Problem, match=r"no qmgr has been running for 1000 s under the master \(found: pickup, qmgr\)"):
+            with pytest.raises(
+                program.Problem, match=r"no qmgr has been running for 1000 s under the master \(found: pickup, qmgr\)"
+            ):
                 program.check_queue_manager()
         finally:
             os.killpg(process.pid, 9)
@@ -135,6 +171,7 @@ def test_what_is_asked_before_a_delivery_has_to_answer(program, monkeypatch, tmp
             with server.accept()[0] as peer:
                 questions.append(peer.recv(100))
                 peer.sendall(words)
+
     thread = threading.Thread(target=answer)
     thread.start()
     program.check_repeats()
@@ -146,8 +183,19 @@ def test_what_is_asked_before_a_delivery_has_to_answer(program, monkeypatch, tmp
 
 
 def test_all_that_is_wrong_is_said(program, monkeypatch, capsys, certificates):
-    monkeypatch.setattr(sys, "argv", ["check-postfix", "--smtp=1", "--submission=2", "--submissions=3", "--submissions=5", "--health=4",
-                                      f"--certificate={certificates[0]}"])
+    monkeypatch.setattr(
+        sys,
+        "argv",
+        [
+            "check-postfix",
+            "--smtp=1",
+            "--submission=2",
+            "--submissions=3",
+            "--submissions=5",
+            "--health=4",
+            f"--certificate={certificates[0]}",
+        ],
+    )
     checks = ["check_configuration", "check_queue_manager", "check_repeats"]
     for name in checks:
         monkeypatch.setattr(program, name, lambda: None)
@@ -157,12 +205,14 @@ def test_all_that_is_wrong_is_said(program, monkeypatch, capsys, certificates):
         asked.append((port, kind))
         if port in wrong:
             raise program.Problem(f"port {port} is wrong")
+
     monkeypatch.setattr(program, "check_port", check_port)
     wrong = ()
     assert program.main() == 0 and capsys.readouterr().out == "healthy\n"
     assert asked == [(4, {"proxied": False})] + [
         (port, {"proxied": True, "implicit_tls": implicit_tls, "login": login})
-        for port, implicit_tls, login in ((1, False, False), (2, False, True), (3, True, True), (5, True, True))]
+        for port, implicit_tls, login in ((1, False, False), (2, False, True), (3, True, True), (5, True, True))
+    ]
     wrong = (1, 3)
     assert program.main() == 1 and capsys.readouterr().out == "port 1 is wrong\nport 3 is wrong\n"
 
@@ -174,18 +224,28 @@ def postfix_check_prints(program, monkeypatch, stderr, code=0):
     monkeypatch.setattr(program.commands, "run", lambda *argv: subprocess.CompletedProcess(argv, code, "", stderr))
 
 
-@pytest.mark.parametrize("stderr", [
-    "", RESOLVED, RESOLVED.replace("postfix/etc", "postfix/./etc"),
-    "postfix/postlog: warning: /var/spool/postfix/etc/hosts and /etc/hosts differ\n"])
+@pytest.mark.parametrize(
+    "stderr",
+    [
+        "",
+        RESOLVED,
+        RESOLVED.replace("postfix/etc", "postfix/./etc"),
+        "postfix/postlog: warning: /var/spool/postfix/etc/hosts and /etc/hosts differ\n",
+    ],
+)
 def test_copies_for_the_unused_chroot_are_no_fault(program, monkeypatch, stderr):
     postfix_check_prints(program, monkeypatch, stderr)
     assert program.check_configuration() is None
 
 
-@pytest.mark.parametrize("stderr, code, found", [
-    ("warning: not owned by root: /etc/postfix/main.cf\n", 0, "warning: not owned by root: /etc/postfix/main.cf;"),
-    ("warning: not owned by postfix: /var/spool/postfix/active\n", 0, "warning: not owned by postfix: /var/spool"),
-    ("", 1, "exit code 1;")])
+@pytest.mark.parametrize(
+    "stderr, code, found",
+    [
+        ("warning: not owned by root: /etc/postfix/main.cf\n", 0, "warning: not owned by root: /etc/postfix/main.cf;"),
+        ("warning: not owned by postfix: /var/spool/postfix/active\n", 0, "warning: not owned by postfix: /var/spool"),
+        ("", 1, "exit code 1;"),
+    ],
+)
 def test_other_findings_of_postfix_check_are_faults(program, monkeypatch, stderr, code, found):
     postfix_check_prints(program, monkeypatch, RESOLVED + stderr, code)
     with pytest.raises(program.Problem, match=f"finds: {found}"):

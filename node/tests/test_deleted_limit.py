@@ -13,8 +13,13 @@ import pytest
 from ha_mail import Problem
 
 MB = 1 << 20
-CONFIG = {"folder": "Recently deleted", "limit_mb": 0, "fallback_limit_mb": 5, "replicated": True,
-          "seats": {"seat01": "192.0.2.201", "seat02": "192.0.2.202"}}
+CONFIG = {
+    "folder": "Recently deleted",
+    "limit_mb": 0,
+    "fallback_limit_mb": 5,
+    "replicated": True,
+    "seats": {"seat01": "192.0.2.201", "seat02": "192.0.2.202"},
+}
 ANNA = "anna@example.org"
 
 
@@ -43,8 +48,12 @@ class Node:
         if "status" in command:
             return json.dumps([{"guid": "g", "vsize": sum(size for size, _ in self.entries.values())}])
         if "fetch" in command:
-            return json.dumps([{"uid": uid, "size.virtual": size, "date.saved.unixtime": moment}
-                               for uid, (size, moment) in self.entries.items()])
+            return json.dumps(
+                [
+                    {"uid": uid, "size.virtual": size, "date.saved.unixtime": moment}
+                    for uid, (size, moment) in self.entries.items()
+                ]
+            )
         if "savedbefore" in command:
             self.sweeps.append(command[-1])
             return ""
@@ -74,14 +83,23 @@ def fixture_node(program, monkeypatch):
     return node
 
 
-@pytest.mark.parametrize("limit_mb, quota, expected", [(0, 1000, 1000), (0, 0, 5 * MB), (2, 1000, 2 * MB), (2, 0, 2 * MB)])
+@pytest.mark.parametrize(
+    "limit_mb, quota, expected", [(0, 1000, 1000), (0, 0, 5 * MB), (2, 1000, 2 * MB), (2, 0, 2 * MB)]
+)
 def test_the_limit_is_the_setting_or_the_quota_or_the_fallback(program, limit_mb, quota, expected):
     assert program.limit_bytes(CONFIG | {"limit_mb": limit_mb}, quota) == expected
 
 
-@pytest.mark.parametrize("sizes, left", [
-    ([500, 500], [1, 2]), ([500, 500, 1], [2, 3]), ([1, 1, 600, 600], [4]), ([1001], []), ([], []),
-])
+@pytest.mark.parametrize(
+    "sizes, left",
+    [
+        ([500, 500], [1, 2]),
+        ([500, 500, 1], [2, 3]),
+        ([1, 1, 600, 600], [4]),
+        ([1001], []),
+        ([], []),
+    ],
+)
 def test_the_oldest_entries_go_and_no_more_than_necessary(node, sizes, left):
     node.entries = {uid: (size, 0) for uid, size in enumerate(sizes, 1)}
     node.limiter.trim(ANNA)
@@ -162,9 +180,18 @@ def test_without_retention_a_folder_of_that_name_is_the_users_own(program, node,
     template = pathlib.Path(__file__).parents[2] / "roles/dovecot/templates/deleted-limit.json.j2"
     environment = jinja2.Environment()
     environment.filters |= {"to_nice_json": json.dumps, "items2dict": lambda *_, **__: CONFIG["seats"]}
-    limiter = program.Limiter(json.loads(environment.from_string(template.read_text(encoding="utf-8")).render(
-        dovecot_deleted_days=days, dovecot_deleted_folder="Recently deleted", dovecot_deleted_limit_mb=0,
-        dovecot_deleted_fallback_limit_mb=5, dovecot_replicator_port=10103, dovecot_seats=[])))
+    limiter = program.Limiter(
+        json.loads(
+            environment.from_string(template.read_text(encoding="utf-8")).render(
+                dovecot_deleted_days=days,
+                dovecot_deleted_folder="Recently deleted",
+                dovecot_deleted_limit_mb=0,
+                dovecot_deleted_fallback_limit_mb=5,
+                dovecot_replicator_port=10103,
+                dovecot_seats=[],
+            )
+        )
+    )
     node.entries = {1: (2000, 0)}
     node.fill_disk(since=100)
     for _ in range(10):

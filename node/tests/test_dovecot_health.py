@@ -49,6 +49,7 @@ class Dovecot:
 
 def run(program, scene):
     """Play a scene: a coroutine that gets Dovecot and a function to ask with."""
+
     async def play():
         dovecot = Dovecot()
         health = program.Health(MEMORY)
@@ -62,8 +63,13 @@ def run(program, scene):
             writer.close()
             return answer
 
-        async with server, await asyncio.start_unix_server(dovecot.start, program.CHECK), await asyncio.start_unix_server(dovecot.auth, program.AUTH):
+        async with (
+            server,
+            await asyncio.start_unix_server(dovecot.start, program.CHECK),
+            await asyncio.start_unix_server(dovecot.auth, program.AUTH),
+        ):
             await scene(dovecot, ask)
+
     asyncio.run(play())
 
 
@@ -74,6 +80,7 @@ def test_many_questions_and_one_check(program):
         assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (1, 1)
         await asyncio.sleep(MEMORY)
         assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (2, 2)
+
     run(program, scene)
 
 
@@ -84,21 +91,29 @@ def test_a_failure_is_not_remembered(program, capfd):
         assert await ask() == b"directory lookups fail\n" and dovecot.lookups == 2
         dovecot.answers = [b"FAIL\t1\n", b"NOTFOUND\t1\n"]  # a worker whose database has gone
         assert await ask() == b"PONG\n"
+
     run(program, scene)
-    assert capfd.readouterr().err.splitlines() == ["<4>Dovecot is of no use here: directory lookups fail", "<5>Dovecot is of use again"]
+    assert capfd.readouterr().err.splitlines() == [
+        "<4>Dovecot is of no use here: directory lookups fail",
+        "<5>Dovecot is of use again",
+    ]
 
 
-@pytest.mark.parametrize(("change", "reason"), [
-    ({"word": b""}, "a process that was started ended without a word"),
-    ({"takes": 5}, "no process started within 0.5 s"),
-    ({"hangs": 1}, "no answer from the auth service within 0.5 s"),
-    ({"answers": []}, "the auth service closed the connection"),
-    ({"answers": [b"USER\t1\tuid=5000\n"]}, "the directory knows nobody@health.invalid"),
-])
+@pytest.mark.parametrize(
+    ("change", "reason"),
+    [
+        ({"word": b""}, "a process that was started ended without a word"),
+        ({"takes": 5}, "no process started within 0.5 s"),
+        ({"hangs": 1}, "no answer from the auth service within 0.5 s"),
+        ({"answers": []}, "the auth service closed the connection"),
+        ({"answers": [b"USER\t1\tuid=5000\n"]}, "the directory knows nobody@health.invalid"),
+    ],
+)
 def test_half_of_it_is_not_enough(program, capfd, change, reason):
     async def scene(dovecot, ask):
         vars(dovecot).update(change)
         assert await ask() == f"{reason}\n".encode()
+
     run(program, scene)
     assert f"<4>Dovecot is of no use here: {reason}\n" in capfd.readouterr().err
 
@@ -107,6 +122,7 @@ def test_a_reload_ends_a_question_and_is_no_failure(program, capfd):
     async def scene(dovecot, ask):
         dovecot.words, dovecot.closes = [b"", b"PONG"], 1
         assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (2, 2)
+
     run(program, scene)
     assert capfd.readouterr().err == ""
 
@@ -121,6 +137,7 @@ def test_while_dovecot_reads_its_configuration_nobody_listens_for_a_moment(progr
         for path in paths:
             pathlib.Path(f"{path}.away").rename(path)
         assert await answer == b"PONG\n"
+
     run(program, scene)
     assert capfd.readouterr().err == ""
 
@@ -129,7 +146,10 @@ def test_no_dovecot(program):
     async def scene(_dovecot, ask):
         pathlib.Path(program.CHECK).unlink()
         pathlib.Path(program.AUTH).unlink()
-        assert await ask() == (b"no process can be started (No such file or directory), the auth service does not answer (No such file or directory)\n")
+        assert await ask() == (
+            b"no process can be started (No such file or directory), the auth service does not answer (No such file or directory)\n"
+        )
+
     run(program, scene)
 
 
@@ -142,6 +162,7 @@ def test_a_late_answer_is_waited_for_and_counts_for_nothing(program):
         # Waits for that one first, whose answer is older than the question.
         assert await ask() == b"PONG\n" and dovecot.lookups == 2
         assert dovecot.left_early == 0
+
     run(program, scene)
 
 
@@ -154,6 +175,7 @@ def test_whoever_leaves_takes_no_check_with_him(program):
         await asyncio.sleep(0.05)
         impatient.cancel()
         assert await patient == b"PONG\n" and dovecot.started == 1
+
     run(program, scene)
 
 
@@ -163,14 +185,17 @@ def test_only_that_question_has_an_answer(program):
         for question in (b"PONG\n", b"\n", b"PING" * 30000 + b"\n", b""):
             assert await asyncio.wait_for(ask(question), 5) == b""
         assert dovecot.started == 0
+
     run(program, scene)
 
 
 @pytest.fixture(name="busy")
 def fixture_busy(program, monkeypatch):
     """A machine on which somebody waits for a processor in this share of the time."""
+
     def be(share):
         monkeypatch.setattr(program, "moment", lambda: (program.time.monotonic(), share * program.time.monotonic()))
+
     return be
 
 
@@ -194,6 +219,7 @@ def test_a_late_answer_of_an_overloaded_machine_counts(program, busy, monkeypatc
         # Not for ever: it may be frozen besides.
         await asyncio.sleep(2)
         assert b"within 1 s" in await ask()
+
     run(program, scene)
     said = capfd.readouterr().err.splitlines()
     assert len(said) == 2 and "overloaded" in said[0] and "of no use" in said[1]
@@ -212,6 +238,7 @@ def test_a_late_answer_of_another_machine_does_not(program, busy, late):
         vars(dovecot).update(late)
         await asyncio.sleep(MEMORY)
         assert b"within 0.5 s" in await ask()
+
     run(program, scene)
 
 
@@ -222,6 +249,7 @@ def test_what_is_known_to_be_wrong_counts_at_once(program, busy):
         dovecot.answers = [b"FAIL\t1\n"] * 5
         await asyncio.sleep(MEMORY)
         assert await ask() == b"directory lookups fail\n"
+
     run(program, scene)
 
 
@@ -229,5 +257,7 @@ def test_the_kernel_counts_who_waits(program, monkeypatch, tmp_path):
     pressure = tmp_path / "cpu"
     monkeypatch.setattr(program, "PRESSURE", str(pressure))
     assert program.moment()[1] == 0
-    pressure.write_text("some avg10=10.84 avg60=23.58 avg300=38.07 total=6769819955\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=0\n")
+    pressure.write_text(
+        "some avg10=10.84 avg60=23.58 avg300=38.07 total=6769819955\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=0\n"
+    )
     assert program.moment()[1] == 6769.819955

@@ -79,7 +79,12 @@ def test_the_configuration(program):
     timers, uplinks = program.read(CONFIGURATION)
     assert timers == {"dead_after": 2, "alive_after": 5} and program.period_of(timers) == 0.5
     assert [uplink["name"] for uplink in uplinks] == ["wan_a", "wan_b"]
-    assert (uplinks[0]["mark"], uplinks[0]["table"], uplinks[0]["probes4"], uplinks[1]["probes6"]) == (1, 101, ["203.0.113.1", "203.0.113.2"], [])
+    assert (uplinks[0]["mark"], uplinks[0]["table"], uplinks[0]["probes4"], uplinks[1]["probes6"]) == (
+        1,
+        101,
+        ["203.0.113.1", "203.0.113.2"],
+        [],
+    )
 
 
 def test_what_answers_stays_alive_also_when_an_answer_is_lost(way):
@@ -103,16 +108,25 @@ def test_what_comes_and_goes_stays_dead_until_it_has_come(way):
 def ways(program, **states):
     """Ways of wan_a4, wan_a6 and wan_b4; :param states: those that are dead"""
     timers, uplinks = program.read(CONFIGURATION)
-    made = [program.Way(uplinks[0], 4, timers, 0), program.Way(uplinks[0], 6, timers, 0), program.Way(uplinks[1], 4, timers, 0)]
+    made = [
+        program.Way(uplinks[0], 4, timers, 0),
+        program.Way(uplinks[0], 6, timers, 0),
+        program.Way(uplinks[1], 4, timers, 0),
+    ]
     for way in made:
         way.alive = states.get(f"{way.name}{way.version}", True)
     return made
 
 
-@pytest.mark.parametrize("states, four, six", [
-    ({}, {"wan_a", "wan_b"}, {"wan_a"}), ({"wan_a4": False}, {"wan_b"}, {"wan_a"}), ({"wan_a4": False, "wan_b4": False}, {"wan_a", "wan_b"}, {"wan_a"}),
-    ({"wan_a6": False}, {"wan_a", "wan_b"}, {"wan_a"}),
-])
+@pytest.mark.parametrize(
+    "states, four, six",
+    [
+        ({}, {"wan_a", "wan_b"}, {"wan_a"}),
+        ({"wan_a4": False}, {"wan_b"}, {"wan_a"}),
+        ({"wan_a4": False, "wan_b4": False}, {"wan_a", "wan_b"}, {"wan_a"}),
+        ({"wan_a6": False}, {"wan_a", "wan_b"}, {"wan_a"}),
+    ],
+)
 def test_where_nothing_is_alive_everything_is_used(program, states, four, six):
     assert (program.usable(ways(program, **states), 4), program.usable(ways(program, **states), 6)) == (four, six)
 
@@ -130,9 +144,13 @@ def test_what_the_kernel_has_is_what_was_wanted(program, uplinks):
 def test_a_dead_provider_loses_its_connections_and_new_ones_but_not_its_probes(program, uplinks):
     want = program.wanted(uplinks, {"wan_b"}, BOTH, 4)
     assert program.plan(kernel(program), want) == [
-        "route del default via 198.51.100.1 dev upa0 table 254 metric 1 proto 213", "rule del pref 10021 fwmark 0x1/0xff lookup 101 protocol 213"]
+        "route del default via 198.51.100.1 dev upa0 table 254 metric 1 proto 213",
+        "rule del pref 10021 fwmark 0x1/0xff lookup 101 protocol 213",
+    ]
     assert program.plan(want, kernel(program)) == [
-        "route add default via 198.51.100.1 dev upa0 table 254 metric 1 onlink proto 213", "rule add pref 10021 fwmark 0x1/0xff lookup 101 protocol 213"]
+        "route add default via 198.51.100.1 dev upa0 table 254 metric 1 onlink proto 213",
+        "rule add pref 10021 fwmark 0x1/0xff lookup 101 protocol 213",
+    ]
 
 
 def test_an_interface_that_is_down_takes_no_routes(program, uplinks):
@@ -142,7 +160,11 @@ def test_an_interface_that_is_down_takes_no_routes(program, uplinks):
 
 def test_a_family_that_a_provider_lacks_has_nothing_of_it(program, uplinks):
     rules, routes = program.wanted(uplinks, {"wan_a"}, BOTH, 6)
-    assert rules == {"pref 10000 lookup 254 suppress_prefixlength 0", "pref 10011 oif upa0 lookup 101", "pref 10021 fwmark 0x1/0xff lookup 101"}
+    assert rules == {
+        "pref 10000 lookup 254 suppress_prefixlength 0",
+        "pref 10011 oif upa0 lookup 101",
+        "pref 10021 fwmark 0x1/0xff lookup 101",
+    }
     assert routes == {f"default via 2001:db8:a::1 dev upa0 table {table} metric 1" for table in (101, 254)}
 
 
@@ -150,7 +172,8 @@ def test_another_gateway_takes_the_place_of_the_first(program, uplinks):
     uplinks[0]["gateway4"] = "198.51.100.9"
     lines = program.plan(kernel(program), program.wanted(uplinks, {"wan_a", "wan_b"}, BOTH, 4))
     assert [line.partition(" proto")[0].split()[:5] for line in lines] == [
-        ["route", "del", "default", "via", "198.51.100.1"]] * 2 + [["route", "add", "default", "via", "198.51.100.9"]] * 2
+        ["route", "del", "default", "via", "198.51.100.1"]
+    ] * 2 + [["route", "add", "default", "via", "198.51.100.9"]] * 2
 
 
 def test_without_uplinks_only_ours_goes(program):
@@ -160,12 +183,23 @@ def test_without_uplinks_only_ours_goes(program):
     assert program.plan(program.present([], []), program.wanted([], set(), set(), 4)) == []
 
 
-@pytest.mark.parametrize("states, index, words", [
-    ({"wan_a4": False}, 0, "wan_a: nothing behind it answers over IPv4 for 2 s; its traffic takes wan_b"),
-    ({"wan_a4": False, "wan_b4": False}, 2, "wan_b: nothing behind it answers over IPv4, as with all uplinks; all are used as if they worked"),
-    ({"wan_a6": False}, 1, "wan_a: nothing behind it answers over IPv6, as with all uplinks; all are used as if they worked"),
-    ({}, 0, "wan_a: answers over IPv4 again, for 5 s without a gap; it is used again"),
-])
+@pytest.mark.parametrize(
+    "states, index, words",
+    [
+        ({"wan_a4": False}, 0, "wan_a: nothing behind it answers over IPv4 for 2 s; its traffic takes wan_b"),
+        (
+            {"wan_a4": False, "wan_b4": False},
+            2,
+            "wan_b: nothing behind it answers over IPv4, as with all uplinks; all are used as if they worked",
+        ),
+        (
+            {"wan_a6": False},
+            1,
+            "wan_a: nothing behind it answers over IPv6, as with all uplinks; all are used as if they worked",
+        ),
+        ({}, 0, "wan_a: answers over IPv4 again, for 5 s without a gap; it is used again"),
+    ],
+)
 def test_each_change_is_one_sentence(program, states, index, words):
     found = ways(program, **states)
     assert program.told(found[index], found) == words
@@ -174,8 +208,11 @@ def test_each_change_is_one_sentence(program, states, index, words):
 def test_states_that_nobody_writes_any_more_are_not_known(program, uplinks):
     states = "wan_a 4 alive\nwan_a 6 dead\nwan_b 4 alive\n"
     assert program.status(uplinks, states, 1) == ["uplink wan_a 4 alive", "uplink wan_a 6 dead", "uplink wan_b 4 alive"]
-    assert program.status(uplinks, states, 9) == program.status(uplinks, "", 0) == [
-        "uplink wan_a 4 unknown", "uplink wan_a 6 unknown", "uplink wan_b 4 unknown"]
+    assert (
+        program.status(uplinks, states, 9)
+        == program.status(uplinks, "", 0)
+        == ["uplink wan_a 4 unknown", "uplink wan_a 6 unknown", "uplink wan_b 4 unknown"]
+    )
     assert program.status(uplinks, "wan_a 4 alive\n", 1)[2] == "uplink wan_b 4 unknown"
 
 

@@ -47,10 +47,14 @@ def test_two_masters_with_a_quorum_do_not_keep_moving_it(program):
 
 
 def test_only_its_own_addresses_are_removed(program, monkeypatch):
-    entries = [{"local": "127.0.0.1", "prefixlen": 8}, {"local": "::1", "prefixlen": 128, "protocol": "kernel_lo"},
-               {"local": "203.0.113.9", "prefixlen": 32, "protocol": "0x6d"}]
+    entries = [
+        {"local": "127.0.0.1", "prefixlen": 8},
+        {"local": "::1", "prefixlen": 128, "protocol": "kernel_lo"},
+        {"local": "203.0.113.9", "prefixlen": 32, "protocol": "0x6d"},
+    ]
     calls = []
-    monkeypatch.setattr(program.commands, "output",
-                        lambda *command: calls.append(command) or json.dumps([{"addr_info": entries}]))
+    monkeypatch.setattr(
+        program.commands, "output", lambda *command: calls.append(command) or json.dumps([{"addr_info": entries}])
+    )
     program.set_addresses([])
     assert [command[3] for command in calls if "del" in command] == ["203.0.113.9/32"]

@@ -41,8 +41,11 @@ def test_a_power_cut_does_not_erase_the_owners_of_the_peers_copy(site, damage):
     assert len(message.recipients) == 2 and message.owners == OWNERS
 
 
-@pytest.mark.parametrize(("shared", "done"), [(True, EVERYBODY), (True, [ANNA]), (False, [])],
-                         ids=["delivered", "removed after one delivery", "removed"])
+@pytest.mark.parametrize(
+    ("shared", "done"),
+    [(True, EVERYBODY), (True, [ANNA]), (False, [])],
+    ids=["delivered", "removed after one delivery", "removed"],
+)
 def test_a_departure_survives_a_restart_until_the_peer_knows_it(site, shared, done):
     if shared:
         without_retention(site)
@@ -146,8 +149,11 @@ def test_the_report_is_due_if_the_peers_copy_goes_without_a_replay(site, replaye
 
 def test_the_nodes_own_copy_is_on_its_disk_before_the_message_is_accepted(site, monkeypatch):
     synced = {}
-    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.update(
-        {os.readlink(f"/proc/self/fd/{descriptor}"): os.fstat(descriptor).st_size}))
+    monkeypatch.setattr(
+        os,
+        "fsync",
+        lambda descriptor: synced.update({os.readlink(f"/proc/self/fd/{descriptor}"): os.fstat(descriptor).st_size}),
+    )
     site.accept()
     path = Kept.of(site.ours).path(site.queue, NAME, "accepted")
     assert synced[path] == os.path.getsize(path) and os.path.dirname(path) in synced

@@ -88,9 +88,11 @@ def fixture_site(nodes, monkeypatch):
     return site
 
 
-@pytest.mark.parametrize(("complete", "done", "expected"), [
-    (True, [ANNA, BEN, "x@c.test"], [ANNA, BEN]), (True, [ANNA], [ANNA]), (True, [], []), (False, [], [])],
-    ids=["delivered", "removed after one delivery", "removed", "refused"])
+@pytest.mark.parametrize(
+    ("complete", "done", "expected"),
+    [(True, [ANNA, BEN, "x@c.test"], [ANNA, BEN]), (True, [ANNA], [ANNA]), (True, [], []), (False, [], [])],
+    ids=["delivered", "removed after one delivery", "removed", "refused"],
+)
 def test_a_refill_repeats_only_what_postfix_delivered(site, complete, done, expected):
     site.accept(complete)
     site.path.write_bytes(message_file(done))
@@ -105,14 +107,22 @@ SENT = f"lmtp[7]: {NAME}: to=<{ANNA}>, relay=m[/run/dovecot/lmtp-postfix], delay
 BOUNCED = f"lmtp[7]: {NAME}: to=<{BEN}>, orig_to=<b@a.test>, relay=m[/lmtp], delay=1, dsn=5.2.2, status=bounced (full)"
 
 
-@pytest.mark.parametrize(("log", "lost", "expected"), [
-    ([], True, []),
-    ([f"cleanup[5]: 4dOTHER: info: header Subject: postfix/qmgr[1]: {NAME}: removed"], True, []),
-    ([f"postsuper[5]: {NAME}: removed"], False, []),
-    ([f"submission/cleanup[5]: {NAME}: milter-reject: END-OF-MESSAGE from x: 4.7.1 Service unavailable"], False, []),
-    ([SENT, f"postsuper[5]: {NAME}: removed"], False, [ANNA]),
-    ([SENT, BOUNCED, f"qmgr[5]: {NAME}: removed"], False, [ANNA]),
-    ([f"qmgr[5]: {NAME}: removed"], False, [ANNA, BEN])])
+@pytest.mark.parametrize(
+    ("log", "lost", "expected"),
+    [
+        ([], True, []),
+        ([f"cleanup[5]: 4dOTHER: info: header Subject: postfix/qmgr[1]: {NAME}: removed"], True, []),
+        ([f"postsuper[5]: {NAME}: removed"], False, []),
+        (
+            [f"submission/cleanup[5]: {NAME}: milter-reject: END-OF-MESSAGE from x: 4.7.1 Service unavailable"],
+            False,
+            [],
+        ),
+        ([SENT, f"postsuper[5]: {NAME}: removed"], False, [ANNA]),
+        ([SENT, BOUNCED, f"qmgr[5]: {NAME}: removed"], False, [ANNA]),
+        ([f"qmgr[5]: {NAME}: removed"], False, [ANNA, BEN]),
+    ],
+)
 def test_what_left_while_the_service_was_down_is_lost_unless_the_log_has_it(site, log, lost, expected):
     site.accept()
     site.path.unlink()
@@ -185,16 +195,23 @@ def test_a_copy_that_comes_too_late_is_not_kept(site, monkeypatch):
         time.sleep(0.05)
 
 
-@pytest.mark.parametrize(("owner", "mailboxes", "removed", "expected"), [
-    ("anna", {"anna": "annie", "anna+2": "anna"}, {}, "annie+x@a.test"),
-    ("anna", {"anna+2": "anna"}, {"anna": "anna"}, None),
-    ("anna", {"anna+2": "anna"}, {}, None),
-    (None, {"anna+2": "anna"}, {}, "Anna+x@a.test"),
-    (None, {"anna": "annie", "anna+2": "anna"}, {}, None),
-    (None, {"anna+2": "anna"}, {"zoe": "anna"}, None)])
+@pytest.mark.parametrize(
+    ("owner", "mailboxes", "removed", "expected"),
+    [
+        ("anna", {"anna": "annie", "anna+2": "anna"}, {}, "annie+x@a.test"),
+        ("anna", {"anna+2": "anna"}, {"anna": "anna"}, None),
+        ("anna", {"anna+2": "anna"}, {}, None),
+        (None, {"anna+2": "anna"}, {}, "Anna+x@a.test"),
+        (None, {"anna": "annie", "anna+2": "anna"}, {}, None),
+        (None, {"anna+2": "anna"}, {"zoe": "anna"}, None),
+    ],
+)
 def test_a_replay_never_reaches_a_new_owner_of_the_address(owner, mailboxes, removed, expected):
-    directory = Directory([Mailbox(f"a.test/{name}", f"{local}@a.test", "seat01", True) for name, local in mailboxes.items()],
-                          [(f"a.test/{name}", f"{local}@a.test") for name, local in removed.items()], ["a.test"])
+    directory = Directory(
+        [Mailbox(f"a.test/{name}", f"{local}@a.test", "seat01", True) for name, local in mailboxes.items()],
+        [(f"a.test/{name}", f"{local}@a.test") for name, local in removed.items()],
+        ["a.test"],
+    )
     message = Message("", (), b"", 0, {ANNA: (f"a.test/{owner}", "seat01")} if owner else {})
     assert directory.target(message, "anna@c.test") is None
     with contextlib.nullcontext() if expected else pytest.raises(Undeliverable):
@@ -209,7 +226,9 @@ def fixture_ours(tmp_path):
     kept.heard(QUEUE)
     kept.take(QUEUE, NAME, io.BytesIO(data), len(data))
     kept.drop(QUEUE, [NAME])
-    pathlib.Path(ours.requests).write_text(json.dumps([{"id": "r", "seat": "seat01", "since": 5, "until": time.time() - 60}]))
+    pathlib.Path(ours.requests).write_text(
+        json.dumps([{"id": "r", "seat": "seat01", "since": 5, "until": time.time() - 60}])
+    )
     return ours
 
 
@@ -261,9 +280,15 @@ def test_only_lack_of_space_evicts_copies(ours):
     assert not Kept.of(ours).names(QUEUE, "delivered")
 
 
-@pytest.mark.parametrize(("sender", "expected"), [
-    ("", [b"<>"]), ("a,b@c.test", [b'<"a,b"@c.test>']), ('a"\\b@c.test', [b'<"a\\"\\\\b"@c.test>']),
-    ("\udcff@c.test", [b"<\xff@c.test>", b"<>"])])
+@pytest.mark.parametrize(
+    ("sender", "expected"),
+    [
+        ("", [b"<>"]),
+        ("a,b@c.test", [b'<"a,b"@c.test>']),
+        ('a"\\b@c.test', [b'<"a\\"\\\\b"@c.test>']),
+        ("\udcff@c.test", [b"<\xff@c.test>", b"<>"]),
+    ],
+)
 def test_odd_senders_are_delivered(tmp_path, sender, expected):
     senders = []
 

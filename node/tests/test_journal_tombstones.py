@@ -41,10 +41,17 @@ def report_sync(settings, **seconds_from_now):
     exemptions.note_first_sync(settings)
 
 
-@pytest.mark.parametrize(("trailer", "synced", "expected"), [
-    (b"", {"mail2": 100}, []), (b"", {}, [ANNA, BEN]), (b"", {"mail2": -2000}, [ANNA, BEN]),
-    (b"", {"mail2": 300}, [ANNA, BEN]), (queue_file.trailer({}), {"mail2": 100}, [ANNA, BEN])],
-    ids=["converted", "never in sync", "not in sync since", "in sync only after the loss", "copy of this release"])
+@pytest.mark.parametrize(
+    ("trailer", "synced", "expected"),
+    [
+        (b"", {"mail2": 100}, []),
+        (b"", {}, [ANNA, BEN]),
+        (b"", {"mail2": -2000}, [ANNA, BEN]),
+        (b"", {"mail2": 300}, [ANNA, BEN]),
+        (queue_file.trailer({}), {"mail2": 100}, [ANNA, BEN]),
+    ],
+    ids=["converted", "never in sync", "not in sync since", "in sync only after the loss", "copy of this release"],
+)
 def test_deliveries_before_the_conversion(ours, trailer, synced, expected):
     ours = dataclasses.replace(ours, peers=(Member("mail2", "127.0.0.1", "mail2.test"),))
     delivered(ours, 1000, trailer)
@@ -87,9 +94,11 @@ def test_deliveries_around_the_move_from_the_shared_store(ours, seconds_ago, exp
     assert refilled(ours)[0] == expected
 
 
-@pytest.mark.parametrize(("shared", "just_moved", "expected"), [
-    ("/srv/mail", [], []), ("/srv/mail", ["a.test/anna", "a.test/ben"], [ANNA]), ("", [], [ANNA, BEN])],
-    ids=["migrating", "the database replica is behind", "replicated from the start"])
+@pytest.mark.parametrize(
+    ("shared", "just_moved", "expected"),
+    [("/srv/mail", [], []), ("/srv/mail", ["a.test/anna", "a.test/ben"], [ANNA]), ("", [], [ANNA, BEN])],
+    ids=["migrating", "the database replica is behind", "replicated from the start"],
+)
 def test_mailboxes_that_the_directory_has_as_not_moved(ours, tmp_path, shared, just_moved, expected):
     (tmp_path / "replicator.json").write_text(json.dumps({"shared": shared}))
     ours = dataclasses.replace(ours, replicator=str(tmp_path / "replicator.json"))
@@ -113,6 +122,9 @@ def test_a_repeated_delivery_is_repeated_again_only_for_a_request_that_covers_it
 
 def test_the_conversion_configures_postfix_which_removes_forged_replay_headers():
     plays = yaml.safe_load((pathlib.Path(__file__).parents[2] / "playbooks/upgrade.yml").read_text())
-    (roles,) = {tuple(play["vars"]["__upgrade_conversion_roles"]) for play in plays
-                if "__upgrade_conversion_roles" in play.get("vars", {})}
+    (roles,) = {
+        tuple(play["vars"]["__upgrade_conversion_roles"])
+        for play in plays
+        if "__upgrade_conversion_roles" in play.get("vars", {})
+    }
     assert "postfix" in roles

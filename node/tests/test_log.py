@@ -5,8 +5,9 @@ import pytest
 from ha_mail import log
 
 
-@pytest.mark.parametrize(("write", "prefix"),
-                         [(log.error, "<3>"), (log.warning, "<4>"), (log.notice, "<5>"), (log.info, "")])
+@pytest.mark.parametrize(
+    ("write", "prefix"), [(log.error, "<3>"), (log.warning, "<4>"), (log.notice, "<5>"), (log.info, "")]
+)
 def test_a_record_has_its_priority(capsys, write, prefix):
     write("Entwürfe is 100% full")
     assert capsys.readouterr() == (f"{prefix}Entwürfe is 100% full\n", "")

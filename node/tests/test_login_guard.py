@@ -59,11 +59,23 @@ def test_memory_is_bounded(program, monkeypatch):
         guard.failed(f"address {number}", "anna", "guess", number)
         guard.succeeded(f"address {number}", "anna", number)
         guard.failed(OFFICE, "anna", f"guess {number}", number)
-    assert (len(guard.tried), len(guard.logins), len(guard.tried[OFFICE]["anna"])) == (100, 100, program.PER_ACCOUNT * program.FAMILIAR)
+    assert (len(guard.tried), len(guard.logins), len(guard.tried[OFFICE]["anna"])) == (
+        100,
+        100,
+        program.PER_ACCOUNT * program.FAMILIAR,
+    )
 
 
-@pytest.mark.parametrize(("address", "who"), [
-    ("192.0.2.7", "192.0.2.7"), ("::ffff:192.0.2.7", "192.0.2.7"), ("2001:db8:1:2:3::4", "2001:db8:1:2::/64"), ("", ""), ("unix", "")])
+@pytest.mark.parametrize(
+    ("address", "who"),
+    [
+        ("192.0.2.7", "192.0.2.7"),
+        ("::ffff:192.0.2.7", "192.0.2.7"),
+        ("2001:db8:1:2:3::4", "2001:db8:1:2::/64"),
+        ("", ""),
+        ("unix", ""),
+    ],
+)
 def test_who_shares_an_address(program, address, who):
     assert program.network(address) == who
 
@@ -77,7 +89,9 @@ def free_port():
 async def ask(port, command, **words):
     reader, writer = await asyncio.open_connection("127.0.0.1", port)
     body = json.dumps(words).encode()
-    writer.write(b"POST /?command=%b HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%b" % (command.encode(), len(body), body))
+    writer.write(
+        b"POST /?command=%b HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%b" % (command.encode(), len(body), body)
+    )
     head = await reader.readuntil(b"\r\n\r\n")
     length = int(head.lower().partition(b"content-length:")[2].partition(b"\r\n")[0])
     answered = json.loads(await reader.readexactly(length))
@@ -93,13 +107,23 @@ def test_the_others_hear_of_it_and_nobody_else_is_believed(program):
         stranger = program.Peers(program.Guard(), b"another key", [("127.0.0.2", port)])
         loop = asyncio.get_running_loop()
         listening, _protocol = await loop.create_datagram_endpoint(lambda: other, local_addr=("127.0.0.2", port))
-        stranger.transport, _protocol = await loop.create_datagram_endpoint(lambda: stranger, local_addr=("127.0.0.3", port))
+        stranger.transport, _protocol = await loop.create_datagram_endpoint(
+            lambda: stranger, local_addr=("127.0.0.3", port)
+        )
         task = asyncio.create_task(program.main(port, "127.0.0.1", ["127.0.0.2"], b"key"))
         await asyncio.sleep(0.2)
         stranger.tell(OFFICE, "anna", "guess")
         for number in range(program.PER_ACCOUNT):
             assert await ask(port, "allow", login="anna@x.test", remote=OFFICE) == {"status": 0}
-            await ask(port, "report", login="Anna@x.test ", remote=OFFICE, pwhash=f"{number}", success=False, policy_reject=False)
+            await ask(
+                port,
+                "report",
+                login="Anna@x.test ",
+                remote=OFFICE,
+                pwhash=f"{number}",
+                success=False,
+                policy_reject=False,
+            )
         assert (await ask(port, "allow", login="anna@x.test", remote=OFFICE))["status"] == -1
         await ask(port, "report", login="ben@x.test", remote=OFFICE, pwhash="0", success=False, fail_type="internal")
         await asyncio.sleep(0.1)
@@ -108,6 +132,6 @@ def test_the_others_hear_of_it_and_nobody_else_is_believed(program):
         stranger.transport.close()
         return heard.tried[OFFICE]
 
-    (account, passwords), = asyncio.run(scene()).items()
+    ((account, passwords),) = asyncio.run(scene()).items()
     assert "anna" not in account
     assert len(passwords) == program.PER_ACCOUNT

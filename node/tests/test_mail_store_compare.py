@@ -40,11 +40,15 @@ class Store:
     def deliver(self):
         """One more file, in some folder."""
         self.count += 1
-        name, text = f"alpha.test/user{self.draw.randrange(4)}/{self.draw.choice(['', 'new/'])}u.{self.count}", self.draw.randbytes(self.draw.randrange(9))
+        name, text = (
+            f"alpha.test/user{self.draw.randrange(4)}/{self.draw.choice(['', 'new/'])}u.{self.count}",
+            self.draw.randbytes(self.draw.randrange(9)),
+        )
 
         def write(brick):
             (brick / name).write_bytes(text)
             os.utime(brick / name, (self.now, self.now))
+
         self.everywhere(write)
 
     def files(self, copy="mail1"):
@@ -57,13 +61,19 @@ class Store:
             self.deliver()
             name = self.draw.choice([name for name in self.files() if name != spared])
             moved = self.draw.choice([f"{name}.moved", ""])
-            self.everywhere(lambda brick, name=name, moved=moved: (brick / name).rename(brick / moved) if moved else (brick / name).unlink())
+            self.everywhere(
+                lambda brick, name=name, moved=moved: (
+                    (brick / name).rename(brick / moved) if moved else (brick / name).unlink()
+                )
+            )
 
     def look(self, between=lambda: None, read="ends"):
         """One more look at each copy after the other; the new state."""
         looks = {}
         for copy, brick in self.bricks.items():
-            looks[copy] = json.loads(json.dumps(self.program.look(self.program.asked([str(brick), *self.state["arguments"]]))))
+            looks[copy] = json.loads(
+                json.dumps(self.program.look(self.program.asked([str(brick), *self.state["arguments"]])))
+            )
             between()
             self.now += 2
         self.state = compared(looks, self.state, read, self.now)
@@ -83,7 +93,11 @@ def fixture_store(tmp_path, load):
 
 def test_copies_that_rest_are_the_same_at_the_first_look_of_each_kind(store):
     quiet = store()
-    assert quiet.until_same() == 2 and quiet.state["differences"] == [] and quiet.state["text"].endswith("Both ends of all files: the same everywhere.")
+    assert (
+        quiet.until_same() == 2
+        and quiet.state["differences"] == []
+        and quiet.state["text"].endswith("Both ends of all files: the same everywhere.")
+    )
     assert quiet.state["bytes"] > 0
 
 
@@ -99,7 +113,11 @@ def test_a_copy_that_lacks_one_file_is_never_called_whole(store, seed):
     lost = busy.draw.choice(busy.files())
     (busy.bricks["mail3"] / lost).unlink()
     assert busy.until_same(lambda: busy.people(lost)) is None
-    assert f"{lost} is missing on mail3" in busy.state["differences"] and busy.state["stuck"] and busy.now - busy.state["since"] > 60
+    assert (
+        f"{lost} is missing on mail3" in busy.state["differences"]
+        and busy.state["stuck"]
+        and busy.now - busy.state["since"] > 60
+    )
 
 
 def test_new_mail_does_not_matter(store):
@@ -113,6 +131,7 @@ def test_a_folder_whose_mail_is_moved_all_the_time_can_be_compared(store):
 
     def move(brick, turn):
         (brick / f"alpha.test/user0/u.{turn}").rename(brick / f"alpha.test/user0/u.{turn + 1}")
+
     for brick in busy.bricks.values():
         shutil.rmtree(brick / "alpha.test/user0")
         (brick / "alpha.test/user0").mkdir()
@@ -123,10 +142,13 @@ def test_a_folder_whose_mail_is_moved_all_the_time_can_be_compared(store):
     def between():
         turn = next(turns)
         busy.everywhere(lambda brick: move(brick, turn))
+
     assert busy.until_same(between)
     (busy.bricks["mail2"] / "alpha.test/user0/kept").unlink()
     busy.state = compared({}, {}, "ends", busy.now)
-    assert busy.until_same(between) is None and busy.state["differences"] == ["alpha.test/user0/kept is missing on mail2"]
+    assert busy.until_same(between) is None and busy.state["differences"] == [
+        "alpha.test/user0/kept is missing on mail2"
+    ]
 
 
 def test_a_file_that_has_its_size_and_not_yet_its_content_is_found(store):
@@ -138,7 +160,11 @@ def test_a_file_that_has_its_size_and_not_yet_its_content_is_found(store):
     assert quiet.look(read="names")["same"], "by names and sizes"
     quiet.state = compared({}, {}, "ends", quiet.now)
     assert quiet.until_same(looks=5) is None
-    assert [told for told in quiet.state["differences"] if told.startswith(f"{name} differs: mail1 has a file of {about.st_size} bytes, ")]
+    assert [
+        told
+        for told in quiet.state["differences"]
+        if told.startswith(f"{name} differs: mail1 has a file of {about.st_size} bytes, ")
+    ]
 
 
 def test_a_copy_that_is_filled_while_mail_goes_on(store):
@@ -149,7 +175,9 @@ def test_a_copy_that_is_filled_while_mail_goes_on(store):
     for turn in range(200):
         missing = [path for path in sorted(whole.rglob("*")) if not (filled / path.relative_to(whole)).exists()]
         for path in missing[:8]:
-            (shutil.copy2 if path.is_file() else lambda path, place: place.mkdir())(path, filled / path.relative_to(whole))
+            (shutil.copy2 if path.is_file() else lambda path, place: place.mkdir())(
+                path, filled / path.relative_to(whole)
+            )
         if new.look(new.deliver if turn % 2 else lambda: None)["same"]:
             break
         assert not new.state["stuck"] or len(missing) < 8
@@ -161,14 +189,27 @@ def test_names_are_looked_at_through_glusterfs_when_it_has_forgotten_them(load, 
     (tmp_path / "alpha.test/anna").mkdir(parents=True)
     (tmp_path / "alpha.test/anna/u.1").touch()
     monkeypatch.setattr(program.os, "lstat", looked.append)
-    program.look(program.asked([str(tmp_path), "--look=/srv/mail", f"--parts={program.part_of('')},{program.part_of('alpha.test/anna/')}"]))
-    assert looked == ["/srv/mail/alpha.test", "/srv/mail/alpha.test/anna/u.1"], "a folder before what is in it, and nothing of other parts"
+    program.look(
+        program.asked(
+            [str(tmp_path), "--look=/srv/mail", f"--parts={program.part_of('')},{program.part_of('alpha.test/anna/')}"]
+        )
+    )
+    assert looked == ["/srv/mail/alpha.test", "/srv/mail/alpha.test/anna/u.1"], (
+        "a folder before what is in it, and nothing of other parts"
+    )
 
 
 def test_large_copies_exchange_numbers_and_few_names(load):
     """Names are asked for when few parts differ."""
-    looks = {copy: {"entries": 10**6, "bytes": 1, "parts": {str(part): "0" if part < wrong else "1" for part in range(4096)}, "names": None}
-             for copy, wrong in (("mail1", 0), ("mail2", 0), ("mail3", 33))}
+    looks = {
+        copy: {
+            "entries": 10**6,
+            "bytes": 1,
+            "parts": {str(part): "0" if part < wrong else "1" for part in range(4096)},
+            "names": None,
+        }
+        for copy, wrong in (("mail1", 0), ("mail2", 0), ("mail3", 33))
+    }
     state = compared(looks, compared({}, {}, "ends", 0), "ends", 9)
     assert "--names" not in state["arguments"] and "33 of 4096 parts differ" in state["text"]
     looks["mail3"]["parts"]["7"] = "1"
@@ -177,12 +218,24 @@ def test_large_copies_exchange_numbers_and_few_names(load):
     assert load(PROGRAM).part_of("alpha.test/") == load(PROGRAM).part_of("alpha.test/") != load(PROGRAM).part_of("")
 
 
-@pytest.mark.parametrize("states, said", [
-    (("file", "file", ""), "x is missing on c"), (("", "", "file"), "x is on c alone"), (("file", "", "folder"), "x is missing on b"),
-    (("file of 1 bytes", "file of 2 bytes", "file of 1 bytes"), "x differs: a has a file of 1 bytes; b has a file of 2 bytes; c has a file of 1 bytes"),
-    (("file", ""), "x is missing on b"), (("link to y", "folder"), "x differs: a has a link to y; b has a folder")])
+@pytest.mark.parametrize(
+    "states, said",
+    [
+        (("file", "file", ""), "x is missing on c"),
+        (("", "", "file"), "x is on c alone"),
+        (("file", "", "folder"), "x is missing on b"),
+        (
+            ("file of 1 bytes", "file of 2 bytes", "file of 1 bytes"),
+            "x differs: a has a file of 1 bytes; b has a file of 2 bytes; c has a file of 1 bytes",
+        ),
+        (("file", ""), "x is missing on b"),
+        (("link to y", "folder"), "x differs: a has a link to y; b has a folder"),
+    ],
+)
 def test_which_copy_is_wrong(states, said):
-    copies = {copy: {"same": "file"} | ({"x": state} if state else {}) for copy, state in zip("abc", states, strict=False)}
+    copies = {
+        copy: {"same": "file"} | ({"x": state} if state else {}) for copy, state in zip("abc", states, strict=False)
+    }
     assert [sentence(path, found) for path, found in differences(copies).items()] == [said]
 
 
@@ -193,10 +246,14 @@ def test_the_program_itself(stand_ins, tmp_path):
     os.symlink("once.sieve", tmp_path / "copy/folder/active")
     for folder in ("copy", "store"):
         os.makedirs(tmp_path / folder / "folder", exist_ok=True)
-    code, said = stand_ins.run(PROGRAM, tmp_path / "copy", "--names", "--read=all", f"--before={2**33}", "--look", tmp_path / "store")
+    code, said = stand_ins.run(
+        PROGRAM, tmp_path / "copy", "--names", "--read=all", f"--before={2**33}", "--look", tmp_path / "store"
+    )
     names = {path: what for part in json.loads(said)["names"].values() for path, what in part.items()}
     assert code == 0 and names.pop("h\\xe4lf").startswith("file of 0 bytes, ")
     assert names == {"folder": "folder", "folder/active": "link to once.sieve"}
     code, said = stand_ins.run(PROGRAM, tmp_path / "none")
     assert code == 1 and "is no directory: there is no copy of the mail" in said
-    assert judged_text({"a": '{"entries": 1, "bytes": 2, "parts": {}, "names": null}'}, judged_text({}, {}))["text"].startswith("a has 1 files")
+    assert judged_text({"a": '{"entries": 1, "bytes": 2, "parts": {}, "names": null}'}, judged_text({}, {}))[
+        "text"
+    ].startswith("a has 1 files")

@@ -48,13 +48,22 @@ class Node:
         ports = sorted(other.getsockname()[1] for other in self.others)
         (folder / "mail-store.conf").write_text(
             f"# Times in seconds.\nvolume='mail'\nbrick='{self.brick}'\naddress=127.0.0.1\ncopies='127.0.0.1 {' '.join(OTHERS)}'\n"
-            f"brick_ports={ports[0]}-{ports[1]}\nhung_after=2\nremedy_after=6\n", encoding="utf-8")
+            f"brick_ports={ports[0]}-{ports[1]}\nhung_after=2\nremedy_after=6\n",
+            encoding="utf-8",
+        )
         self.serve()
-        program = stand_ins.program(PROGRAM, ("/etc/ha-mail/", f"{folder}/"), ("/run/", f"{folder}/"), ("/sys/dev/block/", f"{folder}/block/"),
-                                    ("/usr/local/lib/ha-mail/mail-store-", f"{stand_ins.folder}/"),
-                                    ("STEADY, LONGEST_STEADY, HOUR = 10.0", "STEADY, LONGEST_STEADY, HOUR = 1.0"),
-                                    ("MINUTE = 60.0", "MINUTE = 3.0"))
-        self.watcher = subprocess.Popen([sys.executable, "-IS", program], env={"PATH": stand_ins.path}, stdout=subprocess.PIPE, text=True)
+        program = stand_ins.program(
+            PROGRAM,
+            ("/etc/ha-mail/", f"{folder}/"),
+            ("/run/", f"{folder}/"),
+            ("/sys/dev/block/", f"{folder}/block/"),
+            ("/usr/local/lib/ha-mail/mail-store-", f"{stand_ins.folder}/"),
+            ("STEADY, LONGEST_STEADY, HOUR = 10.0", "STEADY, LONGEST_STEADY, HOUR = 1.0"),
+            ("MINUTE = 60.0", "MINUTE = 3.0"),
+        )
+        self.watcher = subprocess.Popen(
+            [sys.executable, "-IS", program], env={"PATH": stand_ins.path}, stdout=subprocess.PIPE, text=True
+        )
         self.wait(self.place.exists)
         time.sleep(1.2)  # until the disk was seen to count
 
@@ -62,8 +71,11 @@ class Node:
         """Start the process that serves the copy, at a port of its own."""
         with socket.create_server(("127.0.0.1", 0)) as free:
             self.port = free.getsockname()[1]
-        self.process = subprocess.Popen([sys.executable, "-c", BRICK, "--brick-name", self.brick, "-l", "log", "--brick-port", str(self.port)],
-                                        stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            [sys.executable, "-c", BRICK, "--brick-name", self.brick, "-l", "log", "--brick-port", str(self.port)],
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         assert self.process.stdout.readline() == "ready\n"
 
     def disk(self):
@@ -138,7 +150,9 @@ def test_a_disk_that_hangs_takes_its_copy_away_in_time_and_brings_it_back(node):
     node.wait(lambda: not node.hung.exists())
     assert node.stand_ins.asked() == [f"unfinished {node.brick}", "gluster --mode=script volume start mail force"]
     node.end()
-    assert node.said[-2].endswith("This copy of the mail is taken away, and the other 2 go on. It comes back by itself.")
+    assert node.said[-2].endswith(
+        "This copy of the mail is taken away, and the other 2 go on. It comes back by itself."
+    )
     assert node.said[-1].endswith("writes again, and this copy of the mail is back.")
 
 
@@ -181,7 +195,16 @@ def test_the_last_good_copies_stay(node):
     time.sleep(4)
     assert not node.hung.exists() and node.process.poll() is None
     node.end()
-    assert len([line for line in node.said if f"stays all the same: found 1 others ({OTHERS[1]}), expected more than half of 3" in line]) == 1
+    assert (
+        len(
+            [
+                line
+                for line in node.said
+                if f"stays all the same: found 1 others ({OTHERS[1]}), expected more than half of 3" in line
+            ]
+        )
+        == 1
+    )
 
 
 def test_two_disks_that_hang_at_once_do_not_both_go(load):
@@ -189,7 +212,9 @@ def test_two_disks_that_hang_at_once_do_not_both_go(load):
     for now in (0.0, 0.05, 17.29, 1e9 + 0.123):
         turns = [now + program.until_turn(place, 3, now) for place in range(3)]
         assert all(0 <= turn - now < 0.3 + 1e-6 for turn in turns)
-        assert all(min((one - other) % 0.3, (other - one) % 0.3) > 0.09 for one in turns for other in turns if one != other)
+        assert all(
+            min((one - other) % 0.3, (other - one) % 0.3) > 0.09 for one in turns for other in turns if one != other
+        )
 
 
 def test_connections_are_read_as_the_kernel_writes_them(load):

@@ -25,22 +25,47 @@ class Service:
         place = f"probe-{uuid.uuid4().hex}"
         self.file = STORE / f"{place}-{os.uname().nodename}"
         self.hangs, self.disk = folder / "hangs", folder / "mail-store-disk-hung"
-        values = {"ansible_managed": "Grüße", "mail_store_path": str(STORE), "__mail_store_types": ["tmpfs"], "mail_store_probe_deadline": DEADLINE,
-                  "mail_store_uid": os.getuid(), "mail_store_gid": os.getgid(), "mail_store_engine": "mounted"}
+        values = {
+            "ansible_managed": "Grüße",
+            "mail_store_path": str(STORE),
+            "__mail_store_types": ["tmpfs"],
+            "mail_store_probe_deadline": DEADLINE,
+            "mail_store_uid": os.getuid(),
+            "mail_store_gid": os.getgid(),
+            "mail_store_engine": "mounted",
+        }
         environment = jinja2.Environment(trim_blocks=True)
         environment.filters["quote"] = shlex.quote
         (folder / "mail-store.conf").write_text(
-            environment.from_string((ROLE / "templates/mail-store.conf.j2").read_text(encoding="utf-8")).render(values), encoding="utf-8")
+            environment.from_string((ROLE / "templates/mail-store.conf.j2").read_text(encoding="utf-8")).render(values),
+            encoding="utf-8",
+        )
         text = (ROLE.parents[1] / "node/bin/mail-store-probe").read_text(encoding="utf-8")
-        for old, new in (("/.probe-", f"/{place}-"),
-                         ("posix.fsync(handle)", f"[time.sleep(0.05) for _ in iter(lambda: posix.access('{self.hangs}', 0), False)]"),
-                         ("/etc/ha-mail/", f"{folder}/"), ("/run/", f"{folder}/")):
+        for old, new in (
+            ("/.probe-", f"/{place}-"),
+            (
+                "posix.fsync(handle)",
+                f"[time.sleep(0.05) for _ in iter(lambda: posix.access('{self.hangs}', 0), False)]",
+            ),
+            ("/etc/ha-mail/", f"{folder}/"),
+            ("/run/", f"{folder}/"),
+        ):
             assert old in text
             text = text.replace(old, new)
         (folder / "probe").write_text(text, encoding="utf-8")
         self.door = socket.create_server(("127.0.0.1", 0))
         self.process = subprocess.Popen(  # pylint: disable=consider-using-with
-            ["bash", "-c", f'exec 3<&{self.door.fileno()}; exec "$@"', "-", sys.executable, folder / "probe", "--serve"], pass_fds=[self.door.fileno()])
+            [
+                "bash",
+                "-c",
+                f'exec 3<&{self.door.fileno()}; exec "$@"',
+                "-",
+                sys.executable,
+                folder / "probe",
+                "--serve",
+            ],
+            pass_fds=[self.door.fileno()],
+        )
 
     def caller(self, question=b"PING\n"):
         """A connection over which something was asked."""
@@ -124,13 +149,23 @@ def test_whoever_says_nothing_or_leaves_keeps_nobody_waiting(service):
 
 def test_a_plain_call_and_one_that_only_looks_at_the_mount(service, tmp_path):
     def call(*words):
-        done = subprocess.run([sys.executable, "-IS", tmp_path / "probe", *words], capture_output=True, text=True, timeout=30, check=False)
+        done = subprocess.run(
+            [sys.executable, "-IS", tmp_path / "probe", *words], capture_output=True, text=True, timeout=30, check=False
+        )
         return done.returncode, done.stdout
+
     code, said = call()
     assert code == 0 and said.startswith("ok, ") and not service.file.exists()
     assert call("--mounted")[0] == 0
     configuration = tmp_path / "mail-store.conf"
-    configuration.write_text(configuration.read_text(encoding="utf-8").replace("types=tmpfs", "types='nfs nfs4'"), encoding="utf-8")
-    assert call("--mounted", "--wait", "0.3") == (1, f"{STORE} is mounted with type tmpfs, expected one of: nfs, nfs4\n")
-    configuration.write_text(configuration.read_text(encoding="utf-8").replace(f"path={STORE}", f"path='{tmp_path}/a b'"), encoding="utf-8")
+    configuration.write_text(
+        configuration.read_text(encoding="utf-8").replace("types=tmpfs", "types='nfs nfs4'"), encoding="utf-8"
+    )
+    assert call("--mounted", "--wait", "0.3") == (
+        1,
+        f"{STORE} is mounted with type tmpfs, expected one of: nfs, nfs4\n",
+    )
+    configuration.write_text(
+        configuration.read_text(encoding="utf-8").replace(f"path={STORE}", f"path='{tmp_path}/a b'"), encoding="utf-8"
+    )
     assert call() == (1, f"{tmp_path}/a b is not a mount point: the mail store is not mounted\n")

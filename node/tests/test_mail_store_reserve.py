@@ -21,8 +21,10 @@ def fixture_reserve(program, tmp_path, monkeypatch):
 
     def free():
         files = [path for path in tmp_path.rglob("*") if path.is_file()]
-        return program.Amount(reserve.unused.size - sum(path.stat().st_size for path in files),
-                              reserve.unused.inodes - sum(path.name != "space" for path in files))
+        return program.Amount(
+            reserve.unused.size - sum(path.stat().st_size for path in files),
+            reserve.unused.inodes - sum(path.name != "space" for path in files),
+        )
 
     monkeypatch.setattr(reserve, "free", free)
     monkeypatch.setattr(program, "stage_amount", lambda _total, _mb: program.Amount(MB, 4))
@@ -39,10 +41,23 @@ def test_the_reserve_is_small_on_a_small_disk(program):
 def test_a_disk_fills_and_empties(program, reserve, resource):
     full = False
     # Unused space in stages, stages held, nearly full.
-    for unused, held, expected in [(50, 8, False), (16, 8, False), (15, 8, True), (9, 8, True), (8, 7, True),
-                                   (5, 4, True), (0, 0, True), (2, 0, True), (6, 4, True), (19, 8, True),
-                                   (20, 8, False), (17, 8, False)]:
-        reserve.unused = program.Amount(unused * MB, 1000) if resource == "size" else program.Amount(99 * MB, unused * 4)
+    for unused, held, expected in [
+        (50, 8, False),
+        (16, 8, False),
+        (15, 8, True),
+        (9, 8, True),
+        (8, 7, True),
+        (5, 4, True),
+        (0, 0, True),
+        (2, 0, True),
+        (6, 4, True),
+        (19, 8, True),
+        (20, 8, False),
+        (17, 8, False),
+    ]:
+        reserve.unused = (
+            program.Amount(unused * MB, 1000) if resource == "size" else program.Amount(99 * MB, unused * 4)
+        )
         for _ in range(10):
             full = reserve.adjust(full)
         assert (len(reserve.held()), full) == (held, expected), unused

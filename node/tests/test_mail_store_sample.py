@@ -23,7 +23,9 @@ class Store:
         self.samples = {copy: {} for copy in COPIES}
         self.turns = {copy: self.draw.randrange(300) for copy in COPIES}
         monkeypatch.setattr(program, "numbers", lambda copy: iter(sorted(self.copies[copy])))
-        monkeypatch.setattr(program, "present", lambda copy, number, before: self.copies[copy].get(number, before) < before)
+        monkeypatch.setattr(
+            program, "present", lambda copy, number, before: self.copies[copy].get(number, before) < before
+        )
         for _ in range(files):
             self.deliver(0)
 
@@ -45,13 +47,17 @@ class Store:
                     files.pop(gone, None)
             for copy, turn in self.turns.items():
                 if self.now % 300 // 5 == turn // 5:
-                    self.samples[copy] = json.loads(json.dumps(self.program.taken(copy, self.now + self.draw.uniform(-9, 9), self.samples[copy])))
+                    self.samples[copy] = json.loads(
+                        json.dumps(self.program.taken(copy, self.now + self.draw.uniform(-9, 9), self.samples[copy]))
+                    )
             told.update(self.told())
         return sorted(told)
 
     def told(self):
         """The verdict, as the nodes are asked now."""
-        return verdict({copy: {"sample": sample if "files" in sample else None} for copy, sample in self.samples.items()})
+        return verdict(
+            {copy: {"sample": sample if "files" in sample else None} for copy, sample in self.samples.items()}
+        )
 
 
 @pytest.fixture(name="store")
@@ -68,9 +74,14 @@ def test_whatever_comes_and_goes_is_no_alarm(store, seed):
 @pytest.mark.parametrize("seed", range(4))
 def test_a_copy_that_is_not_whole_is_named(store, seed):
     half = store(seed)
-    half.copies["mail3"] = {number: changed for number, changed in half.copies["mail3"].items() if half.draw.random() < 0.9}
+    half.copies["mail3"] = {
+        number: changed for number, changed in half.copies["mail3"].items() if half.draw.random() < 0.9
+    }
     told = half.pass_time(1500, 2)
-    assert told and all(sentence.startswith("mail3: its copy of the mail lacks ") and " files that the other copies have" in sentence for sentence in told)
+    assert told and all(
+        sentence.startswith("mail3: its copy of the mail lacks ") and " files that the other copies have" in sentence
+        for sentence in told
+    )
 
 
 def test_an_empty_copy_and_what_one_copy_has_alone(store):
@@ -94,7 +105,11 @@ def test_two_samples_or_one_of_long_ago_say_nothing(store):
 def test_what_is_read_of_a_real_copy(stand_ins, tmp_path, load):
     """Hard links below .glusterfs, as GlusterFS makes them."""
     brick, sample = tmp_path / "brick", tmp_path / "sample"
-    files = {"letter": "0a1b2c3d-0000-4000-8000-00000000000a", "left": "0a1b2c3d-0000-4000-8000-00000000000b", "gone": "ff000000-0000-4000-8000-00000000000c"}
+    files = {
+        "letter": "0a1b2c3d-0000-4000-8000-00000000000a",
+        "left": "0a1b2c3d-0000-4000-8000-00000000000b",
+        "gone": "ff000000-0000-4000-8000-00000000000c",
+    }
     for name, number in files.items():
         place = brick / ".glusterfs" / number[:2] / number[2:4]
         place.mkdir(parents=True, exist_ok=True)
@@ -105,7 +120,9 @@ def test_what_is_read_of_a_real_copy(stand_ins, tmp_path, load):
     (brick / ".glusterfs/00/00/00000000-0000-0000-0000-000000000001").symlink_to("../../..")
     (brick / ".glusterfs/indices").mkdir()
     (tmp_path / "mail-store.conf").write_text(f"path=/srv/mail\nbrick='{brick}'\n")
-    program = stand_ins.program(PROGRAM, ("/etc/ha-mail/", f"{tmp_path}/"), ("/run/mail-store-sample", sample), ("OLD = 600", "OLD = -5"))
+    program = stand_ins.program(
+        PROGRAM, ("/etc/ha-mail/", f"{tmp_path}/"), ("/run/mail-store-sample", sample), ("OLD = 600", "OLD = -5")
+    )
     assert stand_ins.run(program) == (0, "") and mail_store.sample(sample) is None, "one look is not enough"
     (brick / ".glusterfs/ff/00" / files["gone"]).unlink()
     assert stand_ins.run(program) == (0, "")
@@ -113,4 +130,8 @@ def test_what_is_read_of_a_real_copy(stand_ins, tmp_path, load):
     assert found["files"] == {files["letter"][:18]: 1, files["left"][:18]: 0, files["gone"][:18]: 0}
     assert found["all"] and found["at"] <= found["until"] and "latest" not in found
     sample.write_text("{")
-    assert mail_store.sample(sample) is None and mail_store.sample(tmp_path / "none") is None and stand_ins.run(program) == (0, "")
+    assert (
+        mail_store.sample(sample) is None
+        and mail_store.sample(tmp_path / "none") is None
+        and stand_ins.run(program) == (0, "")
+    )

@@ -21,8 +21,14 @@ ANNA = "example.org/anna"
 
 def contents(path):
     """{place: what is there} of a directory."""
-    return {str(one.relative_to(path)): ("link", os.readlink(one)) if one.is_symlink() else one.read_bytes() if one.is_file() else "directory"
-            for one in pathlib.Path(path).rglob("*")}
+    return {
+        str(one.relative_to(path)): ("link", os.readlink(one))
+        if one.is_symlink()
+        else one.read_bytes()
+        if one.is_file()
+        else "directory"
+        for one in pathlib.Path(path).rglob("*")
+    }
 
 
 def work(mailbox, chance, number):
@@ -90,30 +96,52 @@ def fixture_program(tmp_path, monkeypatch, load):
     """The program on mail1, which serves seat01 and has the second copy of seat02."""
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))
     program = load("node/bin/migrate-mailboxes")
-    said = settings.Settings("mail1", {"seat01": ["mail1", "mail2"], "seat02": ["mail2", "mail1"], "seat03": ["mail2", "mail3"]}, 0, 2, [],
-                             mark=str(tmp_path / "own/.copy"), shared=str(tmp_path / "shared"), vrrp=str(tmp_path),
-                             run=str(tmp_path / "run"))
-    known = [Place(f"example.org/{name}", f"{name}@example.org", seat, moved, True)
-             for name, seat, moved in [("anna", "seat01", False), ("ben", "seat02", False), ("cora", "seat03", False), ("dave", "seat01", True),
-                                       ("eve", "seat02", True)]]
+    said = settings.Settings(
+        "mail1",
+        {"seat01": ["mail1", "mail2"], "seat02": ["mail2", "mail1"], "seat03": ["mail2", "mail3"]},
+        0,
+        2,
+        [],
+        mark=str(tmp_path / "own/.copy"),
+        shared=str(tmp_path / "shared"),
+        vrrp=str(tmp_path),
+        run=str(tmp_path / "run"),
+    )
+    known = [
+        Place(f"example.org/{name}", f"{name}@example.org", seat, moved, True)
+        for name, seat, moved in [
+            ("anna", "seat01", False),
+            ("ben", "seat02", False),
+            ("cora", "seat03", False),
+            ("dave", "seat01", True),
+            ("eve", "seat02", True),
+        ]
+    ]
     (tmp_path / "own").mkdir()
     monkeypatch.setattr(program.settings, "read", lambda: said)
     monkeypatch.setattr(program.directory, "places", lambda: known)
-    monkeypatch.setattr(program.pwd, "getpwnam", lambda _name: types.SimpleNamespace(pw_uid=os.getuid(), pw_gid=os.getgid()))
-    monkeypatch.setattr(seats, "read_vrrp", lambda _folder, seat: ("MASTER", 1.0) if seat == "seat01" else ("BACKUP", 0.0))
+    monkeypatch.setattr(
+        program.pwd, "getpwnam", lambda _name: types.SimpleNamespace(pw_uid=os.getuid(), pw_gid=os.getgid())
+    )
+    monkeypatch.setattr(
+        seats, "read_vrrp", lambda _folder, seat: ("MASTER", 1.0) if seat == "seat01" else ("BACKUP", 0.0)
+    )
     for number, one in enumerate(known):
         work(tmp_path / ("own" if one.moved else "shared") / one.mailbox, random.Random(number), number)
 
     def run(*arguments, names=("anna", "ben", "cora")):
         monkeypatch.setattr(program.sys, "stdin", io.StringIO("\n".join(f"example.org/{name}" for name in names)))
         program.main(list(arguments))
+
     return run
 
 
 def test_each_holder_fetches_what_it_is_to_have(program, tmp_path):
     program("copy", "own")
     program("finish", "own")
-    assert sorted(path.name for path in (tmp_path / "own/example.org").iterdir()) == ["anna", "ben", "dave", "eve"], "cora is on two others"
+    assert sorted(path.name for path in (tmp_path / "own/example.org").iterdir()) == ["anna", "ben", "dave", "eve"], (
+        "cora is on two others"
+    )
 
 
 def test_a_mailbox_that_moves_a_second_time_is_prepared_again(program, tmp_path):
@@ -126,7 +154,12 @@ def test_a_mailbox_that_moves_a_second_time_is_prepared_again(program, tmp_path)
 
 def test_who_serves_a_mailbox_brings_it_back(program, tmp_path):
     program("finish", "shared", names=["dave", "eve"])
-    assert sorted(path.name for path in (tmp_path / "shared/example.org").iterdir()) == ["anna", "ben", "cora", "dave"], "eve's is served by the other holder"
+    assert sorted(path.name for path in (tmp_path / "shared/example.org").iterdir()) == [
+        "anna",
+        "ben",
+        "cora",
+        "dave",
+    ], "eve's is served by the other holder"
 
 
 def test_where_people_work_nothing_is_written_over(program, tmp_path):
@@ -138,8 +171,13 @@ def test_where_people_work_nothing_is_written_over(program, tmp_path):
 
 def test_the_list_is_what_end_sessions_takes(program, capsys):
     program("places")
-    assert json.loads(capsys.readouterr().out)[0] == {"mailbox": "example.org/anna", "address": "anna@example.org", "new_address": "anna@example.org",
-                                                      "seat": "seat01", "moved": False}
+    assert json.loads(capsys.readouterr().out)[0] == {
+        "mailbox": "example.org/anna",
+        "address": "anna@example.org",
+        "new_address": "anna@example.org",
+        "seat": "seat01",
+        "moved": False,
+    }
 
 
 def test_the_replicator_hears_of_who_has_arrived():

@@ -12,8 +12,10 @@ import pytest
 import ha_mail
 from ha_mail import commands, files, keepalived, maintenance, processes, sockets
 
-CONFIGURATION = (pathlib.Path(__file__).resolve().parents[2]
-                 / "tests/unit/plugins/module_utils/fixtures/twin_state/mail1.keepalived.conf")
+CONFIGURATION = (
+    pathlib.Path(__file__).resolve().parents[2]
+    / "tests/unit/plugins/module_utils/fixtures/twin_state/mail1.keepalived.conf"
+)
 
 
 def test_a_command_that_ends_says_how():
@@ -22,10 +24,15 @@ def test_a_command_that_ends_says_how():
     assert commands.output("echo", "out") == "out\n"
 
 
-@pytest.mark.parametrize(("words", "said"), [
-    (["sh", "-c", "echo wrong >&2; exit 3"], "sh -c echo wrong >&2; exit 3: exit code 3, wrong"), (["false"], "false: exit code 1, "),
-    (["sleep", "9"], "sleep 9: no end after 0.2 s."), (["/nowhere/x"], "/nowhere/x: No such file or directory."),
-])
+@pytest.mark.parametrize(
+    ("words", "said"),
+    [
+        (["sh", "-c", "echo wrong >&2; exit 3"], "sh -c echo wrong >&2; exit 3: exit code 3, wrong"),
+        (["false"], "false: exit code 1, "),
+        (["sleep", "9"], "sleep 9: no end after 0.2 s."),
+        (["/nowhere/x"], "/nowhere/x: No such file or directory."),
+    ],
+)
 def test_a_command_that_does_not_work_is_a_sentence(words, said):
     with pytest.raises(ha_mail.Problem) as found:
         commands.output(*words, seconds=0.2)
@@ -42,7 +49,17 @@ def test_a_file_is_whole_or_not_there(tmp_path):
     assert files.read_word(str(place)) == "ready"
 
 
-@pytest.mark.parametrize("text, state", [("", "ready"), ("ready\n", "ready"), ("drain", "drain"), (" maint \n", "maint"), ("holiday", None), ("DRAIN", None)])
+@pytest.mark.parametrize(
+    "text, state",
+    [
+        ("", "ready"),
+        ("ready\n", "ready"),
+        ("drain", "drain"),
+        (" maint \n", "maint"),
+        ("holiday", None),
+        ("DRAIN", None),
+    ],
+)
 def test_states(text, state, tmp_path):
     assert maintenance.parse_state(text) == state
     (tmp_path / "state").write_text(text)
@@ -52,7 +69,9 @@ def test_states(text, state, tmp_path):
 def test_a_state_that_cannot_be_read_says_why(tmp_path):
     assert maintenance.read_state(str(tmp_path / "nowhere")) == ("ready", "")
     state, wrong = maintenance.read_state(str(tmp_path))
-    assert state is None and wrong.startswith(f"{tmp_path}: Is a directory, expected a file with one of ready, drain, maint. Set it with: ")
+    assert state is None and wrong.startswith(
+        f"{tmp_path}: Is a directory, expected a file with one of ready, drain, maint. Set it with: "
+    )
 
 
 class Daemon:
@@ -122,8 +141,10 @@ def test_instances_of_a_configuration_that_our_template_made():
     found = keepalived.instances(text)
     assert found["seat01"] == ["10.77.1.201"] and "seat1" not in found and len(found) == text.count("\nvrrp_instance ")
     both = "vrrp_instance a {\n    virtual_ipaddress {\n        192.0.2.1/32\n    }\n    virtual_ipaddress_excluded {\n        2001:db8::1/128\n    }\n}\n"
-    assert keepalived.instances(both + both.replace(" a ", " b ").replace("2.1/", "2.2/")) == {"a": ["192.0.2.1", "2001:db8::1"],
-                                                                                          "b": ["192.0.2.2", "2001:db8::1"]}
+    assert keepalived.instances(both + both.replace(" a ", " b ").replace("2.1/", "2.2/")) == {
+        "a": ["192.0.2.1", "2001:db8::1"],
+        "b": ["192.0.2.2", "2001:db8::1"],
+    }
 
 
 def test_how_long_others_wait():

@@ -14,8 +14,19 @@ PROGRAM = "node/bin/patroni-maintenance"
 
 def member(name, role="Quorum Standby", state="streaming", priority=2, lag=0):
     """A line of `patronictl list --format json` (Patroni 4.0.7)."""
-    line = {"Cluster": "ha-mail", "Member": name, "Host": f"{name}.nodes.ha.test", "Role": role, "State": state, "TL": 1}
-    return line | ({"Lag in MB": lag} if role != "Leader" else {}) | ({"Tags": {"failover_priority": priority}} if priority else {})
+    line = {
+        "Cluster": "ha-mail",
+        "Member": name,
+        "Host": f"{name}.nodes.ha.test",
+        "Role": role,
+        "State": state,
+        "TL": 1,
+    }
+    return (
+        line
+        | ({"Lag in MB": lag} if role != "Leader" else {})
+        | ({"Tags": {"failover_priority": priority}} if priority else {})
+    )
 
 
 @pytest.fixture(name="follower", scope="module")
@@ -23,26 +34,43 @@ def fixture_follower(load):
     return load(PROGRAM)
 
 
-@pytest.mark.parametrize("members, heir", [
-    ([member("mail1", "Leader", "running", 1), member("mail2"), member("mail3")], "mail2"),
-    ([member("mail1", "Leader", "running", 2), member("mail2", lag=3), member("mail3")], "mail3"),  # its own rank is not published yet
-    ([member("mail1", "Leader", "running", 1), member("mail2", "Replica"), member("mail3", lag=3)], "mail3"),
-    ([member("mail1", "Leader", "running", 1), member("mail2", "Replica"), member("mail3", "Replica", "starting")], "mail2"),
-    ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3")], "mail3"),
-    # All others are in maintenance as well, or have never been told what they are worth.
-    ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3", priority=None)], None),
-    ([member("mail1", "Leader", "running", 1)], None),
-    # It does not lead, or nobody does.
-    ([member("mail1", priority=1), member("mail2", "Leader", "running"), member("mail3")], None),
-    ([member("mail1", priority=1), member("mail2"), member("mail3")], None),
-    ([], None),
-])
+@pytest.mark.parametrize(
+    "members, heir",
+    [
+        ([member("mail1", "Leader", "running", 1), member("mail2"), member("mail3")], "mail2"),
+        (
+            [member("mail1", "Leader", "running", 2), member("mail2", lag=3), member("mail3")],
+            "mail3",
+        ),  # its own rank is not published yet
+        ([member("mail1", "Leader", "running", 1), member("mail2", "Replica"), member("mail3", lag=3)], "mail3"),
+        (
+            [
+                member("mail1", "Leader", "running", 1),
+                member("mail2", "Replica"),
+                member("mail3", "Replica", "starting"),
+            ],
+            "mail2",
+        ),
+        ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3")], "mail3"),
+        # All others are in maintenance as well, or have never been told what they are worth.
+        ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3", priority=None)], None),
+        ([member("mail1", "Leader", "running", 1)], None),
+        # It does not lead, or nobody does.
+        ([member("mail1", priority=1), member("mail2", "Leader", "running"), member("mail3")], None),
+        ([member("mail1", priority=1), member("mail2"), member("mail3")], None),
+        ([], None),
+    ],
+)
 def test_who_takes_over(follower, members, heir):
     assert follower.heir(members, "mail1", 1) == heir
 
 
 def test_nobody_is_able_to_take_over(follower):
-    members = [member("mail1", "Leader", "running", 1), member("mail2", "Replica", "stopped"), member("mail3", priority=1)]
+    members = [
+        member("mail1", "Leader", "running", 1),
+        member("mail2", "Replica", "stopped"),
+        member("mail3", priority=1),
+    ]
     with pytest.raises(follower.Problem, match=r"mail1 leads in maintenance.*found mail2 \(Replica, stopped\)\."):
         follower.heir(members, "mail1", 1)
 
@@ -51,20 +79,39 @@ def test_nobody_is_able_to_take_over(follower):
 def fixture_node(tmp_path):
     """Run the program among stand-ins for systemctl and patronictl, which note down what they are asked."""
     for name in ("systemctl", "patronictl"):
-        (tmp_path / name).write_text(f'#!/bin/sh\necho "{name} $*" >>{tmp_path}/asked\n[ "$3" != list ] || cat {tmp_path}/members\n')
+        (tmp_path / name).write_text(
+            f'#!/bin/sh\necho "{name} $*" >>{tmp_path}/asked\n[ "$3" != list ] || cat {tmp_path}/members\n'
+        )
         (tmp_path / name).chmod(0o755)
 
     class Node:
         """Its files and its answers."""
+
         state, rank, members = tmp_path / "state", tmp_path / "rank.yml", tmp_path / "members"
 
         @staticmethod
         def run(command):
             """Exit code, standard error and what was asked."""
             (tmp_path / "asked").write_text("")
-            done = subprocess.run([sys.executable, ROOT / PROGRAM, command, "mail1", "--state-file", Node.state, "--rank-file", Node.rank],
-                                  env=os.environ | {"PATH": f"{tmp_path}:/usr/bin:/bin"}, capture_output=True, text=True, timeout=60, check=False)
+            done = subprocess.run(
+                [
+                    sys.executable,
+                    ROOT / PROGRAM,
+                    command,
+                    "mail1",
+                    "--state-file",
+                    Node.state,
+                    "--rank-file",
+                    Node.rank,
+                ],
+                env=os.environ | {"PATH": f"{tmp_path}:/usr/bin:/bin"},
+                capture_output=True,
+                text=True,
+                timeout=60,
+                check=False,
+            )
             return done.returncode, done.stderr, (tmp_path / "asked").read_text().splitlines()
+
     return Node
 
 
@@ -104,7 +151,9 @@ def test_a_state_that_is_none_changes_nothing(node):
     node.state.write_text("sleep\n")
     code, error, asked = node.run("follow")
     assert (code, asked) == (1, [])
-    assert error == f"{node.state}: found 'sleep', expected one of ready, drain, maint; Patroni keeps the rank it has.\n"
+    assert (
+        error == f"{node.state}: found 'sleep', expected one of ready, drain, maint; Patroni keeps the rank it has.\n"
+    )
     assert node.rank.read_text() == "tags:\n  failover_priority: 2\n"
 
 

@@ -43,16 +43,27 @@ def record(kind, text=b""):
 
 def written(sender, recipients, lines, done=()):
     """A queue file as cleanup(8) writes it."""
-    head = record(b"C", b" " * 90) + record(b"T", b"1760000000 0") + record(b"A", b"log_client_name=x") + record(b"S", sender.encode())
+    head = (
+        record(b"C", b" " * 90)
+        + record(b"T", b"1760000000 0")
+        + record(b"A", b"log_client_name=x")
+        + record(b"S", sender.encode())
+    )
     for address, original in recipients:
         head += record(b"O", original.encode()) + record(b"D" if address in done else b"R", address.encode())
-    body = b"".join(record(b"L", line[:2000]) + record(b"N", line[2000:]) if len(line) > 2000 else record(b"N", line) for line in lines)
+    body = b"".join(
+        record(b"L", line[:2000]) + record(b"N", line[2000:]) if len(line) > 2000 else record(b"N", line)
+        for line in lines
+    )
     return head + record(b"p", b"0".rjust(15)) + record(b"M") + body + record(b"X") + record(b"E")
 
 
 def drawn(draw):
     recipients = [(f"r{number}@a.test", f"o{number}@b.test") for number in range(draw.randint(1, 5))]
-    lines = [draw.randbytes(draw.choice([0, 1, 80, 127, 128, 998, 5000])).replace(b"\n", b" ") for _line in range(draw.randint(0, 20))]
+    lines = [
+        draw.randbytes(draw.choice([0, 1, 80, 127, 128, 998, 5000])).replace(b"\n", b" ")
+        for _line in range(draw.randint(0, 20))
+    ]
     return draw.choice(["", "a@c.test"]), recipients, lines
 
 
@@ -62,7 +73,11 @@ def test_a_message_is_read_as_it_was_written():
         sender, recipients, lines = drawn(draw)
         done = {address for address, _original in recipients if draw.random() < 0.3}
         found = queue_file.parse(written(sender, recipients, lines, done))
-        assert found == Message(sender, tuple(Recipient(*both) for both in recipients if both[0] not in done), b"".join(line + b"\r\n" for line in lines))
+        assert found == Message(
+            sender,
+            tuple(Recipient(*both) for both in recipients if both[0] not in done),
+            b"".join(line + b"\r\n" for line in lines),
+        )
 
 
 def test_what_is_cut_off_anywhere_is_no_message():
@@ -70,7 +85,7 @@ def test_what_is_cut_off_anywhere_is_no_message():
     for _round in range(200):
         whole = written(*drawn(draw))
         with pytest.raises(Torn):
-            queue_file.parse(whole[:draw.randrange(len(whole) - 1)])
+            queue_file.parse(whole[: draw.randrange(len(whole) - 1)])
     for _round in range(500):
         try:
             queue_file.parse(draw.randbytes(draw.randint(0, 300)))
@@ -162,12 +177,16 @@ def test_who_is_lost(kept, tmp_path):
     assert not replay.lost(kept, ours, QUEUE, {"mail2"}), "it only cannot come here"
     os.utime(tmp_path / "copies" / QUEUE / ".heard", (time.time() - 100,) * 2)
     kept.heard("mail2.00000000000000ff")
-    assert replay.lost(kept, ours, QUEUE, {"mail2"}) == "its machine was set up anew" and not replay.lost(kept, ours, "mail2.00000000000000ff", set())
+    assert replay.lost(kept, ours, QUEUE, {"mail2"}) == "its machine was set up anew" and not replay.lost(
+        kept, ours, "mail2.00000000000000ff", set()
+    )
 
 
 def settings(folder, uncopied=0.0):
     (folder / "spool/incoming").mkdir(parents=True, exist_ok=True)
-    return Settings("mail1", "192.0.2.1", 1, (), (), uncopied, 900, 0, folder=str(folder), postfix=str(folder / "spool"))
+    return Settings(
+        "mail1", "192.0.2.1", 1, (), (), uncopied, 900, 0, folder=str(folder), postfix=str(folder / "spool")
+    )
 
 
 class Other:
@@ -198,14 +217,22 @@ class Other:
 @pytest.fixture(name="nodes")
 def fixture_nodes(tmp_path):
     """Two mailservers with certificates of one authority; the second one takes copies."""
+
     def certificate(name, signer=None):
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         now = datetime.datetime.now(datetime.UTC)
-        made = (x509.CertificateBuilder().subject_name(subject).issuer_name(signer[0].subject if signer else subject).public_key(key.public_key())
-                .serial_number(x509.random_serial_number()).not_valid_before(now - datetime.timedelta(1)).not_valid_after(now + datetime.timedelta(1))
-                .add_extension(x509.BasicConstraints(ca=not signer, path_length=None), critical=True)
-                .add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False))
+        made = (
+            x509.CertificateBuilder()
+            .subject_name(subject)
+            .issuer_name(signer[0].subject if signer else subject)
+            .public_key(key.public_key())
+            .serial_number(x509.random_serial_number())
+            .not_valid_before(now - datetime.timedelta(1))
+            .not_valid_after(now + datetime.timedelta(1))
+            .add_extension(x509.BasicConstraints(ca=not signer, path_length=None), critical=True)
+            .add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
+        )
         return made.sign(signer[1] if signer else key, hashes.SHA256()), key
 
     authority = certificate("authority")
@@ -217,9 +244,22 @@ def fixture_nodes(tmp_path):
         pem = serialization.Encoding.PEM
         (place / "ca.crt").write_bytes(authority[0].public_bytes(pem))
         (place / "node.crt").write_bytes(shown.public_bytes(pem))
-        (place / "node.key").write_bytes(key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
-        ours[name] = Settings(name, "127.0.0.1", 0, (Member(other, "127.0.0.1", f"{other}.test"),), (), 0, 900, 0, folder=str(place), tls=str(place),
-                              postfix=str(place / "spool"))
+        (place / "node.key").write_bytes(
+            key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+        )
+        ours[name] = Settings(
+            name,
+            "127.0.0.1",
+            0,
+            (Member(other, "127.0.0.1", f"{other}.test"),),
+            (),
+            0,
+            900,
+            0,
+            folder=str(place),
+            tls=str(place),
+            postfix=str(place / "spool"),
+        )
     server = answers.Server(ours["mail2"], Kept(ours["mail2"].folder, 0))
     threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     yield dataclasses.replace(ours["mail1"], port=server.server_address[1]), server.kept
@@ -232,15 +272,21 @@ def test_a_copy_goes_over_the_network(nodes):
     peer = Peer(ours.peers[0], ours, links.context(ours, server=False))
     copies = Copies(ours, [peer], nobody)
     message = arrives(pathlib.Path(ours.folder), "4dAAAAAA")
-    assert copies.accept("4dAAAAAA") and kept.read(copies.queue, "4dAAAAAA") == message.read_bytes() + queue_file.trailer({})
+    assert copies.accept("4dAAAAAA") and kept.read(
+        copies.queue, "4dAAAAAA"
+    ) == message.read_bytes() + queue_file.trailer({})
     message.unlink()
     Following(copies).step()
     assert kept.names(copies.queue) == []
     # Of a lost one's queue, what was delivered in its place is said; copies for it are taken from itself alone.
     peer.ask("POST", "/replayed/mail3.0123456789abcdef", b'{"4dBBBBBB": {"b@a.test": "stored"}}')
     assert json.loads(peer.ask("GET", "/replayed/mail3.0123456789abcdef")) == {"4dBBBBBB": {"b@a.test": "stored"}}
-    for method, path, code in (("PUT", "/copies/mail3.0123456789abcdef/4dBBBBBB", 403), ("GET", "/", 403), ("GET", "/copies/../../etc", 403),
-                               ("POST", "/replayed/mail3.0123456789abcdef", 400)):
+    for method, path, code in (
+        ("PUT", "/copies/mail3.0123456789abcdef/4dBBBBBB", 403),
+        ("GET", "/", 403),
+        ("GET", "/copies/../../etc", 403),
+        ("POST", "/replayed/mail3.0123456789abcdef", 400),
+    ):
         with pytest.raises(Refused, match=f"answers {code}"):
             peer.ask(method, path, b'{"../x": {}}')
 
@@ -281,7 +327,9 @@ def test_how_long_delivered_messages_are_kept(tmp_path):
         kept.drop(QUEUE, [f"4dAAAAA{number}"])
         os.utime(tmp_path / "delivered" / QUEUE / f"4dAAAAA{number}", (time.time() - 50 * number,) * 2)
     kept.tidy(60, needed_since=time.time() - 60)
-    assert kept.names(QUEUE, "delivered") == [f"4dAAAAA{number}" for number in range(4)], "somebody is silent, and may have been the only one to have them"
+    assert kept.names(QUEUE, "delivered") == [f"4dAAAAA{number}" for number in range(4)], (
+        "somebody is silent, and may have been the only one to have them"
+    )
     kept.tidy(60, time.time())
     assert kept.names(QUEUE, "delivered") == ["4dAAAAA0", "4dAAAAA1"]
 
@@ -322,6 +370,7 @@ def test_postfix_is_answered(tmp_path):
             client.settimeout(5)
             client.connect(str(tmp_path / "milter"))
             with client.makefile("rb") as answers:
+
                 def say(*frames):
                     client.sendall(b"".join(map(frame, frames)))
 
@@ -349,8 +398,11 @@ def test_who_reaches_no_other_node_is_cut_off():
             assert tending.cut_off(types.SimpleNamespace(witnesses=witnesses)) is expected
 
 
-@pytest.mark.parametrize(("step", "seconds", "tries", "neighbour"), [(b"rcpt", 3, 4, False), (b".", 15, 1, True), (b"rcpt", 0.5, 50, True)],
-                         ids=["nobody serves the seat", "one mailbox hangs", "one account is paused"])
+@pytest.mark.parametrize(
+    ("step", "seconds", "tries", "neighbour"),
+    [(b"rcpt", 3, 4, False), (b".", 15, 1, True), (b"rcpt", 0.5, 50, True)],
+    ids=["nobody serves the seat", "one mailbox hangs", "one account is paused"],
+)
 def test_who_does_not_answer_holds_up_a_replay_for_seconds(tmp_path, step, seconds, tries, neighbour):
     now = [0.0]
 

@@ -31,8 +31,13 @@ class Site:
 
     def crash(self, node, empty=False):
         old = self.states[node]
-        self.states[node] = State(epoch=old.epoch) if empty else State(
-            epoch=old.epoch, own=old.own, filled=old.filled, complete_until=old.complete_until, floor=old.floor)
+        self.states[node] = (
+            State(epoch=old.epoch)
+            if empty
+            else State(
+                epoch=old.epoch, own=old.own, filled=old.filled, complete_until=old.complete_until, floor=old.floor
+            )
+        )
         self.down.add(node)
         self.master[node], self.heard[node] = 0.0, {}
 
@@ -71,18 +76,32 @@ class Site:
                 direct = self.reaches(node, other)
                 if direct or (self.reaches(node, "w") and self.reaches("w", other)):
                     confirms = other in synced and node != "w"
-                    self.heard[node][other] = View(before[other], direct, self.now - TICK, confirms,
-                                                   self.now if confirms else 0)
+                    self.heard[node][other] = View(
+                        before[other], direct, self.now - TICK, confirms, self.now if confirms else 0
+                    )
             views = {name: view for name, view in self.heard[node].items() if self.now - view.asked_at < 1}
             others = frozenset(set(HOLDERS) - {node})
             witnessed_at = max((view.asked_at for view in self.heard[node].values()), default=0)
-            self.states[node] = election.step(before[node], Inputs(
-                node, HOLDERS, self.now, self.now, views,
-                silent=others - views.keys() if self.now - self.booted[node] > 1 else frozenset(),
-                master_since=self.master[node], keeper=node != "w", witnessed_at=witnessed_at,
-                connected=self.now - witnessed_at < CONNECTED_SECONDS,
-                booting=self.now - self.booted[node] < 60, stored_epoch=before[node].epoch, forced=node in self.forced,
-                in_sync=others if node in synced else frozenset(), flushed=others if node in synced else frozenset()))
+            self.states[node] = election.step(
+                before[node],
+                Inputs(
+                    node,
+                    HOLDERS,
+                    self.now,
+                    self.now,
+                    views,
+                    silent=others - views.keys() if self.now - self.booted[node] > 1 else frozenset(),
+                    master_since=self.master[node],
+                    keeper=node != "w",
+                    witnessed_at=witnessed_at,
+                    connected=self.now - witnessed_at < CONNECTED_SECONDS,
+                    booting=self.now - self.booted[node] < 60,
+                    stored_epoch=before[node].epoch,
+                    forced=node in self.forced,
+                    in_sync=others if node in synced else frozenset(),
+                    flushed=others if node in synced else frozenset(),
+                ),
+            )
 
     def run(self, seconds):
         for _tick in range(round(seconds / TICK)):
@@ -215,7 +234,7 @@ def test_an_empty_disk_serves_only_by_force(other_is_empty):
     site = Site()
     site.crash("a", empty=True)
     site.crash("b", empty=other_is_empty)
-    for node in HOLDERS[:1 + other_is_empty]:
+    for node in HOLDERS[: 1 + other_is_empty]:
         site.boot(node)
     assert site.run(90) == []
     site.forced.add("a")

@@ -22,8 +22,12 @@ def folder(tmp_path):
 def test_it_reads_what_doveadm_reports():
     state, messages = index.read(str(FIXTURE)), json.loads((FIXTURE / "doveadm-fetch.json").read_text())
     assert {uid: (flags, state.keywords_of(uid)) for uid, flags in state.flags.items()} == {
-        int(one["uid"]): (sum(FLAGS.get(name, 0) for name in one["flags"].split()),
-                          sorted(set(one["flags"].split()) - FLAGS.keys())) for one in messages}
+        int(one["uid"]): (
+            sum(FLAGS.get(name, 0) for name in one["flags"].split()),
+            sorted(set(one["flags"].split()) - FLAGS.keys()),
+        )
+        for one in messages
+    }
     assert (state.guid, state.next_uid, state.expunged) == (messages[0]["mailbox-guid"], 12, {3, 9})
 
 
@@ -51,8 +55,15 @@ def test_random_damage_is_unreadable_or_read_and_invents_no_expunge(folder, seed
         path = folder / chance.choice([index.INDEX, index.LOG, index.OLD_LOG])
         good = path.read_bytes()
         start = chance.randrange(len(good))
-        path.write_bytes(chance.choice([good[:start], good[:start] + bytes(len(good) - start),
-                                        good[:start] + chance.randbytes(4) + good[start + 4:]]))
+        path.write_bytes(
+            chance.choice(
+                [
+                    good[:start],
+                    good[:start] + bytes(len(good) - start),
+                    good[:start] + chance.randbytes(4) + good[start + 4 :],
+                ]
+            )
+        )
         with contextlib.suppress(index.Unreadable, index.UnknownFormat):
             assert not index.read(str(folder)).expunged & {1, 2, 4, 5, 6, 7, 8, 10, 11}
         path.write_bytes(good)

@@ -44,8 +44,18 @@ class Site:
             os.symlink(f"{paths['run']}/socket", f"{root}/tunnels/{node}")
             with socket.create_server(("127.0.0.1", 0)) as free:
                 port = free.getsockname()[1]
-            settings = Settings(node, SEATS, port, 2, [], sorted(set("abc") - {node}), sync_timeout_seconds=30,
-                                mark=f"{root}/{node}/.copy", tunnels=f"{root}/tunnels", **paths)
+            settings = Settings(
+                node,
+                SEATS,
+                port,
+                2,
+                [],
+                sorted(set("abc") - {node}),
+                sync_timeout_seconds=30,
+                mark=f"{root}/{node}/.copy",
+                tunnels=f"{root}/tunnels",
+                **paths,
+            )
             self.services[node] = Service(settings, lambda: dict(self.placement))
             self.services[node].start()
 
@@ -168,8 +178,16 @@ def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():
     now = [0]
 
     def ask():
-        seat = {"copy": status.SAME, "degraded": True, "refused": "", "serving": True, "role": "primary", "peer": "b",
-                "done": min(now[0], 100), "of": 200}
+        seat = {
+            "copy": status.SAME,
+            "degraded": True,
+            "refused": "",
+            "serving": True,
+            "role": "primary",
+            "peer": "b",
+            "done": min(now[0], 100),
+            "of": 200,
+        }
         return {"different": {}, "peers": {}, "seats": {"s1": seat}, "counters": {"catch_up_requests": 0}}
 
     with pytest.raises(Problem, match="DEGRADED: 100 of 200 mailboxes are in sync on b"):

@@ -24,8 +24,12 @@ def full_scrub(primary, other, expire=False):
 
 
 def files_with(guid, *copies):
-    return [str(path) for copy in copies for path in pathlib.Path(copy.home.path).rglob("*u.*")
-            if path.is_file() and f"Subject: {guid}".encode() in path.read_bytes()]
+    return [
+        str(path)
+        for copy in copies
+        for path in pathlib.Path(copy.home.path).rglob("*u.*")
+        if path.is_file() and f"Subject: {guid}".encode() in path.read_bytes()
+    ]
 
 
 def set_aside(copy):

@@ -75,8 +75,9 @@ def test_a_folder_that_vanishes_without_a_record_returns_with_its_flags(pair):
 
 
 @pytest.mark.parametrize("side", [0, 1])
-@pytest.mark.parametrize("damage", [lambda _content: None, lambda content: content[:-20],
-                                    lambda content: content.replace(b"text", b"tExt")])
+@pytest.mark.parametrize(
+    "damage", [lambda _content: None, lambda content: content[:-20], lambda content: content.replace(b"text", b"tExt")]
+)
 def test_the_scrub_repairs_a_file_on_either_copy_under_its_uid(pair, side, damage):
     primary, replica = pair
     path = pair[side].home.message("INBOX", 1)
@@ -106,7 +107,11 @@ def test_a_damaged_index_is_rebuilt_with_the_flags_of_the_replica(pair):
     primary.sync(replica)
     after = index.read(primary.home.folder("INBOX"))
     assert (after.guid, after.uidvalidity, after.flags, after.keywords) == (
-        before.guid, before.uidvalidity, {1: 8}, {"$Label1": {1}})
+        before.guid,
+        before.uidvalidity,
+        {1: 8},
+        {"$Label1": {1}},
+    )
 
 
 def test_the_replica_keeps_what_has_no_tombstone_even_if_the_primary_never_asks_for_it(pair, monkeypatch):
@@ -173,8 +178,9 @@ def test_a_salvage_does_not_scan_the_mailbox_for_each_folder(pair, monkeypatch):
     successor.sync(former)
     assert 0 < len(scans) < 20
     assert successor.folders() == former.folders() and len(successor.folders()) == 61 and len(successor.guids()) == 31
-    uidvalidities = [folder.uidvalidity for folder in successor.mailbox.catalog.folders().values()
-                     if folder.name.startswith("new")]
+    uidvalidities = [
+        folder.uidvalidity for folder in successor.mailbox.catalog.folders().values() if folder.name.startswith("new")
+    ]
     assert len(set(uidvalidities)) == 30
 
 
@@ -323,6 +329,7 @@ def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
 
 def give_bad_sector(monkeypatch, path, offset=50_000):
     """Under each of the file's names."""
+
     class BadSector(io.FileIO):
         def read(self, size=-1):
             if self.tell() <= offset and (size < 0 or self.tell() + size > offset):
@@ -487,6 +494,7 @@ class History:
                 if self.steps_left < 0:
                     raise Crash
             return function(*arguments, **options)
+
         return call
 
     def interrupted(self, action):
@@ -534,8 +542,12 @@ class History:
         """Only one that another copy has under the same UID."""
         victim, other = self.random.sample(self.copies, 2)
         try:
-            shared = [(name, uid) for name, uids in victim.contents().items() for uid, guid in uids.items()
-                      if guid and other.contents().get(name, {}).get(uid) == guid and guid not in self.moved]
+            shared = [
+                (name, uid)
+                for name, uids in victim.contents().items()
+                for uid, guid in uids.items()
+                if guid and other.contents().get(name, {}).get(uid) == guid and guid not in self.moved
+            ]
         except index.Unreadable:
             return
         if shared:
@@ -547,7 +559,8 @@ class History:
         other = self.random.choice([copy for copy in self.copies if copy is not self.primary])
         if not self.interrupted(lambda: self.primary.sync(other)):
             assert {name: uids.keys() for name, uids in other.contents().items()} == {
-                name: uids.keys() for name, uids in self.primary.contents().items()}
+                name: uids.keys() for name, uids in self.primary.contents().items()
+            }
         elif self.random.random() < 0.5:
             self.promote()
         else:

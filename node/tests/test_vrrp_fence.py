@@ -27,9 +27,15 @@ def test_only_who_stores_a_delivery_is_found(fence, address, tmp_path):
     (tmp_path / "store").mkdir()
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.create_server((address, 0), family=family) as server:
+
         def start(program, file):
             return subprocess.Popen([program, "-c", TALK, address, str(server.getsockname()[1]), tmp_path / file])
-        storing, asking, other = (start(tmp_path / "lmtp", "store/u.1"), start(tmp_path / "lmtp", "storehouse"), start(sys.executable, "store/log"))
+
+        storing, asking, other = (
+            start(tmp_path / "lmtp", "store/u.1"),
+            start(tmp_path / "lmtp", "storehouse"),
+            start(sys.executable, "store/log"),
+        )
         try:
             ours = [server.accept()[0] for _ in range(3)]
             inodes = fence.sockets(address)
@@ -46,13 +52,22 @@ def test_only_who_stores_a_delivery_is_found(fence, address, tmp_path):
 
 def test_a_connection_without_its_other_end_was_for_the_last_holder(fence, monkeypatch):
     """The table of two real connections; then without the row of one's other end, as when that is on another node."""
-    with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()) as one, \
-            socket.create_connection(server.getsockname()) as other, server.accept()[0], server.accept()[0]:
+    with (
+        socket.create_server(("127.0.0.1", 0)) as server,
+        socket.create_connection(server.getsockname()) as one,
+        socket.create_connection(server.getsockname()) as other,
+        server.accept()[0],
+        server.accept()[0],
+    ):
         assert not {one.getsockname()[1], other.getsockname()[1]} & fence.stranded("127.0.0.1")
         begins, rows = fence.connections("127.0.0.1")
         port = f":{one.getsockname()[1]:04X}"
-        monkeypatch.setattr(fence, "connections", lambda address: (begins, [row for row in rows if not row[2].endswith(port)]))
-        assert one.getsockname()[1] in fence.stranded("127.0.0.1") and other.getsockname()[1] not in fence.stranded("127.0.0.1")
+        monkeypatch.setattr(
+            fence, "connections", lambda address: (begins, [row for row in rows if not row[2].endswith(port)])
+        )
+        assert one.getsockname()[1] in fence.stranded("127.0.0.1") and other.getsockname()[1] not in fence.stranded(
+            "127.0.0.1"
+        )
 
 
 def test_keepalived_gets_real_time_priority_and_what_it_starts_does_not(fence, monkeypatch):
@@ -61,14 +76,17 @@ def test_keepalived_gets_real_time_priority_and_what_it_starts_does_not(fence, m
     monkeypatch.setattr(fence.os, "sched_setscheduler", lambda *what: asked.append(what))
     monkeypatch.setattr(fence.syslog, "syslog", said.append)
     fence.hasten(4711)
-    (pid, policy, parameters), = asked
+    ((pid, policy, parameters),) = asked
     assert (pid, policy, parameters.sched_priority, said) == (4711, os.SCHED_RR | os.SCHED_RESET_ON_FORK, 10, [])
 
     def refuse(*_what):
         raise PermissionError(1, "Operation not permitted")
+
     monkeypatch.setattr(fence.os, "sched_setscheduler", refuse)
     fence.hasten(4711)
-    assert len(said) == 1 and said[0].startswith("keepalived has no real-time priority (Operation not permitted), so addresses may move ")
+    assert len(said) == 1 and said[0].startswith(
+        "keepalived has no real-time priority (Operation not permitted), so addresses may move "
+    )
 
 
 WATCH = """
@@ -85,7 +103,9 @@ for line in fence.watch(0, 0.6, "/store"):
 
 
 def test_a_standstill_is_noticed_and_a_pause_for_breath_is_none(fence):
-    with subprocess.Popen([sys.executable, "-c", WATCH, fence.__file__], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as watcher:
+    with subprocess.Popen(
+        [sys.executable, "-c", WATCH, fence.__file__], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as watcher:
         try:
             assert watcher.stdout.readline() == "watching\n"
             watcher.stdin.write("one\ntwo")

@@ -68,7 +68,9 @@ def check(play: t.Any) -> list[dict[str, t.Any]]:
     before = loader.get_basedir()
     loader.set_basedir(str(PLAYBOOKS))
     try:
-        return inventory_check.check(Inventory(play), str(PLAYBOOKS.parent / "roles"), str(PLAYBOOKS / "group_vars/all"))
+        return inventory_check.check(
+            Inventory(play), str(PLAYBOOKS.parent / "roles"), str(PLAYBOOKS / "group_vars/all")
+        )
     finally:
         loader.set_basedir(before)
 
@@ -85,6 +87,10 @@ def reaches_hosts(play: t.Any) -> bool:
         hosts = inventory.manager.get_hosts(ignore_limits=True)  # such a play sends others
     for host in hosts:
         variables = inventory.hostvars.raw_get(host.name)
-        if host.name != "localhost" and variables.get("ansible_connection") != "local" and not str(variables.get("ansible_host", host.name)).startswith(HERE):
+        if (
+            host.name != "localhost"
+            and variables.get("ansible_connection") != "local"
+            and not str(variables.get("ansible_host", host.name)).startswith(HERE)
+        ):
             return True
     return False

@@ -40,8 +40,10 @@ def found() -> bool:
 def restart() -> None:
     """Start the same command again, with our ansible.cfg: Ansible looks for one where it is started, and cron starts it elsewhere."""
     if INSTALLED:
-        raise AnsibleError(f"{ROOT} is not in Ansible's collections path. No host was touched; set ANSIBLE_CONFIG to "
-                           "the site's ansible.cfg and run the playbook as mail.ha.NAME.")
+        raise AnsibleError(
+            f"{ROOT} is not in Ansible's collections path. No host was touched; set ANSIBLE_CONFIG to "
+            "the site's ansible.cfg and run the playbook as mail.ha.NAME."
+        )
     reason = ""
     if constants.CONFIG_FILE and pathlib.Path(constants.CONFIG_FILE).resolve() == SETTINGS:
         reason = "something in the environment overrides it: ANSIBLE_ROLES_PATH or ANSIBLE_COLLECTIONS_PATH"
@@ -50,8 +52,10 @@ def restart() -> None:
     elif SETTINGS.stat().st_mode & stat.S_IWOTH or ROOT.stat().st_mode & stat.S_IWOTH:
         reason = "everybody may write there, and Ansible trusts no such file by itself"
     if reason:
-        raise AnsibleError(f"The roles of this project are not found, for {SETTINGS} is not heeded: {reason}. No host was touched; "
-                           f"set ANSIBLE_CONFIG={SETTINGS} and unset what overrides it.")
+        raise AnsibleError(
+            f"The roles of this project are not found, for {SETTINGS} is not heeded: {reason}. No host was touched; "
+            f"set ANSIBLE_CONFIG={SETTINGS} and unset what overrides it."
+        )
     os.environ["ANSIBLE_CONFIG"] = str(SETTINGS)
     shutil.rmtree(constants.DEFAULT_LOCAL_TMP)  # this process's own; Ansible would remove it at exit
     os.execv(sys.executable, sys.orig_argv)

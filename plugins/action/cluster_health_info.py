@@ -26,14 +26,17 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """See the documentation of the module."""
         result = super().run(tmp, task_vars)
-        _validation, arguments = self.validate_argument_spec({
-            'reports': {'type': 'dict', 'required': True},
-            'round': {'type': 'str', 'required': True},
-            'nodes': {'type': 'dict', 'required': True},
-            'addresses': {'type': 'list', 'elements': 'dict', 'required': True},
-        })
+        _validation, arguments = self.validate_argument_spec(
+            {
+                'reports': {'type': 'dict', 'required': True},
+                'round': {'type': 'str', 'required': True},
+                'nodes': {'type': 'dict', 'required': True},
+                'addresses': {'type': 'list', 'elements': 'dict', 'required': True},
+            }
+        )
         cluster = cluster_input.read_cluster(
-            arguments['reports'], arguments['round'], arguments['nodes'], arguments['addresses'])
+            arguments['reports'], arguments['round'], arguments['nodes'], arguments['addresses']
+        )
         verdict = cluster_health.verdict(cluster)
         result.update(
             verdict,

@@ -41,8 +41,9 @@ class ActionModule(ActionBase):
         request['owner'] = {**_owner(run, variables), **request.get('owner', {})}
         seconds = str(request.get('seconds', MIN_LEASE_SECONDS))
         if not seconds.isdecimal() or int(seconds) < MIN_LEASE_SECONDS:
-            raise AnsibleActionFail(f"mail_lock_seconds: found '{seconds}', expected {MIN_LEASE_SECONDS} or more; "
-                                    'correct or remove it.')
+            raise AnsibleActionFail(
+                f"mail_lock_seconds: found '{seconds}', expected {MIN_LEASE_SECONDS} or more; correct or remove it."
+            )
         answer = self._ask(request, variables)
         if request['state'] == 'acquired':
             if answer['status'] == 'refused' and process.has_ended(answer['holder']['process']):
@@ -55,8 +56,12 @@ class ActionModule(ActionBase):
                     self._keep_renewed({**request, 'state': 'renewed'}, variables, run)
                 finally:
                     os._exit(0)
-        return {**result, **answer, 'id': request['id'],
-                'node': self._task.delegate_to or variables['inventory_hostname']}
+        return {
+            **result,
+            **answer,
+            'id': request['id'],
+            'node': self._task.delegate_to or variables['inventory_hostname'],
+        }
 
     def _ask(self, request: Record, variables: Record) -> Record:
         previous = signal.signal(signal.SIGALRM, _time_out)
@@ -109,5 +114,10 @@ def _owner(run: Record, variables: Record) -> Record:
     location = f"{socket.gethostname()}, process {run['pid']}"
     if 'awx_job_id' in variables:
         user, location = variables.get('awx_user_name') or 'a schedule', f"AWX job {variables['awx_job_id']}"
-    return {'user': user, 'location': location, 'operation': 'a playbook', 'process': run,
-            'since': time.strftime('%Y-%m-%d %H:%M:%S UTC', time.gmtime())}
+    return {
+        'user': user,
+        'location': location,
+        'operation': 'a playbook',
+        'process': run,
+        'since': time.strftime('%Y-%m-%d %H:%M:%S UTC', time.gmtime()),
+    }

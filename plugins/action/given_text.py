@@ -20,7 +20,9 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """See the documentation of the module."""
         result = super().run(tmp, task_vars)
-        _validation, arguments = self.validate_argument_spec({'names': {'type': 'list', 'elements': 'str', 'required': True}})
+        _validation, arguments = self.validate_argument_spec(
+            {'names': {'type': 'list', 'elements': 'str', 'required': True}}
+        )
         given = {name: str(plain((task_vars or {}).get(name, '')) or '').strip() for name in arguments['names']}
         result.update(changed=False, text={name: text for name, text in given.items() if text})
         return result

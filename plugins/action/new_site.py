@@ -29,8 +29,9 @@ class ActionModule(ActionBase):
         # Unlike task_vars, these reveal a misspelt name, and have no `user` or `domain` of an unrelated inventory.
         extra_vars = self._task.get_variable_manager().extra_vars
         try:
-            return result | self._create({name: _as_text(value) for name, value in extra_vars.items()
-                                          if not name.startswith("ansible_")})
+            return result | self._create(
+                {name: _as_text(value) for name, value in extra_vars.items() if not name.startswith("ansible_")}
+            )
         except (InputError, OSError) as error:
             return result | {"failed": True, "msg": f"{error}."}
         except AnsiblePromptInterrupt:
@@ -38,8 +39,10 @@ class ActionModule(ActionBase):
 
     def _create(self, options: dict[str, str]) -> dict[str, t.Any]:
         if "_raw_params" in options:
-            raise InputError(f"found '{options['_raw_params']}' after -e, expected NAME=VALUE; "
-                             "separate addresses with commas and no spaces")
+            raise InputError(
+                f"found '{options['_raw_params']}' after -e, expected NAME=VALUE; "
+                "separate addresses with commas and no spaces"
+            )
         directory = Path(options.pop("directory", "")).expanduser()
         source = options.pop("source", "")
         release = repository.requirement(source, collection_version(Path(__file__).resolve().parents[2]))

@@ -16,7 +16,9 @@ from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 _OVERRIDES = {
     # The lookup mail.ha.secret then returns a placeholder for a missing secret, and neither creates it nor fails.
-    'ansible_check_mode': True, 'mail_secrets_make': True, 'mail_secrets_encrypted': False,
+    'ansible_check_mode': True,
+    'mail_secrets_make': True,
+    'mail_secrets_encrypted': False,
     # site.yml gathers facts, and upgrade.yml does not.
     'ansible_facts': {},
 }
@@ -34,7 +36,8 @@ class ActionModule(ActionBase):
             groups=variables['group_names'],
             values=lambda names: plain(templar.template({name: variables[name] for name in variables.keys() & names})),
             holds=lambda condition: templar.evaluate_conditional(trust_as_template(condition)),
-            read=self._read)
+            read=self._read,
+        )
         only_query = self._task.args.get('state', 'query') == 'query'
         tags = [] if only_query else [variables['ansible_run_tags'], variables['ansible_skip_tags']]
         checksums = configuration.checksums(pathlib.Path(__file__).resolve().parents[2], node, *tags)

@@ -22,8 +22,10 @@ class ActionModule(ActionBase):
         source = self._task.args.get('src')
         files = project.read(Path(str(source))) if source else {}
         if 'ha_mail/__init__.py' not in files:
-            raise AnsibleActionFail(f'src: found no package ha_mail in {source}, expected the directory node/ of the '
-                                    'collection. Reinstall the collection if that is missing.')
+            raise AnsibleActionFail(
+                f'src: found no package ha_mail in {source}, expected the directory node/ of the '
+                'collection. Reinstall the collection if that is missing.'
+            )
         arguments = {**self._task.args, 'version': project.checksum(files)}
         result = self._execute_module(module_args=dict(arguments), task_vars=task_vars)
         if result.get('needs_archive'):

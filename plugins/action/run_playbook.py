@@ -28,8 +28,12 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_in
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 POLL_SECONDS = 1
-DEFAULTS = {'connection': C.DEFAULT_TRANSPORT, 'become_method': C.DEFAULT_BECOME_METHOD, 'forks': C.DEFAULT_FORKS,
-            'task_timeout': C.TASK_TIMEOUT}
+DEFAULTS = {
+    'connection': C.DEFAULT_TRANSPORT,
+    'become_method': C.DEFAULT_BECOME_METHOD,
+    'forks': C.DEFAULT_FORKS,
+    'task_timeout': C.TASK_TIMEOUT,
+}
 
 
 class ActionModule(ActionBase):
@@ -41,26 +45,39 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         """See the documentation of the module."""
         result = super().run(tmp, task_vars)
-        _validation, arguments = self.validate_argument_spec({
-            'playbooks': {'type': 'list', 'elements': 'str', 'required': True},
-            'options': {'type': 'list', 'elements': 'str', 'default': []},
-            'variables': {'type': 'dict', 'default': {}},
-            'log': {'type': 'path'},
-            'nice': {'type': 'int', 'default': 0},
-        })
+        _validation, arguments = self.validate_argument_spec(
+            {
+                'playbooks': {'type': 'list', 'elements': 'str', 'required': True},
+                'options': {'type': 'list', 'elements': 'str', 'default': []},
+                'variables': {'type': 'dict', 'default': {}},
+                'log': {'type': 'path'},
+                'nice': {'type': 'int', 'default': 0},
+            }
+        )
         if self._task.check_mode:
             return {**result, 'skipped': True, 'changed_hosts': [], 'msg': 'No playbook is started in check mode.'}
-        playbooks = [path if os.path.isabs(path) else os.path.relpath(os.path.join(self._loader.get_basedir(), path))
-                     for path in arguments['playbooks']]
+        playbooks = [
+            path if os.path.isabs(path) else os.path.relpath(os.path.join(self._loader.get_basedir(), path))
+            for path in arguments['playbooks']
+        ]
         names = [pathlib.Path(path).name for path in playbooks]
         environment = child_playbook.inherited_environment(os.environ)
         # cron starts ansible-playbook by its path, from a virtual environment that is not on PATH.
         environment['PATH'] = os.pathsep.join([*os.get_exec_path(), os.path.dirname(os.path.abspath(sys.argv[0]))])
         with contextlib.ExitStack() as stack:
             # Of several --extra-vars the last one wins.
-            command = ['nice', '-n', str(arguments['nice']), 'ansible-playbook',
-                       *child_playbook.inherited_options(context.CLIARGS, DEFAULTS), *_password_options(stack),
-                       *arguments['options'], *playbooks, '--extra-vars', json.dumps(plain(arguments['variables']))]
+            command = [
+                'nice',
+                '-n',
+                str(arguments['nice']),
+                'ansible-playbook',
+                *child_playbook.inherited_options(context.CLIARGS, DEFAULTS),
+                *_password_options(stack),
+                *arguments['options'],
+                *playbooks,
+                '--extra-vars',
+                json.dumps(plain(arguments['variables'])),
+            ]
             # Unlike --vault-id, this replaces the list in ansible.cfg, which may ask for a prompt.
             if identities := _vault_identities(stack):
                 environment['ANSIBLE_VAULT_IDENTITY_LIST'] = ','.join(identities)
@@ -76,15 +93,20 @@ class ActionModule(ActionBase):
 
 
 def _vault_identities(stack: contextlib.ExitStack) -> list[str]:
-    return [f'{label}@{stack.enter_context(password_script(secret.bytes, C.DEFAULT_LOCAL_TMP))}'
-            for label, secret in ansible_internals.vault_passwords()]
+    return [
+        f'{label}@{stack.enter_context(password_script(secret.bytes, C.DEFAULT_LOCAL_TMP))}'
+        for label, secret in ansible_internals.vault_passwords()
+    ]
 
 
 def _password_options(stack: contextlib.ExitStack) -> list[str]:
     become, connection = ansible_internals.login_passwords()
     passwords = {'--become-password-file': become, '--connection-password-file': connection}
-    return [f'{option}={stack.enter_context(password_script(to_bytes(password), C.DEFAULT_LOCAL_TMP))}'
-            for option, password in passwords.items() if password]
+    return [
+        f'{option}={stack.enter_context(password_script(to_bytes(password), C.DEFAULT_LOCAL_TMP))}'
+        for option, password in passwords.items()
+        if password
+    ]
 
 
 def _run(command: list[str], environment: dict[str, str], log_path: str | None, label: str) -> tuple[int, str]:
@@ -93,9 +115,12 @@ def _run(command: list[str], environment: dict[str, str], log_path: str | None, 
         os.makedirs(os.path.dirname(os.path.abspath(log_path)), exist_ok=True)
     lines = []
     # The child stays in the worker's process group, to which Ansible forwards an interrupt.
-    with (open(log_path or os.devnull, 'w', encoding='utf-8', buffering=1) as log,
-          subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                           stderr=subprocess.STDOUT) as child):
+    with (
+        open(log_path or os.devnull, 'w', encoding='utf-8', buffering=1) as log,
+        subprocess.Popen(
+            command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        ) as child,
+    ):
         try:
             for line in _lines(child):
                 lines.append(line)

@@ -134,7 +134,9 @@ class CallbackModule(ansible_internals.DefaultCallback):
         first = f'fatal: [{self.host_label(result)}]: FAILED!\n'
         if self._report:
             first = '' if result.host.get_name() == 'localhost' else f'{self.host_label(result)}: '
-        self._display.display(first + message.rstrip(), color=C.COLOR_ERROR, stderr=self.get_option('display_failed_stderr'))
+        self._display.display(
+            first + message.rstrip(), color=C.COLOR_ERROR, stderr=self.get_option('display_failed_stderr')
+        )
         if ignore_errors:
             self._display.display('...ignoring', color=C.COLOR_SKIP)
 
@@ -143,8 +145,11 @@ class CallbackModule(ansible_internals.DefaultCallback):
         if not self._report:
             super().v2_runner_on_unreachable(result)
         elif not result.task.ignore_unreachable:
-            self._display.display(f"{self.host_label(result)}: {' '.join(str(result.result.get('msg', 'it cannot be reached')).split())}",
-                                  color=C.COLOR_UNREACHABLE, stderr=self.get_option('display_failed_stderr'))
+            self._display.display(
+                f"{self.host_label(result)}: {' '.join(str(result.result.get('msg', 'it cannot be reached')).split())}",
+                color=C.COLOR_UNREACHABLE,
+                stderr=self.get_option('display_failed_stderr'),
+            )
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Who was changed, and where the time went."""

@@ -24,7 +24,9 @@ def report(registered: t.Any, hostvars: t.Any, ports: t.Any, authority: t.Any = 
     for name, hosts in plain(registered).items():
         for host in hosts:
             asked.setdefault(host, []).append(plain(hostvars[host].get(name)))
-    return certificate_report.report(asked, plain(ports), certificate_report.signer(plain(authority) or {}, datetime.datetime.now(datetime.UTC)))
+    return certificate_report.report(
+        asked, plain(ports), certificate_report.signer(plain(authority) or {}, datetime.datetime.now(datetime.UTC))
+    )
 
 
 def due(certificates: t.Mapping[str, str], renew_days: int | str) -> dict[str, str]:
@@ -34,8 +36,10 @@ def due(certificates: t.Mapping[str, str], renew_days: int | str) -> dict[str, s
         try:
             end = x509.load_pem_x509_certificate(pem.encode()).not_valid_after_utc
         except ValueError:
-            raise AnsibleFilterError(f'{name} is damaged, expected a certificate in PEM form; remove it from the node, '
-                                     'and run mail.ha.site with --tags certificates.') from None
+            raise AnsibleFilterError(
+                f'{name} is damaged, expected a certificate in PEM form; remove it from the node, '
+                'and run mail.ha.site with --tags certificates.'
+            ) from None
         if (end - now).days < int(renew_days):
             result[name] = f"{name} ({'expires' if end > now else 'expired'} on {end:%Y-%m-%d})"
     return result

@@ -14,7 +14,9 @@ from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 def compared(looks: t.Any, before: t.Any, read: str = 'ends') -> dict[str, t.Any]:
     """See the file mail_store_compared.yml beside this one."""
-    return mail_store_copies.compared({copy: json.loads(look) for copy, look in plain(looks).items()}, plain(before), str(read), time.time())
+    return mail_store_copies.compared(
+        {copy: json.loads(look) for copy, look in plain(looks).items()}, plain(before), str(read), time.time()
+    )
 
 
 class FilterModule:

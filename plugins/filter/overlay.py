@@ -27,5 +27,9 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Name to function."""
-        return {"overlay_members": overlay.members, "floating_addresses": overlay.floating_addresses,
-                "floating_vips": overlay.floating_vips, "wireguard_keys": wireguard_keys}
+        return {
+            "overlay_members": overlay.members,
+            "floating_addresses": overlay.floating_addresses,
+            "floating_vips": overlay.floating_vips,
+            "wireguard_keys": wireguard_keys,
+        }

@@ -17,11 +17,13 @@ from ansible_collections.mail.ha.plugins.plugin_utils._topology import topology
 
 def told(function: Callable[..., Any]) -> Callable[..., Any]:
     """The same function; what it refuses is said by Ansible as it is."""
+
     def filtered(*arguments: Any, **options: Any) -> Any:
         try:
             return function(*arguments, **options)
         except ValueError as error:
             raise AnsibleFilterError(str(error)) from error
+
     return filtered
 
 

@@ -20,7 +20,9 @@ from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 IGNORED = ('secrets', '__pycache__', '.pyc', '.md')
 
 
-def planned(nodes: t.Any, hostvars: t.Any, registers: t.Mapping[str, str], verdict: t.Any, words: t.Any) -> dict[str, t.Any]:
+def planned(
+    nodes: t.Any, hostvars: t.Any, registers: t.Mapping[str, str], verdict: t.Any, words: t.Any
+) -> dict[str, t.Any]:
     """See the file upgrade_plan.yml beside this one."""
     nodes, words, found = plain(nodes), plain(words), {}
     for host in nodes:
@@ -28,8 +30,14 @@ def planned(nodes: t.Any, hostvars: t.Any, registers: t.Mapping[str, str], verdi
         applied = base64.b64decode(its['configuration'].get('content') or '').decode().strip()
         outdated = applied != words['checksum'] if 'checksum' in words else bool(its['configuration']['outdated'])
         found[host] = {**its['upgrades'], 'outdated': outdated, 'begun': its['begun']['stat']['exists']}
-    turns = upgrade_plan.plan(found, {host: node['groups'] for host, node in nodes.items()}, plain(verdict), reboot=words['reboot'],
-                              only=words['only'], most=words['most'])
+    turns = upgrade_plan.plan(
+        found,
+        {host: node['groups'] for host, node in nodes.items()},
+        plain(verdict),
+        reboot=words['reboot'],
+        only=words['only'],
+        most=words['most'],
+    )
     return {'turns': turns, 'text': upgrade_plan.screen(turns, found)}
 
 
@@ -51,7 +59,9 @@ def checksum(places: t.Any) -> str:
             for name in sorted(names):
                 path = pathlib.Path(folder) / name
                 if path.suffix not in IGNORED and path.is_file():
-                    whole.update(f'{path.relative_to(top if top.is_dir() else top.parent)}\0{hashlib.sha256(path.read_bytes()).hexdigest()}\n'.encode())
+                    whole.update(
+                        f'{path.relative_to(top if top.is_dir() else top.parent)}\0{hashlib.sha256(path.read_bytes()).hexdigest()}\n'.encode()
+                    )
     return whole.hexdigest()
 
 

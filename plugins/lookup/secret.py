@@ -82,8 +82,10 @@ class LookupModule(LookupBase):
         if os.path.lexists(path):
             return secret_files.read(path)
         if not self.get_option('make'):
-            raise AnsibleError(f"There is no '{path}', expected a secret that an earlier run has made; "
-                               'run that playbook first (mail.ha.accounts for passwords of accounts), or restore the file from a backup.')
+            raise AnsibleError(
+                f"There is no '{path}', expected a secret that an earlier run has made; "
+                'run that playbook first (mail.ha.accounts for passwords of accounts), or restore the file from a backup.'
+            )
         encrypted, length = self.get_option('encrypted'), self.get_option('length')
         is_key = self.get_option('kind') == 'private_key'
         if check_mode:
@@ -94,6 +96,8 @@ class LookupModule(LookupBase):
         try:
             secret_files.store(path, secret, encrypted=encrypted)
         except OSError as error:
-            raise AnsibleError(f"'{path}' cannot be made: {error.strerror}, expected a directory to write to; "
-                               'correct mail_secrets_dir or its rights.') from None
+            raise AnsibleError(
+                f"'{path}' cannot be made: {error.strerror}, expected a directory to write to; "
+                'correct mail_secrets_dir or its rights.'
+            ) from None
         return secret_files.read(path)

@@ -148,7 +148,9 @@ def main() -> None:
             'replaces': {'type': 'str'},
             'directory': {'type': 'path', 'default': '/var/lib/ha-mail-lock'},
         },
-        required_if=[('state', 'acquired', ['seconds'])], supports_check_mode=True)
+        required_if=[('state', 'acquired', ['seconds'])],
+        supports_check_mode=True,
+    )
     path = pathlib.Path(module.params['directory'], 'lease.json')
     try:
         module.exit_json(**update(path, module.params, module.check_mode))

@@ -79,14 +79,23 @@ GONE = 5  # seconds in which those that were ended have to be gone
 class Sessions:
     """Those of one server; ``ask(command)`` is haproxy.ask over the socket or a stand-in, and likewise ``clock`` and ``sleep``."""
 
-    def __init__(self, server: str, ask: t.Callable[[str], str], clock: t.Callable[[], float] = time.monotonic,
-                 sleep: t.Callable[[float], None] = time.sleep) -> None:
+    def __init__(
+        self,
+        server: str,
+        ask: t.Callable[[str], str],
+        clock: t.Callable[[], float] = time.monotonic,
+        sleep: t.Callable[[float], None] = time.sleep,
+    ) -> None:
         self.server, self.ask, self.clock, self.sleep = server, ask, clock, sleep
 
     def left(self) -> dict[str, int]:
         """How many there are, by service."""
         found = haproxy.servers(self.ask('show stat'), self.ask('show servers state'))
-        return {entry['backend']: entry['sessions'] for entry in haproxy.select(found, [self.server], []) if entry['sessions']}
+        return {
+            entry['backend']: entry['sessions']
+            for entry in haproxy.select(found, [self.server], [])
+            if entry['sessions']
+        }
 
     def wait(self, seconds: float) -> tuple[dict[str, int], float]:
         """Wait until none is left, or the time is over; what is left then, and the seconds that it took."""
@@ -102,12 +111,16 @@ class Sessions:
             for backend in ended:
                 answer = self.ask(f'shutdown sessions server {backend}/{self.server}').strip()
                 if answer:
-                    raise haproxy.HaproxyError(f'HAProxy answered "{answer}" when it was to end the sessions of {backend}/{self.server}.')
+                    raise haproxy.HaproxyError(
+                        f'HAProxy answered "{answer}" when it was to end the sessions of {backend}/{self.server}.'
+                    )
             left = self.wait(GONE)[0]
             if left:
-                raise haproxy.HaproxyError(f'{self.server} still has sessions that were to end {GONE} s ago: '
-                                           f"{', '.join(f'{backend} {count}' for backend, count in left.items())}. "
-                                           'Look whether it gets new ones; it should be in maintenance.')
+                raise haproxy.HaproxyError(
+                    f'{self.server} still has sessions that were to end {GONE} s ago: '
+                    f"{', '.join(f'{backend} {count}' for backend, count in left.items())}. "
+                    'Look whether it gets new ones; it should be in maintenance.'
+                )
         return {'changed': bool(ended), 'ended': ended, 'waited': waited}
 
 

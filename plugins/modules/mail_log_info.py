@@ -150,7 +150,9 @@ def next_try(spool: str, queue: str, queue_id: str) -> float | None:
     return None
 
 
-def answer(parameters: t.Mapping[str, t.Any], journal: MailJournal, queue: t.Callable[[], t.Iterable[str]]) -> dict[str, t.Any]:
+def answer(
+    parameters: t.Mapping[str, t.Any], journal: MailJournal, queue: t.Callable[[], t.Iterable[str]]
+) -> dict[str, t.Any]:
     """What the module returns. Raises asking.NoAnswer where the journal cannot be read."""
     problems: list[str] = []
 
@@ -158,7 +160,9 @@ def answer(parameters: t.Mapping[str, t.Any], journal: MailJournal, queue: t.Cal
         try:
             yield from queue()
         except asking.NoAnswer as error:
-            problems.append(f'the queue could not be read, so mail that waits may be missing: {error}. Look at "systemctl status postfix".')
+            problems.append(
+                f'the queue could not be read, so mail that waits may be missing: {error}. Look at "systemctl status postfix".'
+            )
 
     words = {name: parameters[name] for name in WORDS if parameters[name]}
     if words:
@@ -169,7 +173,9 @@ def answer(parameters: t.Mapping[str, t.Any], journal: MailJournal, queue: t.Cal
         message['next_try'] = next_try(parameters['spool'], message['queue'], queue_id)
     begins = journal.begins(parameters['since'])
     if journal.cut:
-        problems.append(f'the search ended after {journal.seconds:g} s, so older messages may be missing; search a shorter time, or set a longer limit.')
+        problems.append(
+            f'the search ended after {journal.seconds:g} s, so older messages may be missing; search a shorter time, or set a longer limit.'
+        )
     return {**found, 'begins': begins, 'problems': problems}
 
 
@@ -191,10 +197,15 @@ def main() -> None:
     )
     parameters = module.params
     try:
-        found = answer(parameters, MailJournal(parameters['timeout']), lambda: asking.lines(QUEUE, parameters['timeout'], []))
+        found = answer(
+            parameters, MailJournal(parameters['timeout']), lambda: asking.lines(QUEUE, parameters['timeout'], [])
+        )
     except asking.NoAnswer as error:
-        wrong = f"since: found '{parameters['since']}', expected a time such as '2 days ago', 'yesterday' or '2026-01-31 08:00'; correct it." \
-            if 'timestamp' in str(error) else f'The journal could not be read: {error}.'
+        wrong = (
+            f"since: found '{parameters['since']}', expected a time such as '2 days ago', 'yesterday' or '2026-01-31 08:00'; correct it."
+            if 'timestamp' in str(error)
+            else f'The journal could not be read: {error}.'
+        )
         module.fail_json(msg=wrong)
     module.exit_json(changed=False, **found)
 

@@ -69,11 +69,14 @@ def note(params: dict, check_mode: bool) -> list[str]:
 
     :raises DirectoryError: somebody may have one of them open, or no database takes it
     """
+
     def change(cursor: Any) -> set[str]:
         done = pausing.place(cursor, params['pause'], params['mailboxes'], params['place'] == 'own')
         missing = sorted(set(params['mailboxes']) - done)
         if missing:
-            raise connection.DirectoryError(f"{', '.join(missing)}: not paused, or not for long enough any more, so nothing was changed; run this again")
+            raise connection.DirectoryError(
+                f"{', '.join(missing)}: not paused, or not for long enough any more, so nothing was changed; run this again"
+            )
         return done
 
     return sorted(connection.write(params['connection'], check_mode, change))

@@ -84,6 +84,7 @@ def pause(params: dict, check_mode: bool) -> list[str]:
 
     :raises DirectoryError: one of them cannot be paused, or no database takes it
     """
+
     def change(cursor: Any) -> set[str]:
         if params['state'] == 'absent':
             return pausing.end(cursor, params['name'])

@@ -72,12 +72,15 @@ from ansible_collections.mail.ha.plugins.module_utils._operations import node_re
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(supports_check_mode=True, argument_spec={
-        'state': {'type': 'str', 'choices': ['query', 'started', 'finished'], 'default': 'query'},
-        'checksums': {'type': 'dict'},
-        'complete': {'type': 'bool'},
-        'path': {'type': 'path', 'default': '/etc/ha-mail/configuration'},
-    })
+    module = AnsibleModule(
+        supports_check_mode=True,
+        argument_spec={
+            'state': {'type': 'str', 'choices': ['query', 'started', 'finished'], 'default': 'query'},
+            'checksums': {'type': 'dict'},
+            'complete': {'type': 'bool'},
+            'path': {'type': 'path', 'default': '/etc/ha-mail/configuration'},
+        },
+    )
     path = pathlib.Path(module.params['path'])
     try:
         before = node_record.read(path)
@@ -93,8 +96,10 @@ def main() -> None:
         try:
             node_record.write(path, after, 0o600)
         except OSError as error:
-            module.fail_json(msg=f'Cannot write {path} ({error.strerror}), expected root and a writable disk with '
-                                 'free space. Fix that and run the playbook again.')
+            module.fail_json(
+                msg=f'Cannot write {path} ({error.strerror}), expected root and a writable disk with '
+                'free space. Fix that and run the playbook again.'
+            )
     module.exit_json(changed=True, outdated=outdated, diff={'before': before, 'after': after})
 
 

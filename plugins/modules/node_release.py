@@ -68,11 +68,14 @@ from ansible_collections.mail.ha.plugins.module_utils._operations import node_re
 
 def main() -> None:
     """Run the module."""
-    module = AnsibleModule(supports_check_mode=True, argument_spec={
-        'record': {'type': 'bool', 'default': False},
-        'version': {'type': 'str'},
-        'path': {'type': 'path', 'default': '/etc/ha-mail-release'},
-    })
+    module = AnsibleModule(
+        supports_check_mode=True,
+        argument_spec={
+            'record': {'type': 'bool', 'default': False},
+            'version': {'type': 'str'},
+            'path': {'type': 'path', 'default': '/etc/ha-mail-release'},
+        },
+    )
     path, version = pathlib.Path(module.params['path']), module.params['version']
     found, refusal = release.inspect(path, version)
     wanted = {'version': version, 'format': release.FORMAT}
@@ -84,8 +87,10 @@ def main() -> None:
         try:
             node_record.write(path, wanted, 0o644)
         except OSError as error:
-            module.fail_json(msg=f'Cannot write {path} ({error.strerror}), expected root and a writable disk with '
-                                 'free space. Fix that and run the playbook again.')
+            module.fail_json(
+                msg=f'Cannot write {path} ({error.strerror}), expected root and a writable disk with '
+                'free space. Fix that and run the playbook again.'
+            )
     module.exit_json(changed=True, found=found, refusal='', diff={'before': found, 'after': wanted})
 
 

@@ -132,7 +132,8 @@ def answer(security: bool, run: t.Any, root: pathlib.Path = pathlib.Path('/')) -
     seconds = (_text(root / 'etc/ha-mail/upgrade-seconds') or '').strip()
     return {
         'seconds': int(seconds) if seconds.isdecimal() else None,
-        'packages': packages, 'kept_back': kept_back,
+        'packages': packages,
+        'kept_back': kept_back,
         'restart': [name for name in services if name not in node_upgrades.NEVER_RESTARTED],
         'reboot': node_upgrades.reboot_reasons(os.uname().release, boot, required, services),
     }
@@ -144,7 +145,9 @@ def main() -> None:
     try:
         module.exit_json(changed=False, **answer(module.params['security'], asking.run))
     except asking.NoAnswer as error:
-        module.fail_json(msg=f'What there is to upgrade could not be found out: {error}. If another program uses apt, run again.')
+        module.fail_json(
+            msg=f'What there is to upgrade could not be found out: {error}. If another program uses apt, run again.'
+        )
 
 
 if __name__ == '__main__':

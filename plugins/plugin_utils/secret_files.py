@@ -30,9 +30,11 @@ def encryption_password() -> tuple[str, VaultSecret]:
     """Vault id and password for new secrets: ANSIBLE_VAULT_ENCRYPT_IDENTITY, or the first one. Raises AnsibleError."""
     passwords = vault_passwords()
     if not passwords:
-        raise AnsibleError('mail_secrets_encrypted is true and no vault password was given, expected one to encrypt '
-                           'new secrets with; add --vault-password-file or --ask-vault-pass, or set '
-                           'ANSIBLE_VAULT_PASSWORD_FILE.')
+        raise AnsibleError(
+            'mail_secrets_encrypted is true and no vault password was given, expected one to encrypt '
+            'new secrets with; add --vault-password-file or --ask-vault-pass, or set '
+            'ANSIBLE_VAULT_PASSWORD_FILE.'
+        )
     return match_encrypt_secret(passwords, constants.DEFAULT_VAULT_ENCRYPT_IDENTITY)
 
 
@@ -50,7 +52,9 @@ def decrypted(path: str) -> bytes:
     try:
         content = pathlib.Path(path).read_bytes()
     except OSError as error:
-        raise AnsibleError(f"'{path}': {error.strerror}, expected a file that can be read; correct its path or its rights.") from None
+        raise AnsibleError(
+            f"'{path}': {error.strerror}, expected a file that can be read; correct its path or its rights."
+        ) from None
     if not is_encrypted(content):
         return content
     passwords = vault_passwords()
@@ -58,13 +62,17 @@ def decrypted(path: str) -> bytes:
         return bytes(VaultLib(passwords).decrypt(content))
     except AnsibleError:
         found = 'none of the vault passwords that were given opens it' if passwords else 'no vault password was given'
-        raise AnsibleError(f"'{path}' is encrypted with ansible-vault, and {found}; give the one it was encrypted with (--vault-password-file or "
-                           '--ask-vault-pass), or restore the file if it is damaged.') from None
+        raise AnsibleError(
+            f"'{path}' is encrypted with ansible-vault, and {found}; give the one it was encrypted with (--vault-password-file or "
+            '--ask-vault-pass), or restore the file if it is damaged.'
+        ) from None
 
 
 def read(path: str) -> str:
     """The secret in a file, a password or something in PEM form. Raises AnsibleError with a sentence where there is none."""
-    remedy = 'restore the file from a backup, or remove it if the secret was never used, so that the next run makes another'
+    remedy = (
+        'restore the file from a backup, or remove it if the secret was never used, so that the next run makes another'
+    )
     try:
         text = decrypted(path).decode().rstrip()
     except UnicodeDecodeError:
@@ -75,7 +83,9 @@ def read(path: str) -> str:
     if not secret:
         raise AnsibleError(f"'{path}' is empty, expected a secret; {remedy}.")
     if not secret.isprintable() and not secret.startswith('-----BEGIN '):
-        raise AnsibleError(f"'{path}' is damaged, expected one line of text, or a key or certificate in PEM form; {remedy}.")
+        raise AnsibleError(
+            f"'{path}' is damaged, expected one line of text, or a key or certificate in PEM form; {remedy}."
+        )
     return secret
 
 

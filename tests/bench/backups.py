@@ -1,9 +1,9 @@
 """Benchmarks of the backups.
 
-    tools/run python tests/bench/backups.py bookkeeping [ACCOUNTS]
-        CPU time and memory of a first and of an hourly run, with a stand-in for Dovecot and restic; 100000 by default
-    lab/enter python tests/bench/backups.py hourly [MAILBOXES MESSAGES]
-        in a lab (LAB): the first backup of 1000 new mailboxes of 10 messages, and the next after 1 % have changed
+tools/run python tests/bench/backups.py bookkeeping [ACCOUNTS]
+    CPU time and memory of a first and of an hourly run, with a stand-in for Dovecot and restic; 100000 by default
+lab/enter python tests/bench/backups.py hourly [MAILBOXES MESSAGES]
+    in a lab (LAB): the first backup of 1000 new mailboxes of 10 messages, and the next after 1 % have changed
 """
 
 import json
@@ -37,8 +37,10 @@ def bookkeeping(accounts=100_000):
         for name in ("first run", "1 % changed"):
             began = time.process_time()
             assert site.back_up() == []
-            print(f"{accounts} accounts, {name}: {site.dsyncs} fetched, {time.process_time() - began:.1f} s of CPU, "
-                  f"at most {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024:.0f} MB")
+            print(
+                f"{accounts} accounts, {name}: {site.dsyncs} fetched, {time.process_time() - began:.1f} s of CPU, "
+                f"at most {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024:.0f} MB"
+            )
             site.messages.update({user(number): 21 for number in range(0, accounts, 100)})
 
 

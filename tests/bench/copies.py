@@ -75,18 +75,28 @@ def address(number):
 def create_accounts(numbers, seat_names):
     """Account n gets the nth seat, counted round."""
     for start in range(0, len(numbers), 500):
-        rows = ", ".join(f"('{address(number)}', '{{PLAIN}}{PASSWORD}', '{seat_names[number % len(seat_names)]}')"
-                         for number in numbers[start:start + 500])
+        rows = ", ".join(
+            f"('{address(number)}', '{{PLAIN}}{PASSWORD}', '{seat_names[number % len(seat_names)]}')"
+            for number in numbers[start : start + 500]
+        )
         sql(f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}")
     for node in MAILSERVERS:
-        wait_until(lambda node=node: on(node, "sh", "-c", f"doveadm user -f home {address(numbers[-1])} || true"),
-                   f"{node} knows the accounts")
+        wait_until(
+            lambda node=node: on(node, "sh", "-c", f"doveadm user -f home {address(numbers[-1])} || true"),
+            f"{node} knows the accounts",
+        )
 
 
 def save(node, numbers):
     """Store a message for each of these accounts, on its primary."""
-    on(node, "sh", "-ec", r"""for user; do printf 'Subject: bench\n\ntext\n' | doveadm save -u "$user"; done""", "sh",
-       *map(address, numbers))
+    on(
+        node,
+        "sh",
+        "-ec",
+        r"""for user; do printf 'Subject: bench\n\ntext\n' | doveadm save -u "$user"; done""",
+        "sh",
+        *map(address, numbers),
+    )
 
 
 @contextlib.contextmanager
@@ -126,8 +136,10 @@ def own_domain():
     finally:
         ours = f"LIKE '%.{PARENT_DOMAIN}'"
         with replicators_stopped():
-            sql(f"DELETE FROM mail.accounts WHERE domain {ours}; DELETE FROM mail.mailboxes WHERE address {ours}; "
-                f"DELETE FROM mail.domains WHERE name {ours}")
+            sql(
+                f"DELETE FROM mail.accounts WHERE domain {ours}; DELETE FROM mail.mailboxes WHERE address {ours}; "
+                f"DELETE FROM mail.domains WHERE name {ours}"
+            )
             for node in MAILSERVERS:
                 on(node, "sh", "-c", f"rm -rf /srv/mail/*.{PARENT_DOMAIN}")
 
@@ -142,8 +154,11 @@ def sync_counts():
 
 
 def measure_append(primary):
-    modes = {"waiting for the replica": contextlib.nullcontext, "not waiting": lambda: without_waiting(primary),
-             "replicators stopped": replicators_stopped}
+    modes = {
+        "waiting for the replica": contextlib.nullcontext,
+        "not waiting": lambda: without_waiting(primary),
+        "replicators stopped": replicators_stopped,
+    }
     times = collections.defaultdict(list)
     for _round in range(ROUNDS):
         for name, mode in modes.items():
@@ -167,9 +182,12 @@ def measure_lag():
     total, unprotected = counts.pop("all"), counts.pop("unprotected")
     shares = sorted((float(bound) * 1000, count / total) for bound, count in counts.items())
     p99 = next((f"at most {bound:.0f}" for bound, share in shares if share >= 0.99), f"above {shares[-1][0]:.0f}")
-    print(f"lag at {rates['delivered_per_second']} messages a second: p99 {p99} ms; of {total} syncs "
-          + ", ".join(f"{share:.1%} within {bound:.0f} ms" for bound, share in shares)
-          + f"; {unprotected} writes acknowledged without the replica", flush=True)
+    print(
+        f"lag at {rates['delivered_per_second']} messages a second: p99 {p99} ms; of {total} syncs "
+        + ", ".join(f"{share:.1%} within {bound:.0f} ms" for bound, share in shares)
+        + f"; {unprotected} writes acknowledged without the replica",
+        flush=True,
+    )
 
 
 @contextlib.contextmanager
@@ -264,8 +282,18 @@ def restart(mailboxes=2000, changed=20):
         print(f"set up in {time.monotonic() - started:.0f} s", flush=True)
         try:
             on(RESTARTED, "systemctl", "stop", "keepalived")
-            wait_until(lambda: held.keys() <= {name for node in others for name, seat in status(node)["seats"].items()
-                                               if seat["role"] == "primary"}, "the other holders serve")
+            wait_until(
+                lambda: (
+                    held.keys()
+                    <= {
+                        name
+                        for node in others
+                        for name, seat in status(node)["seats"].items()
+                        if seat["role"] == "primary"
+                    }
+                ),
+                "the other holders serve",
+            )
             on(RESTARTED, "systemctl", "stop", UNIT)
             save(others[0], range(mailboxes - changed, mailboxes))
         finally:
@@ -278,8 +306,10 @@ def restart(mailboxes=2000, changed=20):
         if found != expected:
             sys.exit(f"found {found} messages on {RESTARTED} after the catch-up, expected {expected}")
         wait_until_settled()
-        print(f"{RESTARTED} with {mailboxes} mailboxes, {changed} of them changed: fully redundant after "
-              f"{redundant:.1f} s, and with its own seats back after {time.monotonic() - started:.1f} s")
+        print(
+            f"{RESTARTED} with {mailboxes} mailboxes, {changed} of them changed: fully redundant after "
+            f"{redundant:.1f} s, and with its own seats back after {time.monotonic() - started:.1f} s"
+        )
         print_memory()
 
 

@@ -69,7 +69,11 @@ def send(address, connection, connections, messages, rate=math.inf):
         for number in range(connection, messages, connections):
             time.sleep(max(0, started + number / rate - time.monotonic()))
             user = USERS[number % len(USERS)]
-            client.sendmail("bench@foreign.test", [user], f"From: bench@foreign.test\r\nTo: {user}\r\nSubject: {number}\r\n\r\n{BODY}")
+            client.sendmail(
+                "bench@foreign.test",
+                [user],
+                f"From: bench@foreign.test\r\nTo: {user}\r\nSubject: {number}\r\n\r\n{BODY}",
+            )
 
 
 def deliver(address, connections, messages, rate=math.inf):
@@ -79,7 +83,9 @@ def deliver(address, connections, messages, rate=math.inf):
     mailboxes = [Mailbox(address, user) for user in USERS]
     started = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(connections) as pool:
-        for future in [pool.submit(send, address, number, connections, messages, rate) for number in range(connections)]:
+        for future in [
+            pool.submit(send, address, number, connections, messages, rate) for number in range(connections)
+        ]:
             future.result()
     accepted = time.monotonic()
     while sum(mailbox.arrived() for mailbox in mailboxes) < messages:
@@ -87,8 +93,10 @@ def deliver(address, connections, messages, rate=math.inf):
             sys.exit("not everything was delivered within 300 s")
         time.sleep(0.1)
     delivered = time.monotonic()
-    return {"accepted_per_second": round(messages / (accepted - started), 1),
-            "delivered_per_second": round(messages / (delivered - started), 1)}
+    return {
+        "accepted_per_second": round(messages / (accepted - started), 1),
+        "delivered_per_second": round(messages / (delivered - started), 1),
+    }
 
 
 def login(address, connections, logins):
@@ -135,4 +143,10 @@ def closed(address, seconds):
 
 
 if __name__ == "__main__":
-    print(json.dumps({"deliver": deliver, "login": login, "append": append, "closed": closed}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))))
+    print(
+        json.dumps(
+            {"deliver": deliver, "login": login, "append": append, "closed": closed}[sys.argv[1]](
+                sys.argv[2], *map(int, sys.argv[3:])
+            )
+        )
+    )

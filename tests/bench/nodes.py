@@ -45,18 +45,35 @@ def wait_until_settled():
     def is_settled(node):
         preferred = {seat for seat, holders in seats().items() if holders[0] == node}
         state = status(node)["seats"]
-        return all(seat["copy"] == "the same" and not seat["degraded"] and (seat["role"] == "primary") == (name in preferred)
-                   for name, seat in state.items())
+        return all(
+            seat["copy"] == "the same" and not seat["degraded"] and (seat["role"] == "primary") == (name in preferred)
+            for name, seat in state.items()
+        )
 
     wait_until(lambda: all(map(is_settled, MAILSERVERS)), "each seat is on its preferred holder, and fully redundant")
 
 
 def bring_clients():
-    run("ansible-playbook", "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only")
+    run(
+        "ansible-playbook", "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only"
+    )
     run("podman", "cp", "tests/bench/load.py", f"{LAB}-outside:/root/e2e/load.py")
 
 
 def load(what, *numbers, site="site.json"):
     """What load.py says of the first service address."""
     address = json.loads(on("outside", "cat", "/root/e2e/site.json"))["vips"][0]
-    return json.loads(on("outside", "env", "-C", "/root/e2e", f"E2E_SITE={site}", "python3", "load.py", what, address, *map(str, numbers)))
+    return json.loads(
+        on(
+            "outside",
+            "env",
+            "-C",
+            "/root/e2e",
+            f"E2E_SITE={site}",
+            "python3",
+            "load.py",
+            what,
+            address,
+            *map(str, numbers),
+        )
+    )

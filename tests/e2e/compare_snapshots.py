@@ -20,17 +20,25 @@ def without_added_folder(before, after):
     added = after["folders"].get(ADDED_BY_UPGRADE)
     if ADDED_BY_UPGRADE in before["folders"] or not added or added["messages"]:
         return after
-    return after | {"folders": {name: folder for name, folder in after["folders"].items() if name != ADDED_BY_UPGRADE},
-                    "subscribed": [name for name in after["subscribed"] if name != ADDED_BY_UPGRADE]}
+    return after | {
+        "folders": {name: folder for name, folder in after["folders"].items() if name != ADDED_BY_UPGRADE},
+        "subscribed": [name for name in after["subscribed"] if name != ADDED_BY_UPGRADE],
+    }
 
 
 def compare(before, after):
     """One line for each difference."""
     if not before:
         return ["found no account in the first snapshot, expected those of the lab"]
-    return list(differences(before, {
-        address: without_added_folder(before[address], account) if address in before else account
-        for address, account in after.items()}))
+    return list(
+        differences(
+            before,
+            {
+                address: without_added_folder(before[address], account) if address in before else account
+                for address, account in after.items()
+            },
+        )
+    )
 
 
 if __name__ == "__main__":

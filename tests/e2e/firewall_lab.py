@@ -81,7 +81,14 @@ print(json.dumps({"gaps": gaps, "errors": errors, "counts": {name: len(found) fo
 
 def node(name, *command, check=True, timeout=120, **options):
     """Run a command on a node."""
-    done = subprocess.run(["podman", "exec", "-i", f"{LAB}-{name}", *command], capture_output=True, text=True, timeout=timeout, check=False, **options)
+    done = subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-{name}", *command],
+        capture_output=True,
+        text=True,
+        timeout=timeout,
+        check=False,
+        **options,
+    )
     assert not check or done.returncode == 0, f"{name}: {command}: {done.stderr}"
     return done.stdout
 
@@ -93,7 +100,10 @@ def podman(*arguments):
 
 def status(member):
     """Facts of a member, as its own program tells them; an empty dict if it says nothing."""
-    lines = [line.partition(" ") for line in node(member, "/usr/local/sbin/ha-mail-firewall", "status", check=False).splitlines()]
+    lines = [
+        line.partition(" ")
+        for line in node(member, "/usr/local/sbin/ha-mail-firewall", "status", check=False).splitlines()
+    ]
     found = {name: rest for name, _space, rest in lines if name != "address"}
     found["addresses"] = [rest.split()[-1] for name, _space, rest in lines if name == "address"]
     return found
@@ -110,9 +120,19 @@ def roles():
     deadline = time.monotonic() + 60
     while True:
         found = {member: status(member) for member in MEMBERS}
-        active = [member for member in MEMBERS if found[member].get("state") == "MASTER" and set(found[member]["addresses"]) == {"here"}]
-        standby = [member for member in MEMBERS if found[member].get("state") == "BACKUP" and set(found[member]["addresses"]) == {"elsewhere"}]
-        if len(active) == len(standby) == 1 and all(one["peer"] in ("MASTER", "BACKUP") and one["conntrackd"] == "active" for one in found.values()):
+        active = [
+            member
+            for member in MEMBERS
+            if found[member].get("state") == "MASTER" and set(found[member]["addresses"]) == {"here"}
+        ]
+        standby = [
+            member
+            for member in MEMBERS
+            if found[member].get("state") == "BACKUP" and set(found[member]["addresses"]) == {"elsewhere"}
+        ]
+        if len(active) == len(standby) == 1 and all(
+            one["peer"] in ("MASTER", "BACKUP") and one["conntrackd"] == "active" for one in found.values()
+        ):
             return active[0], standby[0]
         assert time.monotonic() < deadline, f"the pair is not whole: {found}"
         time.sleep(1)
@@ -152,13 +172,30 @@ def borrowed(name, device, *addresses):
 
 def install(name, package):
     """A Debian package that the lab's image carries (lab/package_list.py) on a node, if it is not there."""
-    node(name, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "-y", "--no-install-recommends", "install", package, timeout=300)
+    node(
+        name,
+        "env",
+        "DEBIAN_FRONTEND=noninteractive",
+        "apt-get",
+        "-qq",
+        "-y",
+        "--no-install-recommends",
+        "install",
+        package,
+        timeout=300,
+    )
 
 
 def show_policy():
     """The policy of the layout as data."""
-    done = subprocess.run(["ansible-playbook", "playbooks/show-firewall-policy.yml", "-e", "show_firewall_format=json"], cwd=ROOT, capture_output=True,
-                          text=True, timeout=120, check=False)
+    done = subprocess.run(
+        ["ansible-playbook", "playbooks/show-firewall-policy.yml", "-e", "show_firewall_format=json"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
     assert done.returncode == 0, done.stdout
     return json.loads(done.stdout)
 
@@ -166,7 +203,9 @@ def show_policy():
 def service_addresses(policy):
     """(VIPs, ports, limit) of the service for clients, IPv4 first."""
     rules = [rule for rule in policy["rules"] if rule["name"] == "mail for clients" and rule["from"] == "wan"]
-    vips = [network.partition("/")[0] for rule in rules for family in rule["families"] for network in family["destinations"]]
+    vips = [
+        network.partition("/")[0] for rule in rules for family in rule["families"] for network in family["destinations"]
+    ]
     return vips, [int(port) for port in rules[0]["ports"]], rules[0]["limit"]
 
 
@@ -175,7 +214,12 @@ def mail_server():
     """A Postfix behind the pair that answers at all addresses of the service and stores mail for root@localhost; these addresses."""
     vips, _ports, _limit = service_addresses(show_policy())
     install("mail1", "postfix")
-    node("mail1", "sh", "-ec", "postconf -e inet_interfaces=all inet_protocols=all mydestination=localhost alias_maps=; systemctl restart postfix")
+    node(
+        "mail1",
+        "sh",
+        "-ec",
+        "postconf -e inet_interfaces=all inet_protocols=all mydestination=localhost alias_maps=; systemctl restart postfix",
+    )
     with borrowed("mail1", "dmz0", *vips):
         try:
             yield vips
@@ -185,4 +229,6 @@ def mail_server():
 
 def running(member):
     """What a member runs, and what it would start with."""
-    return node(member, "/usr/local/sbin/ha-mail-firewall", "show", "running"), node(member, "/usr/local/sbin/ha-mail-firewall", "show", "saved")
+    return node(member, "/usr/local/sbin/ha-mail-firewall", "show", "running"), node(
+        member, "/usr/local/sbin/ha-mail-firewall", "show", "saved"
+    )

@@ -31,16 +31,33 @@ class OrdinaryUser:
         self.uid = min(set(range(50000, 60000)) - {entry.pw_uid for entry in pwd.getpwall()})
         entry = f"site-admin:x:{self.uid}:{self.uid}::{self.home}:/bin/sh\n"
         self.passwd.write_text(Path("/etc/passwd").read_text() + entry)
-        self.environment = {"HOME": str(self.home), "PATH": f"{venv}/bin:/usr/bin:/bin", "LANG": "C.UTF-8",
-                            "PYTHONPYCACHEPREFIX": str(self.home / "bytecode")}
+        self.environment = {
+            "HOME": str(self.home),
+            "PATH": f"{venv}/bin:/usr/bin:/bin",
+            "LANG": "C.UTF-8",
+            "PYTHONPYCACHEPREFIX": str(self.home / "bytecode"),
+        }
         packages = ["ansible", "-r", ROOT / "meta/requirements.txt"]
         if os.environ.get("FAST") == "1":
             packages.append("mitogen")
             strategies = shutil.copytree(ROOT / "lab/strategy_plugins", directory / "strategy_plugins")
             self.environment |= {"ANSIBLE_STRATEGY": "mitogen_untied", "ANSIBLE_STRATEGY_PLUGINS": str(strategies)}
         subprocess.run([Path(sys.executable).resolve(), "-m", "venv", "--without-pip", venv], check=True)
-        subprocess.run(["uv", "pip", "install", "--quiet", "--python", venv / "bin/python",
-                        "--constraint", ROOT / "requirements.txt", *packages], check=True, timeout=900)
+        subprocess.run(
+            [
+                "uv",
+                "pip",
+                "install",
+                "--quiet",
+                "--python",
+                venv / "bin/python",
+                "--constraint",
+                ROOT / "requirements.txt",
+                *packages,
+            ],
+            check=True,
+            timeout=900,
+        )
 
     def own_home(self):
         """Give the user the files that the test has put into the home directory."""
@@ -48,8 +65,27 @@ class OrdinaryUser:
 
     def run(self, *command):
         """The output of a command in the site's directory; it must succeed."""
-        done = subprocess.run(["unshare", "--mount", "--propagation=slave", "sh", "-ec", ENTER, "enter", ROOT,
-                               self.passwd, str(self.uid), *command], cwd=self.site, env=self.environment, input="",
-                              capture_output=True, text=True, timeout=3600, check=False)
+        done = subprocess.run(
+            [
+                "unshare",
+                "--mount",
+                "--propagation=slave",
+                "sh",
+                "-ec",
+                ENTER,
+                "enter",
+                ROOT,
+                self.passwd,
+                str(self.uid),
+                *command,
+            ],
+            cwd=self.site,
+            env=self.environment,
+            input="",
+            capture_output=True,
+            text=True,
+            timeout=3600,
+            check=False,
+        )
         assert done.returncode == 0, f"{command}:\n{done.stdout[-6000:]}\n{done.stderr[-3000:]}"
         return done.stdout

@@ -9,8 +9,13 @@ ROOT = Path(__file__).resolve().parents[2]
 
 
 def git(directory, *arguments):
-    return subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@ha.test", "-c", "commit.gpgsign=false",
-                           *arguments], cwd=directory, check=True, stdout=subprocess.PIPE, text=True).stdout
+    return subprocess.run(
+        ["git", "-c", "user.name=test", "-c", "user.email=test@ha.test", "-c", "commit.gpgsign=false", *arguments],
+        cwd=directory,
+        check=True,
+        stdout=subprocess.PIPE,
+        text=True,
+    ).stdout
 
 
 def source_files():

@@ -43,12 +43,17 @@ def trust_ca(inventory):
 
 def send_in_and_out(subject, password):
     """The first message of a site has the subject "built", and must still be there after each later one."""
+
     def client(*subjects):
-        return run("podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", CLIENT, USER, *subjects,
-                   input=password).stdout
+        return run(
+            "podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", CLIENT, USER, *subjects, input=password
+        ).stdout
 
     client(subject)
     until(lambda: subject in client(), 60, "the message is in the mailbox")
-    until(lambda: not on("outside", f"grep -rq '^Subject: {subject}' /var/mail/foreign", check=False).returncode, 60,
-          "the message is at the foreign server")
+    until(
+        lambda: not on("outside", f"grep -rq '^Subject: {subject}' /var/mail/foreign", check=False).returncode,
+        60,
+        "the message is at the foreign server",
+    )
     assert client().count("Subject: built") == 1

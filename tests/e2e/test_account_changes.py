@@ -28,7 +28,14 @@ MOVER, MOVED = "mover@alpha.test", "moved@alpha.test"
 
 def on(node, *command, given=None, check=True):
     """Run a command on a node; return what it prints."""
-    done = subprocess.run(["podman", "exec", "-i", f"{LAB}-{node}", *command], input=given, capture_output=True, text=True, timeout=300, check=False)
+    done = subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-{node}", *command],
+        input=given,
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
     assert not check or done.returncode == 0, f"{' '.join(command)} on {node}: {done.stdout}{done.stderr}"
     return done.stdout
 
@@ -36,28 +43,38 @@ def on(node, *command, given=None, check=True):
 def command(*entries, **extra):
     """The command that sets accounts."""
     accounts = [{"password": PASSWORD, "quota": "1GB", **entry} for entry in entries]
-    return ["ansible-playbook", "playbooks/accounts.yml", "-e", json.dumps({"mail_accounts": accounts, **OTHERS, **extra})]
+    return [
+        "ansible-playbook",
+        "playbooks/accounts.yml",
+        "-e",
+        json.dumps({"mail_accounts": accounts, **OTHERS, **extra}),
+    ]
 
 
 def change(*entries, code=0, **extra):
     """Set accounts; return what the playbook says."""
-    done = subprocess.run(command(*entries, **extra), capture_output=True, text=True, timeout=600, check=False, cwd=ROOT)
+    done = subprocess.run(
+        command(*entries, **extra), capture_output=True, text=True, timeout=600, check=False, cwd=ROOT
+    )
     assert done.returncode == code, done.stdout[-4000:] + done.stderr[-2000:]
     return done.stdout
 
 
 def served(user):
     """The mailservers that have this user's mailbox open for him."""
+
     def here(node):
         sessions = json.loads(on(node, "doveadm", "-f", "json", "who", "-1") or "[]")
         return any(entry["username"] == user and not entry["service"].endswith("-login") for entry in sessions)
+
     return {node for node in MAILSERVERS if here(node)}
 
 
 def is_paused(user):
     """Asked as a session would ask: with the replicated store, doveadm's own lookups ignore a pause."""
-    return "being changed" in on("mail1", "sh", "-c", f"doveadm exec imap -u {user} 2>&1", given="a logout\r\n",
-                                 check=False)
+    return "being changed" in on(
+        "mail1", "sh", "-c", f"doveadm exec imap -u {user} 2>&1", given="a logout\r\n", check=False
+    )
 
 
 def until(condition, seconds, message):
@@ -75,8 +92,24 @@ class Stay:
     def __init__(self, user=MOVER, address=MOVER, seconds=STAY, sender="ben@alpha.test"):
         self.user, self.doubled, self.over = user, [], threading.Event()
         who = json.dumps({"user": user, "password": PASSWORD, "address": address, "sender": sender})
-        self.process = subprocess.Popen(["podman", "exec", "-i", "--env", "E2E_SITE=/root/e2e/site.json", "--workdir", "/root/e2e", f"{LAB}-outside",
-                                         "python3", "stay.py", str(seconds)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(
+            [
+                "podman",
+                "exec",
+                "-i",
+                "--env",
+                "E2E_SITE=/root/e2e/site.json",
+                "--workdir",
+                "/root/e2e",
+                f"{LAB}-outside",
+                "python3",
+                "stay.py",
+                str(seconds),
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         self.process.stdin.write(who)
         self.process.stdin.close()
         self.process.stdin = None
@@ -110,7 +143,9 @@ def assert_he_came_back(seen):
     assert len(seen["ended"]) == 1, seen
     outside = seen["back"][-1] - seen["ended"][0]
     assert outside < OUTSIDE, f"{outside:.1f} s outside"
-    assert not [text for _time, text in seen["refused"] if "AUTHENTICATIONFAILED" in text], "programs ask for a new password then"
+    assert not [text for _time, text in seen["refused"] if "AUTHENTICATIONFAILED" in text], (
+        "programs ask for a new password then"
+    )
     assert seen["sent"] and set(seen["found"].values()) == {1}, "lost or doubled"
     print(f"\n{outside:.1f} s outside, {len(seen['sent'])} messages")
 
@@ -118,18 +153,36 @@ def assert_he_came_back(seen):
 @pytest.fixture(scope="module", autouse=True)
 def fixture_clients():
     """The programs on `outside`, and nothing left of the accounts at the end."""
-    subprocess.run(["ansible-playbook", "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only"],
-                   capture_output=True, timeout=300, check=True, cwd=ROOT)
+    subprocess.run(
+        [
+            "ansible-playbook",
+            "playbooks/test-service.yml",
+            "--limit",
+            "outside",
+            "-e",
+            "test_service_args=--collect-only",
+        ],
+        capture_output=True,
+        timeout=300,
+        check=True,
+        cwd=ROOT,
+    )
     yield
-    change({"address": MOVER, "state": "absent"}, {"address": MOVED, "state": "absent"}, mail_aliases=[{"address": MOVER, "state": "absent",
-                                                                                                        "destinations": [MOVED]}])
+    change(
+        {"address": MOVER, "state": "absent"},
+        {"address": MOVED, "state": "absent"},
+        mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
+    )
 
 
 @pytest.fixture(autouse=True)
 def fixture_account(fixture_clients):  # pylint: disable=unused-argument
     """Each test begins with an account of its own, new and empty."""
-    change({"address": MOVER, "state": "absent"}, {"address": MOVED, "state": "absent"}, mail_aliases=[{"address": MOVER, "state": "absent",
-                                                                                                        "destinations": [MOVED]}])
+    change(
+        {"address": MOVER, "state": "absent"},
+        {"address": MOVED, "state": "absent"},
+        mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
+    )
     change({"address": MOVER, "seat": "seat01"})
 
 
@@ -172,8 +225,10 @@ def test_the_mail_of_a_disabled_account_moves_with_its_seat():
     # seat01 is on mail1 and mail3, and mail2 serves seat06.
     change({"address": MOVER, "seat": "seat06", "enabled": False})
     home = on("mail1", "doveadm", "user", "-f", "home", MOVER).strip()
-    stored = {node: len(on(node, "find", f"{home}/mail/mailboxes/INBOX", "-name", "u.*", check=False).splitlines())
-              for node in MAILSERVERS}
+    stored = {
+        node: len(on(node, "find", f"{home}/mail/mailboxes/INBOX", "-name", "u.*", check=False).splitlines())
+        for node in MAILSERVERS
+    }
     assert stored["mail2"] and sorted(stored.values()) == [0, len(sent), len(sent)]
 
 
@@ -194,8 +249,14 @@ def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back():
 
 def test_a_run_that_dies_leaves_nobody_outside():
     """Killed with all its processes as soon as the accounts are paused."""
-    run = subprocess.Popen(command({"address": MOVER, "seat": "seat03"}), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=ROOT,
-                           start_new_session=True)
+    run = subprocess.Popen(
+        command({"address": MOVER, "seat": "seat03"}),
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        cwd=ROOT,
+        start_new_session=True,
+    )
     for line in run.stdout:
         if "End the sessions of the accounts that change" in line:
             os.killpg(run.pid, signal.SIGKILL)

@@ -20,11 +20,13 @@ def fixture_job(tmp_path_factory):
 
     def run(name, options="", **variables):
         # Unlike a site, the lab does not derive this directory from inventory_dir.
-        code, output, stats = project.run(f"playbooks/{name}.yml", options,
-                                          mail_secrets_dir=str(INVENTORY / "secrets" / LAB), **variables)
+        code, output, stats = project.run(
+            f"playbooks/{name}.yml", options, mail_secrets_dir=str(INVENTORY / "secrets" / LAB), **variables
+        )
         print(output)
         assert code == 0
         return stats
+
     return run
 
 

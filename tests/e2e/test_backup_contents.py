@@ -78,8 +78,9 @@ def fixture_alone(user):
     def alone(code, library=""):
         """Run code on the backup host; what it prints last is JSON."""
         script = PRELUDE.format(library=library, folder=folder, name=user.home.removeprefix("/srv/mail/")) + code
-        done = run("podman", "exec", "-i", f"{LAB}-ops1", "runuser", "-u", "ha-mail-backup", "--", "python3", "-",
-                   input=script)
+        done = run(
+            "podman", "exec", "-i", f"{LAB}-ops1", "runuser", "-u", "ha-mail-backup", "--", "python3", "-", input=script
+        )
         return json.loads(done.stdout.splitlines()[-1])
 
     yield alone
@@ -283,8 +284,9 @@ def test_a_restore_waits_for_no_backup_and_no_restore_test(user):
     save()
     delete(user, "INBOX", for_good=True)
     locks = f"flock {KEPT}/locks/backup flock {KEPT}/locks/remotes flock -s {KEPT}/locks/archive sh -c 'echo; cat'"
-    with subprocess.Popen(["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-c", locks], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE) as holder:
+    with subprocess.Popen(
+        ["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-c", locks], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as holder:
         holder.stdout.readline()
         assert mail(user, "--merge")["messages"] == 1
 

@@ -48,10 +48,20 @@ def fixture_good():
 
 def test_a_full_disk():
     """As large as the archive is, and a bit."""
-    on("ops1", "sh", "-c", f"mkdir -p {ROOM} && mount -t tmpfs -o size=$(($(du -sk {KEPT}/archive | cut -f1) + 2000))k none {ROOM} && "
-                           f"cp -a {KEPT}/archive/. {ROOM}/ && chown ha-mail-backup: {ROOM} && mount --move {ROOM} {KEPT}/archive")
+    on(
+        "ops1",
+        "sh",
+        "-c",
+        f"mkdir -p {ROOM} && mount -t tmpfs -o size=$(($(du -sk {KEPT}/archive | cut -f1) + 2000))k none {ROOM} && "
+        f"cp -a {KEPT}/archive/. {ROOM}/ && chown ha-mail-backup: {ROOM} && mount --move {ROOM} {KEPT}/archive",
+    )
     try:
-        on("mail1", "sh", "-c", f"(printf 'Subject: large\\n\\n'; head -c 6000000 /dev/urandom | base64) | doveadm save -u {ANNA} -m INBOX")
+        on(
+            "mail1",
+            "sh",
+            "-c",
+            f"(printf 'Subject: large\\n\\n'; head -c 6000000 /dev/urandom | base64) | doveadm save -u {ANNA} -m INBOX",
+        )
         good, said = backup()
         assert not good and "no space left on device" in said, said
         shown = json.loads(on("ops1", *PROGRAM, "show"))

@@ -35,7 +35,9 @@ def caught_up():
     found = states()
     return len(found) == len(MAILSERVERS) and all(
         all(seat["copy"] == "the same" and not seat["degraded"] for seat in state["seats"].values())
-        and all(peer["there"] and peer["oldest"] < 2 for peer in state["peers"].values()) for state in found)
+        and all(peer["there"] and peer["oldest"] < 2 for peer in state["peers"].values())
+        for state in found
+    )
 
 
 def serves(node):
@@ -82,8 +84,16 @@ def cut_with_mail_on_both_sides(node):
     """It tries to deliver from its queue, while the others serve the same mailboxes."""
     on(node, "pkill", "-STOP", "-x", "qmgr")
     time.sleep(LASTS)
-    on(node, "nft", "table netdev cut { " + "".join(
-        f"chain {way}_all {{ type filter hook {way} device dmz0 priority 0; policy drop; }}; " for way in ("ingress", "egress")) + "}")
+    on(
+        node,
+        "nft",
+        "table netdev cut { "
+        + "".join(
+            f"chain {way}_all {{ type filter hook {way} device dmz0 priority 0; policy drop; }}; "
+            for way in ("ingress", "egress")
+        )
+        + "}",
+    )
     on(node, "pkill", "-CONT", "-x", "qmgr")
     time.sleep(LASTS)
     on(node, "nft", "delete table netdev cut")
@@ -125,8 +135,16 @@ def fixture_without_old_copies():
         on(node, "find", "/var/lib/ha-mail-queue-journal/delivered", "-type", "f", "-delete", check=False)
 
 
-@pytest.mark.parametrize("faults", [(peer_frozen, replicator_killed, replicator_frozen), (cut_with_mail_on_both_sides, lost_while_comparing),
-                                    (one_holder_after_the_other,), (lost_for_good,)], ids=["copying", "behind", "both", "burnt"])
+@pytest.mark.parametrize(
+    "faults",
+    [
+        (peer_frozen, replicator_killed, replicator_frozen),
+        (cut_with_mail_on_both_sides, lost_while_comparing),
+        (one_holder_after_the_other,),
+        (lost_for_good,),
+    ],
+    ids=["copying", "behind", "both", "burnt"],
+)
 def test_each_message_is_stored_once_on_both(faults):
     with ledger("copies"):
         for fault in faults:

@@ -19,8 +19,17 @@ SECRETS = ROOT / "inventories/lab/secrets" / LAB
 
 def run(*command, **environment):
     """Exit code, and all that was said."""
-    done = subprocess.run(command, cwd=ROOT, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, timeout=1200, check=False,
-                          env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default", **environment})
+    done = subprocess.run(
+        command,
+        cwd=ROOT,
+        text=True,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        stdin=subprocess.DEVNULL,
+        timeout=1200,
+        check=False,
+        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default", **environment},
+    )
     return done.returncode, done.stdout
 
 
@@ -32,7 +41,11 @@ def content(directory):
 def changes(said):
     """What a run says that it has changed, as (task, host)."""
     assert re.search(r"^TASK \[", said, re.MULTILINE), said
-    return [(task.split("]")[0], host) for task in said.split("TASK [")[1:] for host in re.findall(r"^changed: \[(.*?)\]", task, re.MULTILINE)]
+    return [
+        (task.split("]")[0], host)
+        for task in said.split("TASK [")[1:]
+        for host in re.findall(r"^changed: \[(.*?)\]", task, re.MULTILINE)
+    ]
 
 
 @pytest.fixture(name="encrypted", scope="module")
@@ -52,19 +65,39 @@ def fixture_encrypted(tmp_path_factory):
             limit = time.monotonic() + 30
             while not (base / "agent").exists() and time.monotonic() < limit:
                 time.sleep(0.05)
-            code, said = run("bash", "-c", f"set -o pipefail; ansible-vault view '{secrets}/ssh/id_ed25519' | ssh-add -", **environment)
+            code, said = run(
+                "bash",
+                "-c",
+                f"set -o pipefail; ansible-vault view '{secrets}/ssh/id_ed25519' | ssh-add -",
+                **environment,
+            )
             assert code == 0, said
             yield secrets, environment
         finally:
             agent.terminate()
 
 
-@pytest.mark.parametrize("playbook, changes_nothing", [
-    (["site.yml", "--check"], True), (["accounts.yml"], True), (["check-service.yml"], True), (["test-service.yml"], False)], ids=str)
+@pytest.mark.parametrize(
+    "playbook, changes_nothing",
+    [
+        (["site.yml", "--check"], True),
+        (["accounts.yml"], True),
+        (["check-service.yml"], True),
+        (["test-service.yml"], False),
+    ],
+    ids=str,
+)
 def test_playbooks(playbook, changes_nothing, encrypted):
     secrets, environment = encrypted
     before = content(secrets)
-    code, said = run("ansible-playbook", "-e", f"mail_secrets_dir={secrets}", f"playbooks/{playbook[0]}", *playbook[1:], **environment)
+    code, said = run(
+        "ansible-playbook",
+        "-e",
+        f"mail_secrets_dir={secrets}",
+        f"playbooks/{playbook[0]}",
+        *playbook[1:],
+        **environment,
+    )
     assert code == 0, said[-5000:]
     # test-service.yml puts its tests on `outside` anew each time.
     assert not changes_nothing or changes(said) == []
@@ -73,6 +106,15 @@ def test_playbooks(playbook, changes_nothing, encrypted):
 
 def test_without_the_vault_password(encrypted):
     secrets, environment = encrypted
-    code, said = run("ansible-playbook", "-e", f"mail_secrets_dir={secrets}", "playbooks/site.yml", "--check", SSH_AUTH_SOCK=environment["SSH_AUTH_SOCK"])
-    assert code == 2 and "is encrypted with ansible-vault, and no vault password was given" in " ".join(said.split()), said[-5000:]
+    code, said = run(
+        "ansible-playbook",
+        "-e",
+        f"mail_secrets_dir={secrets}",
+        "playbooks/site.yml",
+        "--check",
+        SSH_AUTH_SOCK=environment["SSH_AUTH_SOCK"],
+    )
+    assert code == 2 and "is encrypted with ansible-vault, and no vault password was given" in " ".join(said.split()), (
+        said[-5000:]
+    )
     assert "no host was touched" in said

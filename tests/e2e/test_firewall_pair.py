@@ -13,7 +13,21 @@ import time
 
 import pytest
 import yaml
-from firewall_lab import LAB, MEMBERS, PROBE, ROOT, SERVE, mail_server, node, own, podman, roles, running, status, wait_for_ssh
+from firewall_lab import (
+    LAB,
+    MEMBERS,
+    PROBE,
+    ROOT,
+    SERVE,
+    mail_server,
+    node,
+    own,
+    podman,
+    roles,
+    running,
+    status,
+    wait_for_ssh,
+)
 
 RUNS = int(os.environ.get("RUNS") or 1)
 BUDGET = float(os.environ.get("PAIR_BUDGET") or 5)
@@ -124,7 +138,10 @@ def fixture_results():
     """Longest gaps of all runs."""
     found = {}
     yield found
-    lines = [f"{fault:38} " + "  ".join(f"{name} {gap:5.2f} s" for name, gap in gaps.items()) for fault, gaps in found.items()]
+    lines = [
+        f"{fault:38} " + "  ".join(f"{name} {gap:5.2f} s" for name, gap in gaps.items())
+        for fault, gaps in found.items()
+    ]
     print("\n" + "\n".join(lines))
     if os.environ.get("PAIR_RESULTS"):
         pathlib.Path(os.environ["PAIR_RESULTS"]).write_text(json.dumps(found, indent=1), encoding="utf-8")
@@ -152,6 +169,7 @@ def start_again(active, _standby):
 def cut(side, victim):
     def act(active, standby):
         node(active if victim == "active" else standby, "nft", "-f", "-", input=CUT.format(side))
+
     return act
 
 
@@ -163,6 +181,7 @@ def heal(active, standby):
 def kill_daemon(name):
     def act(active, _standby):
         node(active, "pkill", "--signal", "KILL", "-x", name)
+
     return act
 
 
@@ -187,8 +206,14 @@ def test_sessions_live_on(fault, server, results):
     for _run in range(RUNS):
         active, standby = roles()
         assert node(active, "sysctl", "-n", "net.netfilter.nf_conntrack_tcp_loose").strip() == "0"
-        probes = {version: subprocess.Popen(["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", "9"],
-                                            stdout=subprocess.PIPE, text=True) for version, address in server.items()}
+        probes = {
+            version: subprocess.Popen(
+                ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", "9"],
+                stdout=subprocess.PIPE,
+                text=True,
+            )
+            for version, address in server.items()
+        }
         try:
             wait_for_sessions(2 * len(probes))
             before = time.time()
@@ -208,7 +233,9 @@ def test_sessions_live_on(fault, server, results):
             for name, (gap, began) in found["gaps"].items():
                 row = results.setdefault(f"{fault}, IPv{version}", {})
                 row[name] = max(gap, row.get(name, 0))
-                assert gap < BUDGET, f"{fault}: {name} over IPv{version} for {gap:.2f} s, {began - before:.2f} s after it"
+                assert gap < BUDGET, (
+                    f"{fault}: {name} over IPv{version} for {gap:.2f} s, {began - before:.2f} s after it"
+                )
 
 
 def test_the_standby_knows_what_the_active_member_knows(server):
@@ -248,14 +275,21 @@ def restart_conntrackd(_active, standby):
     node(standby, "systemctl", "restart", "conntrackd")
 
 
-@pytest.mark.parametrize("act, moves", [(planned_switchover, True), (restart_conntrackd, False)], ids=["of before a switchover", "read at its start"])
+@pytest.mark.parametrize(
+    "act, moves",
+    [(planned_switchover, True), (restart_conntrackd, False)],
+    ids=["of before a switchover", "read at its start"],
+)
 def test_what_a_standby_remembers_does_not_end_connections_of_the_active_member(act, moves, server):
     active, standby = roles()
 
     def connect():
-        said = {version: node("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
-                for version, address in server.items()}
+        said = {
+            version: node("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
+            for version, address in server.items()
+        }
         return {version: json.loads(numbers) for version, numbers in said.items()}
+
     # Both members keep a closed connection for 10 s (nf_conntrack_tcp_timeout_close), and for some seconds more until it is swept up.
     assert connect() == {4: 40, 6: 40}
     act(active, standby)
@@ -271,8 +305,12 @@ def test_a_message_on_its_way_arrives_whole(fault):
         active, standby = roles()
         name = f"on-its-way-{time.time_ns()}"
         with mail_server() as vips:
-            with subprocess.Popen(["podman", "exec", f"{LAB}-outside", "python3", "-c", SEND, vips[0], name, "50"], stdout=subprocess.PIPE,
-                                  stderr=subprocess.PIPE, text=True) as sending:
+            with subprocess.Popen(
+                ["podman", "exec", f"{LAB}-outside", "python3", "-c", SEND, vips[0], name, "50"],
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                text=True,
+            ) as sending:
                 while sending.poll() is None and not node("mail1", "ss", "-Htn", "state", "established", "sport = :25"):
                     time.sleep(0.1)
                 # What has only just begun when its firewall dies is known to nobody else yet.
@@ -288,7 +326,11 @@ def test_a_message_on_its_way_arrives_whole(fault):
             deadline, lines = time.monotonic() + 20, []
             while len(lines) < 5000:
                 assert time.monotonic() < deadline, f"{len(lines)} lines of 5000"
-                lines = [line for line in node("mail1", "cat", "/var/mail/root", check=False).splitlines() if line.startswith(f"{name} ")]
+                lines = [
+                    line
+                    for line in node("mail1", "cat", "/var/mail/root", check=False).splitlines()
+                    if line.startswith(f"{name} ")
+                ]
                 time.sleep(0.2)
         assert [line.split()[1] for line in lines] == [f"{number:06d}" for number in range(5000)]
         assert roles() == (standby, active)
@@ -302,6 +344,7 @@ def test_states_that_do_not_get_through_are_seen_by_both():
         while (found := [status(member).get("states") for member in (active, standby)]) != list(expected):
             assert time.monotonic() < deadline, found
             time.sleep(0.5)
+
     wait_for("heard heard", "heard heard")
     node(standby, "nft", "-f", "-", input=STATELESS)
     try:
@@ -314,37 +357,72 @@ def test_states_that_do_not_get_through_are_seen_by_both():
 
 # ---- changes
 
+
 def test_without_networks_of_administrators_nothing_is_touched():
     for member in MEMBERS:
         wait_for_ssh(member)
     before = [running(member) for member in MEMBERS]
-    done = subprocess.run(["ansible-playbook", "playbooks/firewalls.yml", "-e", '{"mail_admin_networks": []}'], cwd=ROOT, capture_output=True, text=True,
-                          timeout=300, check=False)
-    assert done.returncode != 0 and "mail_admin_networks: the list is empty" in " ".join(done.stdout.split()), done.stdout + done.stderr
+    done = subprocess.run(
+        ["ansible-playbook", "playbooks/firewalls.yml", "-e", '{"mail_admin_networks": []}'],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
+    assert done.returncode != 0 and "mail_admin_networks: the list is empty" in " ".join(done.stdout.split()), (
+        done.stdout + done.stderr
+    )
     assert [running(member) for member in MEMBERS] == before
 
 
 def test_a_second_run_changes_nothing():
     for member in MEMBERS:
         wait_for_ssh(member)
-    done = subprocess.run(["ansible-playbook", "playbooks/firewalls.yml"], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
+    done = subprocess.run(
+        ["ansible-playbook", "playbooks/firewalls.yml"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
     assert done.returncode == 0 and done.stdout.count("changed=0") == 2, done.stdout + done.stderr
 
 
 def play(tmp_path, change, state="present", deadline=30):
     """Bring the policy of the layout, with something changed, to the standby; return (exit code, what was said)."""
     _active, standby = roles()
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([{
-        "hosts": standby, "connection": "mail.ha.netmiko", "strategy": "ansible.builtin.linear", "gather_facts": False,
-        "vars": {"firewall_pair_deadline": deadline, **change},
-        "tasks": [{"name": "Role", "ansible.builtin.include_role": {"name": "firewall_pair"}}] if state == "present" else [
-            {"name": "Role, but armed only", "ansible.builtin.include_role": {"name": "firewall_pair"}, "vars": {"firewall_pair_state": state}}],
-    }]), encoding="utf-8")
+    (tmp_path / "play.yml").write_text(
+        yaml.safe_dump(
+            [
+                {
+                    "hosts": standby,
+                    "connection": "mail.ha.netmiko",
+                    "strategy": "ansible.builtin.linear",
+                    "gather_facts": False,
+                    "vars": {"firewall_pair_deadline": deadline, **change},
+                    "tasks": [{"name": "Role", "ansible.builtin.include_role": {"name": "firewall_pair"}}]
+                    if state == "present"
+                    else [
+                        {
+                            "name": "Role, but armed only",
+                            "ansible.builtin.include_role": {"name": "firewall_pair"},
+                            "vars": {"firewall_pair_state": state},
+                        }
+                    ],
+                }
+            ]
+        ),
+        encoding="utf-8",
+    )
     # Beside the playbooks, whose group_vars hold the wiring.
     place = ROOT / "playbooks" / f".test-pair-{os.getpid()}.yml"
     place.write_text((tmp_path / "play.yml").read_text(encoding="utf-8"), encoding="utf-8")
     try:
-        done = subprocess.run(["ansible-playbook", str(place)], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
+        done = subprocess.run(
+            ["ansible-playbook", str(place)], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False
+        )
     finally:
         place.unlink()
     return done.returncode, done.stdout + done.stderr
@@ -354,7 +432,11 @@ def test_a_policy_that_does_not_let_us_in_is_refused_before_anything_is_touched(
     _active, standby = roles()
     before = running(standby)
     code, said = play(tmp_path, {"mail_admin_networks": ["203.0.113.0/24"]})
-    assert code != 0 and "nothing was changed: the firewall sees this login come from" in said and "lets nobody from there log in" in said, said
+    assert (
+        code != 0
+        and "nothing was changed: the firewall sees this login come from" in said
+        and "lets nobody from there log in" in said
+    ), said
     assert running(standby) == before and status(standby)["armed"] == "-"
 
 
@@ -370,7 +452,11 @@ def test_a_policy_that_locks_us_out_is_gone_by_itself_and_the_play_says_why(tmp_
     before = running(standby)
     started = time.monotonic()
     code, said = play(tmp_path, {"firewall_pair_local": LOCKED_OUT.strip()})
-    assert code != 0 and "nobody can log in any more with the new policy" in said and "The old policy is in force again" in said, said
+    assert (
+        code != 0
+        and "nobody can log in any more with the new policy" in said
+        and "The old policy is in force again" in said
+    ), said
     assert time.monotonic() - started > 28
     assert running(standby) == before and status(standby)["armed"] == "-"
 
@@ -378,8 +464,12 @@ def test_a_policy_that_locks_us_out_is_gone_by_itself_and_the_play_says_why(tmp_
 def test_a_generation_of_which_one_part_does_not_start_is_taken_back_whole(tmp_path):
     _active, standby = roles()
     before = running(standby)
-    code, said = play(tmp_path, {"firewall_pair_sync": {"device": "nowhere0", "address": "192.0.2.1", "peer": "192.0.2.2"}})
-    assert code != 0 and "did not load; the saved one runs again" in said and "The old policy is in force again" in said, said
+    code, said = play(
+        tmp_path, {"firewall_pair_sync": {"device": "nowhere0", "address": "192.0.2.1", "peer": "192.0.2.2"}}
+    )
+    assert (
+        code != 0 and "did not load; the saved one runs again" in said and "The old policy is in force again" in said
+    ), said
     roles()
     assert running(standby) == before and status(standby)["armed"] == "-"
 
@@ -397,16 +487,29 @@ def test_the_control_node_dies_between_apply_and_confirm(tmp_path):
     assert running(standby) == before
 
 
-@pytest.mark.parametrize("moment", ["/home/fwadmin/.ha-mail-firewall/*/keepalived.conf", "/run/ha-mail-firewall/until"],
-                         ids=["while files come", "while it is put in force"])
+@pytest.mark.parametrize(
+    "moment",
+    ["/home/fwadmin/.ha-mail-firewall/*/keepalived.conf", "/run/ha-mail-firewall/until"],
+    ids=["while files come", "while it is put in force"],
+)
 def test_the_connection_drops_in_mid_push(tmp_path, moment):
     _active, standby = roles()
     before = running(standby)
-    node(standby, "systemd-run", "--quiet", "--collect", "--unit=pair-cutter", "sh", "-c",
-         f"until ls {moment} >/dev/null 2>&1; do sleep 0.01; done; pkill -KILL -u fwadmin")
+    node(
+        standby,
+        "systemd-run",
+        "--quiet",
+        "--collect",
+        "--unit=pair-cutter",
+        "sh",
+        "-c",
+        f"until ls {moment} >/dev/null 2>&1; do sleep 0.01; done; pkill -KILL -u fwadmin",
+    )
     try:
         code, said = play(tmp_path, {"firewall_pair_silent_after": 450})
-        assert node(standby, "systemctl", "is-active", "pair-cutter", check=False).strip() == "inactive", "nothing was cut"
+        assert node(standby, "systemctl", "is-active", "pair-cutter", check=False).strip() == "inactive", (
+            "nothing was cut"
+        )
     finally:
         node(standby, "systemctl", "stop", "pair-cutter", check=False)
     assert code != 0 and "The old policy is in force again" in said, said
@@ -418,8 +521,17 @@ def test_a_run_waits_for_what_a_killed_one_left_armed(tmp_path):
     before = running(standby)
     code, said = play(tmp_path, {"firewall_pair_silent_after": 450}, state="armed", deadline=45)
     assert code == 0 and running(standby)[0] != before[0], said
-    done = subprocess.run(["ansible-playbook", "playbooks/firewalls.yml"], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
-    assert done.returncode == 0 and "FAILED - RETRYING" in done.stdout and done.stdout.count("changed=0") == 2, done.stdout + done.stderr
+    done = subprocess.run(
+        ["ansible-playbook", "playbooks/firewalls.yml"],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
+    assert done.returncode == 0 and "FAILED - RETRYING" in done.stdout and done.stdout.count("changed=0") == 2, (
+        done.stdout + done.stderr
+    )
     assert running(standby) == before and status(standby)["armed"] == "-"
 
 
@@ -444,12 +556,21 @@ def test_what_was_changed_by_hand_is_seen_and_mended(tmp_path):
     assert running(standby) == before
 
 
-@pytest.mark.parametrize("change, words", [
-    ({"firewall_pair_local": []}, "found no rule for SSH"),
-    ({"mail_firewall_version": "12"}, "found the version 13, expected 12"),
-    ({"mail_firewall_platform": "vyos"}, "found several interfaces for the zone wan, expected one with the platform vyos"),
-    ({"mail_firewall_platform": "vyos", "firewall_pair_interfaces": {"wan": "upa0", "dmz": "dmz0"}}, "of the declared platform"),
-])
+@pytest.mark.parametrize(
+    "change, words",
+    [
+        ({"firewall_pair_local": []}, "found no rule for SSH"),
+        ({"mail_firewall_version": "12"}, "found the version 13, expected 12"),
+        (
+            {"mail_firewall_platform": "vyos"},
+            "found several interfaces for the zone wan, expected one with the platform vyos",
+        ),
+        (
+            {"mail_firewall_platform": "vyos", "firewall_pair_interfaces": {"wan": "upa0", "dmz": "dmz0"}},
+            "of the declared platform",
+        ),
+    ],
+)
 def test_what_cannot_be_right_is_refused_before_anything_is_sent(tmp_path, change, words):
     _active, standby = roles()
     before = running(standby)

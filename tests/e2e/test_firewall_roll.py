@@ -13,7 +13,22 @@ import time
 
 import pytest
 import yaml
-from firewall_lab import LAB, PROBE, ROOT, SERVE, mail_server, node, own, podman, roles, running, service_addresses, show_policy, status, wait_for_ssh
+from firewall_lab import (
+    LAB,
+    PROBE,
+    ROOT,
+    SERVE,
+    mail_server,
+    node,
+    own,
+    podman,
+    roles,
+    running,
+    service_addresses,
+    show_policy,
+    status,
+    wait_for_ssh,
+)
 
 WRAPPER = """#!/bin/sh
 case "$*" in *--check*) echo refused on purpose >&2; exit 1 ;; esac
@@ -38,14 +53,23 @@ exec /root/conntrackd.real "$@"
 
 def roll(*arguments, playbook="roll-firewalls.yml"):
     """Run the playbook; return (exit code, what it said)."""
-    done = subprocess.run(["ansible-playbook", f"playbooks/{playbook}", *arguments], cwd=ROOT, capture_output=True, text=True, timeout=400, check=False)
+    done = subprocess.run(
+        ["ansible-playbook", f"playbooks/{playbook}", *arguments],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=400,
+        check=False,
+    )
     # As the screen breaks no lines, a sentence is one.
     return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
 def with_rule(**rule):
     """Arguments for a policy that has one more rule of the site."""
-    firewall = yaml.safe_load((ROOT / "tests/layouts/pair/group_vars/all.yml").read_text(encoding="utf-8"))["mail_firewall"]
+    firewall = yaml.safe_load((ROOT / "tests/layouts/pair/group_vars/all.yml").read_text(encoding="utf-8"))[
+        "mail_firewall"
+    ]
     firewall["rules"].append(rule)
     return "-e", json.dumps({"mail_firewall": firewall})
 
@@ -94,8 +118,11 @@ def test_a_change_goes_to_both_members_and_no_session_notices(service):
     active, standby = roles()
     before = kept()
     try:
-        with subprocess.Popen(["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "70"], stdout=subprocess.PIPE,
-                              text=True) as probe:
+        with subprocess.Popen(
+            ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "70"],
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as probe:
             code, said = roll(*pinhole(7001))
             found = json.loads(probe.communicate(timeout=120)[0])
         assert code == 0 and "+rules.nft:" in said, said
@@ -127,14 +154,23 @@ def test_check_mode_shows_what_would_be_and_touches_nothing():
 def taken_back(before, code, said):
     """Both run what they ran, and the traffic is where it was."""
     assert code != 0 and "The change was not made" in said, said
-    assert "2 of 2 members run the policy from before" in said and "The pair is healthy, and the traffic is where it was." in said, said
+    assert (
+        "2 of 2 members run the policy from before" in said
+        and "The pair is healthy, and the traffic is where it was." in said
+    ), said
     assert (roles(), running("fw1"), running("fw2")) == before
     assert status("fw1")["armed"] == status("fw2")["armed"] == "-"
 
 
 def test_a_policy_that_shuts_the_service_is_taken_back_on_both():
     before = roles(), running("fw1"), running("fw2")
-    code, said = roll(*with_rule(name="shut", action="deny", **{"from": ["any"], "to": [service_addresses(show_policy())[0][0]], "ports": ["25"]}))
+    code, said = roll(
+        *with_rule(
+            name="shut",
+            action="deny",
+            **{"from": ["any"], "to": [service_addresses(show_policy())[0][0]], "ports": ["25"]},
+        )
+    )
     taken_back(before, code, said)
     assert "The SMTP session with" in said, said
 
@@ -142,8 +178,14 @@ def test_a_policy_that_shuts_the_service_is_taken_back_on_both():
 @contextlib.contextmanager
 def covered(member, program, wrapper):
     """A wrapper in a program's place; the program itself is /root/<program>.real meanwhile."""
-    node(member, "sh", "-ec", f"cp /usr/sbin/{program} /root/{program}.real; cat >/root/{program}; chmod 755 /root/{program}; "
-         f"mount --bind /root/{program} /usr/sbin/{program}", input=wrapper)
+    node(
+        member,
+        "sh",
+        "-ec",
+        f"cp /usr/sbin/{program} /root/{program}.real; cat >/root/{program}; chmod 755 /root/{program}; "
+        f"mount --bind /root/{program} /usr/sbin/{program}",
+        input=wrapper,
+    )
     try:
         yield
     finally:
@@ -182,15 +224,27 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
         while status(standby).get("state") != "MASTER" and time.monotonic() < deadline:
             time.sleep(0.2)
         podman("kill", "--signal", "KILL", f"{LAB}-{active}")
+
     killer = threading.Thread(target=kill_after_the_switchover)
     killer.start()
     try:
         code, said = roll(*pinhole(7004))
         killer.join()
-        assert code != 0 and f"1 of 2 members run the policy from before ({standby})" in said and "What is left to repair" in said, said
+        assert (
+            code != 0
+            and f"1 of 2 members run the policy from before ({standby})" in said
+            and "What is left to repair" in said
+        ), said
         # The one that is left serves, with the old policy.
         assert running(standby)[0] == before[1 if standby == "fw1" else 2][0] and status(standby)["state"] == "MASTER"
-        node("outside", "timeout", "10", "bash", "-c", f"exec 3<>/dev/tcp/{service['vips'][0]}/25; read -t 9 line <&3; [[ $line == 220* ]]")
+        node(
+            "outside",
+            "timeout",
+            "10",
+            "bash",
+            "-c",
+            f"exec 3<>/dev/tcp/{service['vips'][0]}/25; read -t 9 line <&3; [[ $line == 220* ]]",
+        )
     finally:
         podman("start", f"{LAB}-{active}")
     assert roles() == (standby, active)
@@ -200,10 +254,20 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
 def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and_no_session_notices(service):
     before = roles(), running("fw1"), running("fw2")
     active, standby = before[0]
-    with (subprocess.Popen(["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "100"], stdout=subprocess.PIPE,
-                           text=True) as probe,
-          subprocess.Popen(["ansible-playbook", "playbooks/roll-firewalls.yml", "-e", "roll_deadline=60", *pinhole(7008)], cwd=ROOT,
-                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True) as control):
+    with (
+        subprocess.Popen(
+            ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "100"],
+            stdout=subprocess.PIPE,
+            text=True,
+        ) as probe,
+        subprocess.Popen(
+            ["ansible-playbook", "playbooks/roll-firewalls.yml", "-e", "roll_deadline=60", *pinhole(7008)],
+            cwd=ROOT,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+        ) as control,
+    ):
         deadline = time.monotonic() + 90
         while status(standby).get("state") != "MASTER" and control.poll() is None and time.monotonic() < deadline:
             time.sleep(0.2)

@@ -14,8 +14,14 @@ from firewall_lab import LAB, MEMBERS, PROBE, ROOT, SERVE, node, own, podman, ro
 
 def upgrade(*arguments, code=0):
     """Run the playbook; what it said, on one line."""
-    done = subprocess.run(["ansible-playbook", "playbooks/upgrade-firewalls.yml", *arguments], cwd=ROOT, capture_output=True, text=True, timeout=900,
-                          check=False)
+    done = subprocess.run(
+        ["ansible-playbook", "playbooks/upgrade-firewalls.yml", *arguments],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=900,
+        check=False,
+    )
     assert done.returncode == code, done.stdout[-5000:] + done.stderr[-1000:]
     return " ".join(done.stdout.split())
 
@@ -33,8 +39,10 @@ def versions(package):
 
 def begun(member):
     """When the processes of conntrackd began, and the machine."""
-    return [node(member, "systemctl", "show", "--value", "--property", name, *unit) for name, *unit in
-            (("ExecMainStartTimestamp", "conntrackd"), ("UserspaceTimestamp",))]
+    return [
+        node(member, "systemctl", "show", "--value", "--property", name, *unit)
+        for name, *unit in (("ExecMainStartTimestamp", "conntrackd"), ("UserspaceTimestamp",))
+    ]
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -54,8 +62,11 @@ def fixture_probe():
     node("mail1", "systemctl", "stop", "pair-server", check=False)
     node("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
     address = own("mail1", "dmz0", 4)[0]
-    yield lambda seconds: subprocess.Popen(["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", str(seconds)],
-                                           stdout=subprocess.PIPE, text=True)
+    yield lambda seconds: subprocess.Popen(
+        ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", str(seconds)],
+        stdout=subprocess.PIPE,
+        text=True,
+    )
     node("mail1", "systemctl", "stop", "pair-server")
 
 

@@ -18,15 +18,32 @@ from stock_site import LAB_SECRETS, USER, answers, create_machines, send_in_and_
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
 # Only options, as a user gives them.
-OPTIONS = ["-i", SITE, "--vault-password-file", VAULT, "--become-password-file", LAB_SECRETS / "sudo",
-           "--private-key", LAB_SECRETS / "id_ed25519", f"--ssh-common-args=-o UserKnownHostsFile={KNOWN_HOSTS}"]
+OPTIONS = [
+    "-i",
+    SITE,
+    "--vault-password-file",
+    VAULT,
+    "--become-password-file",
+    LAB_SECRETS / "sudo",
+    "--private-key",
+    LAB_SECRETS / "id_ed25519",
+    f"--ssh-common-args=-o UserKnownHostsFile={KNOWN_HOSTS}",
+]
 ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ("ANSIBLE_INVENTORY", "LAB", "LAYOUT")}
 
 
 def playbook(name, *arguments, check=True):
     began = time.monotonic()
-    result = run("ansible-playbook", *map(str, OPTIONS), f"playbooks/{name}.yml", *arguments, env=ENVIRONMENT,
-                 timeout=3600, check=False, input="")
+    result = run(
+        "ansible-playbook",
+        *map(str, OPTIONS),
+        f"playbooks/{name}.yml",
+        *arguments,
+        env=ENVIRONMENT,
+        timeout=3600,
+        check=False,
+        input="",
+    )
     with open(FOLDER / f"{name}.log", "a", encoding="utf-8") as log:
         log.write(result.stdout + result.stderr)
     assert not check or result.returncode == 0, f"{name}.yml:\n{result.stdout[-4000:]}\n{result.stderr[-2000:]}"
@@ -55,8 +72,9 @@ def firmware():
 
     def watch():
         while not ended.wait(2):
-            for name in run("podman", "ps", "--format={{.Names}}", "--filter=status=exited",
-                            f"--filter=label=ha-mail-lab={LAB}").stdout.split():
+            for name in run(
+                "podman", "ps", "--format={{.Names}}", "--filter=status=exited", f"--filter=label=ha-mail-lab={LAB}"
+            ).stdout.split():
                 run("podman", "container", "cleanup", name, check=False)
                 run("podman", "start", name, check=False)
 
@@ -98,8 +116,11 @@ def test_build():
     assert all(text in screen for text in ("ansible-vault view", "ca.crt", "mail.ha.accounts", *map(public, NODES)))
     assert USER in playbook("accounts").stdout
     assert "Could not match supplied host pattern, ignoring: backups" not in (FOLDER / "site.log").read_text()
-    plain = [path.name for path in SITE.glob("secrets/**/*")
-             if path.is_file() and path.stat().st_size and not path.read_bytes().startswith(b"$ANSIBLE_VAULT")]
+    plain = [
+        path.name
+        for path in SITE.glob("secrets/**/*")
+        if path.is_file() and path.stat().st_size and not path.read_bytes().startswith(b"$ANSIBLE_VAULT")
+    ]
     assert plain == ["ca.crt"]
     for node in NODES:
         assert on(node, "systemctl list-units --failed --no-legend 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""

@@ -27,12 +27,18 @@ def fixture_floating(tmp_path_factory):
     site = yaml.safe_load(example.replace("https://api.hetzner.cloud", f"http://{api}:8080"))
     site |= {"mail_floating_addresses": [floating], "vault_hetzner_token": "stand-in"}
     folder = tmp_path_factory.mktemp("floating")
-    (folder / "hosts.yml").write_text(yaml.safe_dump(
-        {"all": {"vars": site, "hosts": {node: {"mail_hoster_id": node[-1]} for node in NODES}}}))
-    sources = [f"--inventory={source}"
-               for source in (folder / "hosts.yml", *os.environ["ANSIBLE_INVENTORY"].split(","))]
-    on("router1", f"cat >/root/api.py; systemd-run --unit=api python3 /root/api.py {api} {floating} "
-       + " ".join(map(public, NODES)), input=(ROOT / "tests/e2e/hoster_api.py").read_text(encoding="utf-8"))
+    (folder / "hosts.yml").write_text(
+        yaml.safe_dump({"all": {"vars": site, "hosts": {node: {"mail_hoster_id": node[-1]} for node in NODES}}})
+    )
+    sources = [
+        f"--inventory={source}" for source in (folder / "hosts.yml", *os.environ["ANSIBLE_INVENTORY"].split(","))
+    ]
+    on(
+        "router1",
+        f"cat >/root/api.py; systemd-run --unit=api python3 /root/api.py {api} {floating} "
+        + " ".join(map(public, NODES)),
+        input=(ROOT / "tests/e2e/hoster_api.py").read_text(encoding="utf-8"),
+    )
     try:
         run("ansible-playbook", *sources, "playbooks/site.yml", TAGS)
         until(lambda: is_healthy(*sources), 120, "the cluster is fully redundant")

@@ -36,7 +36,11 @@ MAILBOX = "/srv/mail/alpha.test/anna"
 
 def whole():
     """Whether all copies are up to date, the further ones too."""
-    return settled() and all(peer["there"] and not peer["waiting"] and not peer["unchecked"] for state in states() for peer in state["further"].values())
+    return settled() and all(
+        peer["there"] and not peer["waiting"] and not peer["unchecked"]
+        for state in states()
+        for peer in state["further"].values()
+    )
 
 
 def store(node):
@@ -53,7 +57,10 @@ def found(node, subject, *query):
 
 @pytest.fixture(name="three_copies", scope="module")
 def fixture_three_copies():
-    seats = [{**seat, "further_copies": MAILSERVERS} for seat in yaml.safe_load(SITE.read_text(encoding="utf-8"))["mail_seats"]]
+    seats = [
+        {**seat, "further_copies": MAILSERVERS}
+        for seat in yaml.safe_load(SITE.read_text(encoding="utf-8"))["mail_seats"]
+    ]
     site = ("ansible-playbook", "playbooks/site.yml", "--tags", "replicator")
     until(settled, 180, "all seats at home")
     store(holders(ANNA)[0])
@@ -63,7 +70,11 @@ def fixture_three_copies():
     until(settled, 120, "two copies")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "tidy", "/srv/mail")
-    assert {node for node in MAILSERVERS if run("podman", "exec", f"{LAB}-{node}", "test", "-d", MAILBOX, check=False).returncode == 0} == set(holders(ANNA))
+    assert {
+        node
+        for node in MAILSERVERS
+        if run("podman", "exec", f"{LAB}-{node}", "test", "-d", MAILBOX, check=False).returncode == 0
+    } == set(holders(ANNA))
 
 
 @pytest.fixture(name="nodes")
@@ -79,7 +90,10 @@ def test_it_has_what_was_there_and_follows_each_change(nodes):
     assert mails(third, ANNA) == mails(first, ANNA) != []
     subject = store(first)
     until(lambda: found(third, subject) == 1, 10, "new mail")
-    for commands, done in ((r"c store * +flags (\\Deleted)", lambda: found(third, subject, "deleted") == 1), ("c expunge", lambda: not found(third, subject))):
+    for commands, done in (
+        (r"c store * +flags (\\Deleted)", lambda: found(third, subject, "deleted") == 1),
+        ("c expunge", lambda: not found(third, subject)),
+    ):
         on(first, "sh", "-c", rf"printf 'b select INBOX\r\n{commands}\r\nd logout\r\n' | doveadm exec imap -u {ANNA}")
         until(done, 10, commands)
     assert on(third, REPLICATOR, "tidy", "/srv/mail").strip() == ""
@@ -91,7 +105,11 @@ def test_it_admits_no_session_and_what_an_administrator_stores_there_is_merged(n
     assert deliver_on(third, refused) == EX_TEMPFAIL
     before = mails(first, ANNA)
     on(third, "sh", "-c", f"printf 'Subject: {stray}\\n\\ntext\\n' | {' '.join(HERE)} save -u {ANNA}")
-    until(lambda: found(first, stray) and mails(third, ANNA) == mails(second, ANNA) == mails(first, ANNA), 90, "the same on all three")
+    until(
+        lambda: found(first, stray) and mails(third, ANNA) == mails(second, ANNA) == mails(first, ANNA),
+        90,
+        "the same on all three",
+    )
     assert [found(node, stray) for node in nodes] == [1, 1, 1] and found(first, refused) == 0
     assert set(before) < set(mails(first, ANNA))
 

@@ -20,7 +20,9 @@ HEALED = 120  # seconds until the cluster must be whole again
 
 def node(name, *command, check=True):
     """Run a command on a node; it has to end well."""
-    return subprocess.run(["podman", "exec", f"{LAB}-{name}", *command], capture_output=True, text=True, timeout=90, check=check).stdout
+    return subprocess.run(
+        ["podman", "exec", f"{LAB}-{name}", *command], capture_output=True, text=True, timeout=90, check=check
+    ).stdout
 
 
 def stop_database(name):
@@ -39,11 +41,18 @@ WHOLE = []  # whether the test before has left the cluster whole, which need not
 @pytest.fixture(name="ask")
 def fixture_ask(tmp_path):
     """Ask for the verdict, with further arguments if there are any -> (exit code, verdict)."""
+
     def ask(*arguments):
         path = tmp_path / f"verdict{''.join(arguments)}.json"
         path.unlink(missing_ok=True)
-        done = subprocess.run(["ansible-playbook", "playbooks/check-health.yml", "-e", f"check_health_json={path}", *arguments],
-                              cwd=ROOT, capture_output=True, text=True, timeout=180, check=False)
+        done = subprocess.run(
+            ["ansible-playbook", "playbooks/check-health.yml", "-e", f"check_health_json={path}", *arguments],
+            cwd=ROOT,
+            capture_output=True,
+            text=True,
+            timeout=180,
+            check=False,
+        )
         assert path.exists(), done.stdout[-3000:] + done.stderr[-1000:]
         return done.returncode, json.loads(path.read_text(encoding="utf-8"))
 

@@ -17,21 +17,30 @@ def playbook(name, balancers, *arguments, **options):
     inventory = yaml.safe_load(GROWN.with_name("hosts.yml").read_text(encoding="utf-8"))
     groups = inventory["all"]["children"]
     for number, node in enumerate(BALANCERS, 11):
-        groups["site_a"]["hosts"][node] = {"ansible_host": f"{{{{ lab_management_prefix }}}}.{number}",
-                                           "mail_address": f"{{{{ lab_dmz_prefix }}}}.{number}"}
+        groups["site_a"]["hosts"][node] = {
+            "ansible_host": f"{{{{ lab_management_prefix }}}}.{number}",
+            "mail_address": f"{{{{ lab_dmz_prefix }}}}.{number}",
+        }
     groups["loadbalancers"]["hosts"] = {node: {} for node in balancers}
     GROWN.write_text(yaml.safe_dump(inventory, sort_keys=False), encoding="utf-8")
     try:
-        return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=2700, **options,
-                   env=os.environ | {"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"})
+        return run(
+            "ansible-playbook",
+            f"playbooks/{name}.yml",
+            *arguments,
+            timeout=2700,
+            **options,
+            env=os.environ | {"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"},
+        )
     finally:
         GROWN.unlink()
 
 
 @pytest.fixture(name="ledger")
 def fixture_ledger():
-    settings = {"ledger_overrides": {"rate": 0.2, "poll_interval": 5,
-                                     "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}}
+    settings = {
+        "ledger_overrides": {"rate": 0.2, "poll_interval": 5, "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}
+    }
     until(is_healthy, 180, "the cluster is healthy")
     run("ansible-playbook", "playbooks/ledger-start.yml", "-e", json.dumps(settings))
     yield

@@ -59,8 +59,9 @@ def fixture_machines(user):
 
 
 def playbook(user, name):
-    return user.run("ansible-playbook", "-i", "inventory", f"mail.ha.{name}",
-                    "--become-password-file", user.home / "sudo")
+    return user.run(
+        "ansible-playbook", "-i", "inventory", f"mail.ha.{name}", "--become-password-file", user.home / "sudo"
+    )
 
 
 def carries_mail(user, subject):
@@ -93,8 +94,16 @@ def test_a_new_site_carries_mail(user):
 def test_a_reinstall_from_git_keeps_the_state(user, release):
     # A site without firewalls, backups or drills has no state yet, so write a file where the playbooks would.
     (user.home / "report").write_text("kept")
-    user.run("ansible", "localhost", "--playbook-dir", user.home / INSTALLATION / "playbooks", "-m", "copy",
-             "-a", "src=~/report dest={{ mail_state_dir }}/")
+    user.run(
+        "ansible",
+        "localhost",
+        "--playbook-dir",
+        user.home / INSTALLATION / "playbooks",
+        "-m",
+        "copy",
+        "-a",
+        "src=~/report dest={{ mail_state_dir }}/",
+    )
     marker = user.home / INSTALLATION / "from-the-tarball"
     marker.touch()
     before = modification_times(user.site)

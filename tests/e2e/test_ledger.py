@@ -42,7 +42,9 @@ client.sendmail(site["sender"], [plan.planned(site, number)["to"]], plan.compose
 def run(*command, check=True, **kwargs):
     """Run a command; its output is in the message when it fails."""
     result = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False, cwd=ROOT, **kwargs)
-    assert not check or result.returncode == 0, f"{' '.join(command)}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
+    assert not check or result.returncode == 0, (
+        f"{' '.join(command)}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
+    )
     return result
 
 
@@ -68,7 +70,19 @@ class Ledger:
         return playbook("start", self.name, "-e", json.dumps(given))
 
     def status(self):
-        return json.loads(on("outside", "env", "PYTHONPATH=/opt/ha-mail-ledger", "python3", "-m", "ledger", "status", "--dir", self.dir))
+        return json.loads(
+            on(
+                "outside",
+                "env",
+                "PYTHONPATH=/opt/ha-mail-ledger",
+                "python3",
+                "-m",
+                "ledger",
+                "status",
+                "--dir",
+                self.dir,
+            )
+        )
 
     def wait_for(self, what, count, seconds=300):
         """Wait until so many messages were sent, accepted or seen."""
@@ -91,8 +105,14 @@ class Ledger:
 
     def remove(self):
         """Leave nothing behind, whatever the test did: no prober, no mail, no passwords."""
-        on("outside", "sh", "-c", "systemctl kill --signal=KILL ha-mail-ledger; cd /opt/ha-mail-ledger &&"
-           f" python3 -m ledger report --patience 0 --dir {self.dir}; rm -rf {self.dir} {ELSE}", check=False)
+        on(
+            "outside",
+            "sh",
+            "-c",
+            "systemctl kill --signal=KILL ha-mail-ledger; cd /opt/ha-mail-ledger &&"
+            f" python3 -m ledger report --patience 0 --dir {self.dir}; rm -rf {self.dir} {ELSE}",
+            check=False,
+        )
 
 
 @pytest.fixture(name="ledger")
@@ -141,12 +161,24 @@ def seen_of(ledger, user, count):
 
 def test_a_rehearsal_sends_nothing_and_tells_what_is_in_the_way(ledger):
     def rehearse(**given):
-        return playbook("start", ledger.name, "-e", json.dumps({"ledger_rehearse": True, "ledger_accounts": [ANNA], **given}), check=False)
+        return playbook(
+            "start",
+            ledger.name,
+            "-e",
+            json.dumps({"ledger_rehearse": True, "ledger_accounts": [ANNA], **given}),
+            check=False,
+        )
 
     assert (result := rehearse()).returncode == 0, result.stdout
-    assert on("outside", "sh", "-c", f"ls {ledger.dir}/ledger.jsonl || systemctl is-active ha-mail-ledger", check=False) == "inactive\n"
+    assert (
+        on("outside", "sh", "-c", f"ls {ledger.dir}/ledger.jsonl || systemctl is-active ha-mail-ledger", check=False)
+        == "inactive\n"
+    )
     nobody = rehearse(ledger_overrides={"vips": ["203.0.113.1"]})
-    assert nobody.returncode == 2 and "The prober could not begin: the service does not answer before the first message" in nobody.stdout
+    assert (
+        nobody.returncode == 2
+        and "The prober could not begin: the service does not answer before the first message" in nobody.stdout
+    )
     ledger.start()
     assert "A ledger is already running on outside" in rehearse().stdout
     assert ledger.status()["running"]
@@ -164,9 +196,15 @@ def test_nothing_done_nothing_found(ledger):
     ledger.wait_for("seen", 20)
     playbook("stop", ledger.name)
     _result, report, folder = ledger.report()
-    assert report["verdict"]["ok"] and report["messages"]["once"] + report["messages"]["late"] == report["messages"]["sent"] >= 20
+    assert (
+        report["verdict"]["ok"]
+        and report["messages"]["once"] + report["messages"]["late"] == report["messages"]["sent"] >= 20
+    )
     outbound = report["directions"]["outbound"]
-    assert outbound["once"] + outbound["late"] == outbound["sent"] >= 4 and outbound["delivery"]["count"] == outbound["sent"]
+    assert (
+        outbound["once"] + outbound["late"] == outbound["sent"] >= 4
+        and outbound["delivery"]["count"] == outbound["sent"]
+    )
     assert ElementTree.parse(folder / "report.xml").getroot().get("failures") == "0"
     page = (folder / "report.html").read_text()
     assert "PASSED" in page and "http" not in page.replace("http://www.w3.org", "")
@@ -210,16 +248,27 @@ def test_it_says_exactly_what_was_done(ledger):
     result, report, folder = ledger.report(check=False)
     assert result.returncode != 0, "mail was lost and duplicated, and the playbook passed"
     found = states(report)
-    assert (found.pop(lost), found.pop(twice)) == (found.pop(sink_lost), found.pop(sink_twice)) == ("lost", "duplicated")
+    assert (
+        (found.pop(lost), found.pop(twice)) == (found.pop(sink_lost), found.pop(sink_twice)) == ("lost", "duplicated")
+    )
     assert [report["directions"]["outbound"][state] for state in ("lost", "duplicated")] == [1, 1]
     refused = {record["n"] for record in ledger.records() if record.get("outcome") == "refused"}
     assert refused and {found.pop(number) for number in refused} == {"wrongly_refused"}
     # Late are messages that the node with held mail had accepted, and no others are anything but delivered once.
     assert found and set(found.values()) == {"late"}, found
-    held = on(held_on, "sh", "-c", f"journalctl --since -10min -o cat _COMM=cleanup | grep -oE '<{run_id}.[0-9]+@' | tr -dc '0-9.\\n' || true")
+    held = on(
+        held_on,
+        "sh",
+        "-c",
+        f"journalctl --since -10min -o cat _COMM=cleanup | grep -oE '<{run_id}.[0-9]+@' | tr -dc '0-9.\\n' || true",
+    )
     accepted_there = {int(line.rpartition(".")[2]) for line in held.split()}
     assert set(found) <= accepted_there, (found, accepted_there)
-    failures = {case.get("name") for case in ElementTree.parse(folder / "report.xml").getroot() if case.find("failure") is not None}
+    failures = {
+        case.get("name")
+        for case in ElementTree.parse(folder / "report.xml").getroot()
+        if case.find("failure") is not None
+    }
     assert failures == {"lost", "duplicated", "wrongly_refused"}
     assert in_sink(run_id) == []
 
@@ -236,7 +285,9 @@ def test_a_killed_prober_goes_on_and_forgets_nothing(ledger):
     playbook("stop", ledger.name)
     _result, report, _folder = ledger.report()
     assert report["verdict"]["ok"] and len(report["prober"]["starts"]) == 2
-    assert report["messages"]["accepted"] == report["messages"]["sent"], "every message of before was carried to its end"
+    assert report["messages"]["accepted"] == report["messages"]["sent"], (
+        "every message of before was carried to its end"
+    )
     outbound = report["directions"]["outbound"]
     assert outbound["accepted"] == outbound["sent"] >= 5 and outbound["lost"] == 0
     assert set(states(report).values()) <= {"uncertain_duplicate", "late"}, states(report)

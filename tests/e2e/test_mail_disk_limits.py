@@ -64,8 +64,14 @@ ON_IMAGE = "mountpoint -q /srv/mail && findmnt -no SOURCE /srv/mail | grep -q ^/
 
 def on(node, script, program="bash"):
     """Run a script on a node; return what it prints."""
-    done = subprocess.run(["podman", "exec", "-i", f"{LAB}-{node}", program, "-"], input=script, capture_output=True,
-                          text=True, timeout=300, check=False)
+    done = subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-{node}", program, "-"],
+        input=script,
+        capture_output=True,
+        text=True,
+        timeout=300,
+        check=False,
+    )
     assert done.returncode == 0, f"{node}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
     return done.stdout.strip()
 
@@ -123,7 +129,9 @@ def fixture_small_disks():
 
 
 def test_users_cannot_store_mail_in_the_folder(tiny):
-    assert client(tiny, """
+    assert client(
+        tiny,
+        """
 refused(append(DELETED, "appended"), "NOPERM")
 assert append("INBOX", "kept")[0] == imap.create("Limits")[0] == imap.select()[0] == "OK"
 refused(imap.uid("COPY", "1:*", DELETED), "NOPERM")
@@ -133,7 +141,8 @@ refused(imap.rename("Limits", '"Recently deleted/child"'), "NOPERM")
 refused(imap.rename("Limits", DELETED), "ALREADYEXISTS")
 refused(imap.rename(DELETED, "Elsewhere"), "NOPERM")
 refused(imap.delete(DELETED), "NOPERM")
-result = subjects("INBOX"), subjects(DELETED)""") == [["kept"], []]
+result = subjects("INBOX"), subjects(DELETED)""",
+    ) == [["kept"], []]
 
 
 @pytest.mark.parametrize("folder", ["Recently deleted", "Recently deleted/child"])
@@ -150,26 +159,35 @@ def test_sieve_keeps_in_the_inbox_what_it_would_file_there(tiny, folder):
 
 
 def test_the_folder_keeps_the_newest_within_the_quota_on_both_copies(tiny):
-    client(tiny, """
+    client(
+        tiny,
+        """
 for number in range(10):
     assert append("INBOX", f"m{number}", 300)[0] == "OK"
-    empty("INBOX")""")
+    empty("INBOX")""",
+    )
     until(lambda: client(tiny, "result = subjects(DELETED)") == ["m7", "m8", "m9"], 20, "the three newest are left")
     search = f"doveadm -o doveadm_port=0 search -u {tiny} mailbox 'Recently deleted' | wc -l"
     until(lambda: [on(node, search) for node in holders(tiny)] == ["3", "3"], 20, "three on each copy")
-    assert client(tiny, """
+    assert client(
+        tiny,
+        """
 imap.select(DELETED)
 assert imap.uid("MOVE", "*", "INBOX")[0] == "OK"
-result = subjects("INBOX"), subjects(DELETED)""") == [["m9"], ["m7", "m8"]]
+result = subjects("INBOX"), subjects(DELETED)""",
+    ) == [["m9"], ["m7", "m8"]]
 
 
 def test_users_log_in_and_delete_when_both_disks_are_full(small_disks):
     subject = f"deferred-{time.time_ns()}"
-    client(DAVE, """
+    client(
+        DAVE,
+        """
 empty(DELETED)
 imap.create("Limits")
 for number in range(4):
-    assert append("Limits", f"large{number}", 1000)[0] == "OK" """)
+    assert append("Limits", f"large{number}", 1000)[0] == "OK" """,
+    )
     on(small_disks[0], f"{LIB}/replicator wait 60")
     fill = ON_IMAGE + "fallocate -l $(($(df --output=avail -B1 /srv/mail | tail -1) - {left})) /srv/mail/.test-fill"
     for node in small_disks:
@@ -183,21 +201,27 @@ for number in range(4):
         assert on(node, f"{LIB}/mail-store-probe").startswith("ok")
     time.sleep(10)  # Dovecot reloads, and ends the sessions that began before
     before = free_bytes(small_disks[0])
-    client(DAVE, f"""
+    client(
+        DAVE,
+        f"""
 send({subject!r})
 refused(append("Limits", "one more"), "OVERQUOTA")
 imap.select("Limits")
 assert imap.uid("MOVE", "*", "Trash")[0] == "OK"
 empty("Trash")
 empty("Limits")
-assert {subject!r} not in subjects("INBOX")""")
+assert {subject!r} not in subjects("INBOX")""",
+    )
     until(lambda: free_bytes(small_disks[0]) > before + 3_000_000, 30, "deleting frees space")
     assert subject not in client(DAVE, 'result = subjects("INBOX")'), "the delivery is deferred"
     for node in small_disks:
         on(node, "rm /srv/mail/.test-fill")
     for node in small_disks:
-        until(lambda node=node: on(node, "ls /srv/mail/.reserve | wc -l; ls /run | grep -c disk-full; true") == "8\n0",
-              20, "a complete reserve, and no flag")
+        until(
+            lambda node=node: on(node, "ls /srv/mail/.reserve | wc -l; ls /run | grep -c disk-full; true") == "8\n0",
+            20,
+            "a complete reserve, and no flag",
+        )
     time.sleep(10)  # as above
     until(lambda: subject in client(DAVE, 'result = subjects("INBOX")'), 240, "the deferred message")
     client(DAVE, 'assert append("Limits", "one more")[0] == imap.delete("Limits")[0] == "OK"')

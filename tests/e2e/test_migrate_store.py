@@ -35,22 +35,64 @@ def has_open_replays(node):
 
 def contents(nodes):
     """What he has sent, with numbers and flags, on each of these nodes. The ledger writes to his inbox. Recent is what nobody has seen there yet."""
-    question = ["doveadm", "-o", "doveadm_port=0", "-f", "flow", "fetch", "-u", DAVE, "uid guid flags size.physical", "mailbox", "Sent"]
-    return [sorted(run("podman", "exec", f"{LAB}-{node}", *question).replace("\\Recent", "").replace(" ", "").splitlines()) for node in nodes]
+    question = [
+        "doveadm",
+        "-o",
+        "doveadm_port=0",
+        "-f",
+        "flow",
+        "fetch",
+        "-u",
+        DAVE,
+        "uid guid flags size.physical",
+        "mailbox",
+        "Sent",
+    ]
+    return [
+        sorted(run("podman", "exec", f"{LAB}-{node}", *question).replace("\\Recent", "").replace(" ", "").splitlines())
+        for node in nodes
+    ]
 
 
 def holders():
     """The mailservers that have a copy of his mailbox on their disks."""
-    return [node for node in MAILSERVERS if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"ls -d /srv/mailboxes/{mailbox()} || true")]
+    return [
+        node
+        for node in MAILSERVERS
+        if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"ls -d /srv/mailboxes/{mailbox()} || true")
+    ]
 
 
 @pytest.mark.skipif(os.environ.get("LAYOUT") != "shared", reason="nothing is shared there")
 def test_a_site_changes_its_strategy_while_mail_flows():
     assert "expected a directory on the mailservers' own disks" in playbook("migrate-store", code=2)
     for number in range(5):
-        run("podman", "exec", f"{LAB}-mail1", "sh", "-c", f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm -o doveadm_port=0 save -u {DAVE} -m Sent")
-    run("podman", "exec", f"{LAB}-mail1", "doveadm", "-o", "doveadm_port=0",
-        "flags", "add", "-u", DAVE, "\\Seen \\Flagged", "mailbox", "Sent", "header", "subject", "3")
+        run(
+            "podman",
+            "exec",
+            f"{LAB}-mail1",
+            "sh",
+            "-c",
+            f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm -o doveadm_port=0 save -u {DAVE} -m Sent",
+        )
+    run(
+        "podman",
+        "exec",
+        f"{LAB}-mail1",
+        "doveadm",
+        "-o",
+        "doveadm_port=0",
+        "flags",
+        "add",
+        "-u",
+        DAVE,
+        "\\Seen \\Flagged",
+        "mailbox",
+        "Sent",
+        "header",
+        "subject",
+        "3",
+    )
     assert mailbox().startswith("beta.test/dave")
     before = contents(["mail1"])[0]
     assert len(before) >= 5 and any("Flagged" in line for line in before)
@@ -58,7 +100,9 @@ def test_a_site_changes_its_strategy_while_mail_flows():
     with ledger("migrate"):
         timed("site", *MOVING)
         assert "FULL STRENGTH" in wait_until_healthy(*MOVING)
-        assert "expected addresses of accounts" in playbook("migrate-store", *MOVING, "-e", "accounts=nobody@beta.test", code=2)
+        assert "expected addresses of accounts" in playbook(
+            "migrate-store", *MOVING, "-e", "accounts=nobody@beta.test", code=2
+        )
 
         timed("migrate-store", *MOVING, "-e", f"accounts={DAVE}")
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}

@@ -19,14 +19,27 @@ REJOIN = 180
 def run(*command, timeout=120, check=True):
     """Run a command; its output is in the message when it fails."""
     result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False, cwd=ROOT)
-    assert not check or result.returncode == 0, f"{' '.join(command)}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
+    assert not check or result.returncode == 0, (
+        f"{' '.join(command)}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
+    )
     return result
 
 
 def outside(*command, **kwargs):
     """Run the mail carrier on `outside`."""
-    return run("podman", "exec", "--env", "E2E_SITE=/root/e2e/site.json", "--workdir", "/root/e2e", f"{LAB}-outside",
-               "python3", "carry.py", *command, **kwargs)
+    return run(
+        "podman",
+        "exec",
+        "--env",
+        "E2E_SITE=/root/e2e/site.json",
+        "--workdir",
+        "/root/e2e",
+        f"{LAB}-outside",
+        "python3",
+        "carry.py",
+        *command,
+        **kwargs,
+    )
 
 
 def power_off(node):
@@ -46,7 +59,15 @@ def healthy():
 @pytest.fixture(scope="module", autouse=True)
 def fixture_clients():
     """The programs that carry mail, on `outside`."""
-    run("ansible-playbook", "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only", timeout=300)
+    run(
+        "ansible-playbook",
+        "playbooks/test-service.yml",
+        "--limit",
+        "outside",
+        "-e",
+        "test_service_args=--collect-only",
+        timeout=300,
+    )
 
 
 @pytest.mark.parametrize("node", ["lb1", "lb2", "mail1", "mail2", "mail3"])
@@ -61,5 +82,7 @@ def test_loss_of(node, capsys):
     while (result := healthy()).returncode != 0:
         assert time.monotonic() - started < REJOIN, result.stdout[-3000:]
     with capsys.disabled():
-        print(f"\n{node}: {survived.stdout.strip()}; whole again {time.monotonic() - started:.0f} s after the return (checks included)")
+        print(
+            f"\n{node}: {survived.stdout.strip()}; whole again {time.monotonic() - started:.0f} s after the return (checks included)"
+        )
     outside("survive", "delivered.json", str(BUDGET))

@@ -15,7 +15,11 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LAB = os.environ["LAB"]
-USUAL = [word for source in os.environ.get("ANSIBLE_INVENTORY", "inventories/lab/hosts.yml").split(",") for word in ("-i", source)]
+USUAL = [
+    word
+    for source in os.environ.get("ANSIBLE_INVENTORY", "inventories/lab/hosts.yml").split(",")
+    for word in ("-i", source)
+]
 # Each mailbox lies on two mailservers, not on all.
 REPLICATED = os.environ.get("LAYOUT") != "shared"
 GROWN = [*USUAL, "-i", f"{os.path.dirname(USUAL[-1])}/files/fourth-mailserver.yml"]
@@ -92,7 +96,13 @@ def timed(name, *words, **kwargs):
 
 def cut_short(name, *words, inventory):
     """The control node dies at the first change that a playbook makes."""
-    half = subprocess.Popen(["ansible-playbook", *inventory, f"playbooks/{name}.yml", *words], cwd=ROOT, stdout=subprocess.PIPE, text=True, process_group=0)
+    half = subprocess.Popen(
+        ["ansible-playbook", *inventory, f"playbooks/{name}.yml", *words],
+        cwd=ROOT,
+        stdout=subprocess.PIPE,
+        text=True,
+        process_group=0,
+    )
     output = []
     for line in half.stdout:
         output.append(line)
@@ -116,7 +126,11 @@ def fixture_fourth():
     empty_machine("mail4", GROWN)
     yield "mail4"
     run("podman", "rm", "--force", "--ignore", "--time", "0", f"{LAB}-mail4")
-    known = [line.split()[0] for line in run("podman", "exec", f"{LAB}-mail1", "cat", "/etc/hosts").splitlines() if "mail4" in line.split()]
+    known = [
+        line.split()[0]
+        for line in run("podman", "exec", f"{LAB}-mail1", "cat", "/etc/hosts").splitlines()
+        if "mail4" in line.split()
+    ]
     if known:  # the test did not come to its end
         if not REPLICATED:
             run("podman", "exec", f"{LAB}-mail1", "gluster", "--mode=script", "peer", "detach", known[0], "force")
@@ -128,7 +142,9 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in wait_until_healthy(inventory=GROWN)
         said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
-        assert ("expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail") in said
+        assert (
+            "expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail"
+        ) in said
         cut_short("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("site")
@@ -136,7 +152,9 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
 
 
 # Thirteen nodes and the ledger are more than two processors can bear, so the databases come and go without it.
-@pytest.mark.parametrize("grown, nodes, watched", [("third-loadbalancer", ["lb3"], True), ("five-databases", ["db4", "db5"], False)])
+@pytest.mark.parametrize(
+    "grown, nodes, watched", [("third-loadbalancer", ["lb3"], True), ("five-databases", ["db4", "db5"], False)]
+)
 def test_others_come_and_go(grown, nodes, watched):
     inventory = [*USUAL, "-i", f"inventories/lab/files/{grown}.yml"]
     leaving = ["-e", f"node={','.join(nodes)}"]

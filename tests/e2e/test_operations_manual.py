@@ -10,12 +10,16 @@ import subprocess
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-COMMANDS = re.findall(r"(?m)^    (ansible-playbook .*?)(?: +#.*)?$", (ROOT / "docs/operations.md").read_text(encoding="utf-8"))
+COMMANDS = re.findall(
+    r"(?m)^    (ansible-playbook .*?)(?: +#.*)?$", (ROOT / "docs/operations.md").read_text(encoding="utf-8")
+)
 # In this cluster nothing has failed, and nothing is new.
-REFUSED = {"mail.ha.rebuild_node": "mail3 is set up as a node of a cluster, expected a new machine",
-           "mail.ha.add_node": "were set up before, expected a new machine",
-           "mail.ha.remove_node": "node: found 'mail4', expected one or more of",
-           "mail.ha.promote_seat": "cannot be promoted on mail2"}
+REFUSED = {
+    "mail.ha.rebuild_node": "mail3 is set up as a node of a cluster, expected a new machine",
+    "mail.ha.add_node": "were set up before, expected a new machine",
+    "mail.ha.remove_node": "node: found 'mail4', expected one or more of",
+    "mail.ha.promote_seat": "cannot be promoted on mail2",
+}
 
 
 def test_there_are_commands():
@@ -27,4 +31,6 @@ def test_it_runs(command):
     words = [*command.split(), "-i", "inventories/lab/hosts.yml", "--check"]
     done = subprocess.run(words, capture_output=True, text=True, timeout=600, check=False, cwd=ROOT)
     refusal = next((sentence for name, sentence in REFUSED.items() if name in command), None)
-    assert done.returncode == (2 if refusal else 0) and (refusal or "") in " ".join(done.stdout.split()), done.stdout[-3000:] + done.stderr[-1000:]
+    assert done.returncode == (2 if refusal else 0) and (refusal or "") in " ".join(done.stdout.split()), (
+        done.stdout[-3000:] + done.stderr[-1000:]
+    )

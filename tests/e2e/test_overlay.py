@@ -85,9 +85,12 @@ def test_wireguard_comes_back_after_a_crash_and_a_restart_moves_no_seat():
 
 def test_a_bulk_transfer_from_postgresql_keeps_to_the_rate_limit():
     began = time.monotonic()
-    received = on("mail1", """export PGSERVICEFILE=/etc/ha-mail/pg_service.conf PGOPTIONS=-cstatement_timeout=0
+    received = on(
+        "mail1",
+        """export PGSERVICEFILE=/etc/ha-mail/pg_service.conf PGOPTIONS=-cstatement_timeout=0
                                psql -XAt 'service=mail-any host=mail2.nodes.ha.test' \
-                               -c "SELECT repeat('x', 1000) FROM generate_series(1, 25000)" | wc -c""").stdout
+                               -c "SELECT repeat('x', 1000) FROM generate_series(1, 25000)" | wc -c""",
+    ).stdout
     assert int(received) == 25000 * 1001
     # 10 s at 20 Mbit/s.
     assert time.monotonic() - began > 8

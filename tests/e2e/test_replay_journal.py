@@ -24,7 +24,16 @@ def replay(*words, check=True):
 
 def send(subject, *recipients, sender="someone@foreign.test"):
     """A message that begins its way on mail2 -> its queue id."""
-    on("mail2", "sendmail", "-i", "-f", sender, "--", *recipients, input=f"From: {sender}\nSubject: {subject}\n\n{'long ' * 300}\n.\nend\n")
+    on(
+        "mail2",
+        "sendmail",
+        "-i",
+        "-f",
+        sender,
+        "--",
+        *recipients,
+        input=f"From: {sender}\nSubject: {subject}\n\n{'long ' * 300}\n.\nend\n",
+    )
     deadline = time.monotonic() + 20
     while time.monotonic() < deadline:
         for line in on("mail2", "postqueue", "-j").splitlines():
@@ -80,7 +89,10 @@ def test_the_queue_of_a_lost_mailserver():
     _result, said = replay()
     assert "stored" not in said and "queued" not in said, "it is done once"
     run("podman", "start", f"{LAB}-mail2")
-    wait_for(lambda: run("podman", "exec", f"{LAB}-mail2", "systemctl", "is-active", "postfix", check=False).returncode == 0, 60)
+    wait_for(
+        lambda: run("podman", "exec", f"{LAB}-mail2", "systemctl", "is-active", "postfix", check=False).returncode == 0,
+        60,
+    )
     assert on("mail2", "postqueue", "-j") == "", "others have delivered it"
     assert "others have delivered it" in on("mail2", "journalctl", "-b", "-u", "postfix", "-o", "cat")
     for user, subject in ((ANNA, "half"), (BEN, "none")):
@@ -92,15 +104,21 @@ def test_the_queue_of_a_lost_mailserver():
 def test_a_rolled_back_queue_is_replayed_but_not_what_was_removed():
     mark = f"rollback-{time.time_ns()}"
     on("mail2", "sh", "-c", "postconf defer_transports=smtp,lmtp && postfix reload")
-    lost, removed, removed_offline = (send(f"{mark}-{number}", f"ben+{number}@alpha.test", sender='"a,b"@foreign.test')
-                                      for number in range(3))
+    lost, removed, removed_offline = (
+        send(f"{mark}-{number}", f"ben+{number}@alpha.test", sender='"a,b"@foreign.test') for number in range(3)
+    )
     on("mail2", "postsuper", "-d", removed)
-    on("mail2", "sh", "-ec", f"""
+    on(
+        "mail2",
+        "sh",
+        "-ec",
+        f"""
         systemctl stop postfix ha-mail-queue-journal
         postsuper -d {removed_offline}
         find /var/spool/postfix {JOURNAL} -name {lost} -delete
         postconf -X defer_transports
-        systemctl start ha-mail-queue-journal postfix""")
+        systemctl start ha-mail-queue-journal postfix""",
+    )
     wait_for(lambda: times(BEN, f"{mark}-0") == 1)
     replay("-e", "gone=true")
     assert [times(BEN, f"{mark}-{number}") for number in range(3)] == [1, 0, 0]
@@ -113,15 +131,38 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     mark = f"disk-{time.time_ns()}"
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")
-    seat = on("mail1", "env", "PGSERVICEFILE=/etc/ha-mail/pg_service.conf", "psql", "-XAt", "service=mail", "-c",
-              f"SELECT seat_name FROM mail.stored_mailboxes WHERE address = '{BEN}'").strip()
-    primary = next(node for node in MAILSERVERS
-                   if json.loads(on(node, REPLICATOR, "status", "--json"))["seats"].get(seat, {}).get("serving"))
+    seat = on(
+        "mail1",
+        "env",
+        "PGSERVICEFILE=/etc/ha-mail/pg_service.conf",
+        "psql",
+        "-XAt",
+        "service=mail",
+        "-c",
+        f"SELECT seat_name FROM mail.stored_mailboxes WHERE address = '{BEN}'",
+    ).strip()
+    primary = next(
+        node
+        for node in MAILSERVERS
+        if json.loads(on(node, REPLICATOR, "status", "--json"))["seats"].get(seat, {}).get("serving")
+    )
     others = [node for node in MAILSERVERS if node != primary]
 
     def copies(node, subject):
-        found = run("podman", "exec", f"{LAB}-{node}", "doveadm", "-o", "doveadm_port=0", "search", "-u", BEN,
-                    "subject", subject, check=False)
+        found = run(
+            "podman",
+            "exec",
+            f"{LAB}-{node}",
+            "doveadm",
+            "-o",
+            "doveadm_port=0",
+            "search",
+            "-u",
+            BEN,
+            "subject",
+            subject,
+            check=False,
+        )
         return len(found.stdout.splitlines())
 
     def deliver(subject):
@@ -138,14 +179,21 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
             deliver(f"{mark}-{number}")
         wait_for(lambda: copies(primary, mark) == 3, 60)
         assert not any(copies(node, mark) for node in others)
-        on(primary, "sh", "-ec", """
+        on(
+            primary,
+            "sh",
+            "-ec",
+            """
             systemctl stop dovecot ha-mail-replicator
             find /srv/mail -mindepth 1 ! -name .copy ! -name '.probe-*' -delete
-            cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""")
+            cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""",
+        )
     finally:
         on(primary, "systemctl", "start", "dovecot", "ha-mail-replicator-tunnel", "ha-mail-replicator")
     wait_for(lambda: any(copies(node, mark) >= 3 for node in others), 120)
-    wait_for(lambda: not any(json.loads(on(node, PROGRAM, "status", "--json"))["requests"] for node in MAILSERVERS), 300)
+    wait_for(
+        lambda: not any(json.loads(on(node, PROGRAM, "status", "--json"))["requests"] for node in MAILSERVERS), 300
+    )
     replay("-e", f"node={primary}", "-e", "gone=true")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")

@@ -33,8 +33,17 @@ def mail(user, *words, code=0):
 
 
 def whole_request(user):
-    system = on("mail1", "psql", "-XAth", "/run/postgresql", "-U", "mail_reader", "mail", "-c",
-                "SELECT system_identifier FROM pg_control_system()").strip()
+    system = on(
+        "mail1",
+        "psql",
+        "-XAth",
+        "/run/postgresql",
+        "-U",
+        "mail_reader",
+        "mail",
+        "-c",
+        "SELECT system_identifier FROM pg_control_system()",
+    ).strip()
     return json.dumps({"system": system, "to_restore": {user.address: user.home.removeprefix("/srv/mail/")}})
 
 
@@ -86,8 +95,10 @@ def test_deleted_messages_return_to_their_folders_from_wherever_they_are(user):
     ).stdout
     assert "4 messages would come back" in said and user.everything() == before
     assert "4 messages came back" in playbook("restore", what="mail", merge=True, address=user.address)
-    expected = {"Work": ["kept", "in the first backup", "in the second backup", "recently deleted"],
-                "Later": ["moved", "in no backup"]}
+    expected = {
+        "Work": ["kept", "in the first backup", "in the second backup", "recently deleted"],
+        "Later": ["moved", "in no backup"],
+    }
     assert user.expect(expected) == []
     assert [flags for _uid, flags, *_rest in user.everything()["folders"]["Work"][1]] == [
         [],

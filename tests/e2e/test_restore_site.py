@@ -12,7 +12,10 @@ BURNT = ("mail1", "mail2", "mail3")
 def messages():
     """Every message of every account, with its folder, where it is served."""
     users = on("mail1", "doveadm", "user", "*").split()
-    return {user: sorted(on("mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox guid", "all").splitlines()[1:]) for user in users}
+    return {
+        user: sorted(on("mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox guid", "all").splitlines()[1:])
+        for user in users
+    }
 
 
 def test_all_mailservers_burn():

@@ -42,19 +42,34 @@ def save():
 
 def leader():
     """Which database leads now."""
-    return next(member["Member"] for member in json.loads(on("mail1", "patronictl", "list", "--format", "json")) if member["Role"] == "Leader")
+    return next(
+        member["Member"]
+        for member in json.loads(on("mail1", "patronictl", "list", "--format", "json"))
+        if member["Role"] == "Leader"
+    )
 
 
 def put(user, folder, *subjects, lines=1):
     """Messages in a mailbox, as if they had been there."""
     on("mail1", "doveadm", "mailbox", "create", "-u", user, folder, check=False)
     for subject in subjects:
-        on("mail1", "doveadm", "save", "-u", user, "-m", folder, input=f"From: somebody@foreign.test\nSubject: {subject}\n\n" + "Hello\n" * lines)
+        on(
+            "mail1",
+            "doveadm",
+            "save",
+            "-u",
+            user,
+            "-m",
+            folder,
+            input=f"From: somebody@foreign.test\nSubject: {subject}\n\n" + "Hello\n" * lines,
+        )
 
 
 def seen(user, *query):
     """``[(folder, subject)]`` of a mailbox, sorted."""
-    lines = on("mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox hdr.subject", *(query or ["all"])).splitlines()[1:]
+    lines = on(
+        "mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox hdr.subject", *(query or ["all"])
+    ).splitlines()[1:]
     return sorted(tuple(line.split("\t")) for line in lines)
 
 
@@ -79,7 +94,9 @@ def test_messages_that_somebody_deleted():
     began = time.monotonic()
     _result, said = restore(**found, subject="one")
     assert time.monotonic() - began < 30 and "1 messages came back" in said
-    assert [subject for folder, subject in seen(ANNA) if folder.startswith("Restored ") and folder.endswith("/Test/Offers")] == ["one"]
+    assert [
+        subject for folder, subject in seen(ANNA) if folder.startswith("Restored ") and folder.endswith("/Test/Offers")
+    ] == ["one"]
     on("mail1", "doveadm", "expunge", "-u", ANNA, "mailbox", "Restored*", "subject", "one")
     # Where it was, without doubles: what was moved stays where it is, what is new stays.
     _result, said = restore(**found, merge=True)
@@ -102,15 +119,34 @@ def test_an_account_that_is_gone_for_good():
     on("mail1", "sh", "-c", f"echo 'keep;' | doveadm sieve put -u {DAVE} -a probe")
     password = on("mail1", "doveadm", "auth", "lookup", DAVE)
     moment = save()
-    playbook("accounts", "-e", json.dumps({"mail_domains": [], "mail_aliases": [], "mail_accounts": [{"address": DAVE, "state": "absent"}]}))
-    on(leader(), "runuser", "-u", "postgres", "--", "psql", "-h", "/run/postgresql", "mail", "-c",
-       f"UPDATE mail.mailboxes SET kept_until = now() - interval '2 hours' WHERE address = '{DAVE}'")
+    playbook(
+        "accounts",
+        "-e",
+        json.dumps({"mail_domains": [], "mail_aliases": [], "mail_accounts": [{"address": DAVE, "state": "absent"}]}),
+    )
+    on(
+        leader(),
+        "runuser",
+        "-u",
+        "postgres",
+        "--",
+        "psql",
+        "-h",
+        "/run/postgresql",
+        "mail",
+        "-c",
+        f"UPDATE mail.mailboxes SET kept_until = now() - interval '2 hours' WHERE address = '{DAVE}'",
+    )
     on("mail1", "systemctl", "start", "ha-mail-expired-mailboxes")
     assert on("mail1", "sh", "-c", "ls /srv/mail/beta.test").split().count("dave") == 0
     _result, said = restore("--check", what="account", address=DAVE, at=moment)
-    assert "entries of the directory would be as they were" in said and "doesn't exist" in on("mail1", "sh", "-c", f"doveadm user {DAVE} 2>&1 || true")
+    assert "entries of the directory would be as they were" in said and "doesn't exist" in on(
+        "mail1", "sh", "-c", f"doveadm user {DAVE} 2>&1 || true"
+    )
     _result, said = restore(what="account", address=DAVE, at=moment)
-    assert ("Test/Work", "a contract") in seen(DAVE) and "probe ACTIVE" in on("mail1", "doveadm", "sieve", "list", "-u", DAVE)
+    assert ("Test/Work", "a contract") in seen(DAVE) and "probe ACTIVE" in on(
+        "mail1", "doveadm", "sieve", "list", "-u", DAVE
+    )
     assert on("mail1", "doveadm", "auth", "lookup", DAVE) == password
     before = seen(DAVE)
     _result, said = restore(what="account", address=DAVE, at=moment)
@@ -119,14 +155,40 @@ def test_an_account_that_is_gone_for_good():
 
 def test_the_directory_after_a_bad_import():
     moment = save()
-    junk = {"mail_domains": [{"name": "junk.test"}, {"name": "alpha.test", "enabled": False}], "mail_aliases": [],
-            "mail_accounts": [{"address": f"junk{number}@junk.test", "password_hash": HASH} for number in range(30)]}
-    before = on("mail1", "psql", "-XAth", "/run/postgresql", "-U", "mail_reader", "mail", "-c", "SELECT * FROM mail.logins ORDER BY 1")
+    junk = {
+        "mail_domains": [{"name": "junk.test"}, {"name": "alpha.test", "enabled": False}],
+        "mail_aliases": [],
+        "mail_accounts": [{"address": f"junk{number}@junk.test", "password_hash": HASH} for number in range(30)],
+    }
+    before = on(
+        "mail1",
+        "psql",
+        "-XAth",
+        "/run/postgresql",
+        "-U",
+        "mail_reader",
+        "mail",
+        "-c",
+        "SELECT * FROM mail.logins ORDER BY 1",
+    )
     playbook("accounts", "-e", json.dumps(junk))
     _result, said = restore("--check", "--diff", what="directory", at=moment)
     assert "32 entries of the directory would be as they were" in said and "account junk7@junk.test" in said
     restore(what="directory", at=moment)
-    assert on("mail1", "psql", "-XAth", "/run/postgresql", "-U", "mail_reader", "mail", "-c", "SELECT * FROM mail.logins ORDER BY 1") == before
+    assert (
+        on(
+            "mail1",
+            "psql",
+            "-XAth",
+            "/run/postgresql",
+            "-U",
+            "mail_reader",
+            "mail",
+            "-c",
+            "SELECT * FROM mail.logins ORDER BY 1",
+        )
+        == before
+    )
 
 
 @contextlib.contextmanager
@@ -139,33 +201,65 @@ def damaged(command, again):
         on("ops1", "sh", "-c", again)
 
 
-@pytest.mark.parametrize("command, again, sentence", [
-    # A byte of the largest pack of the archive, and all packs with it: which of them is read tonight changes.
-    (f"cp -a {KEPT}/archive /var/tmp/kept && "
-     f"for pack in $(find {KEPT}/archive/data -type f); do printf '\\377' | dd of=$pack bs=1 seek=40 conv=notrunc status=none; done",
-     f"rm -rf {KEPT}/archive && mv /var/tmp/kept {KEPT}/archive", "The archive: restic"),
-    (f"mkdir -p /var/tmp/wal && mv $(ls {KEPT}/present/directory/wal/0* | grep -v partial | tail -2 | head -1) /var/tmp/wal",
-     f"mv /var/tmp/wal/* {KEPT}/present/directory/wal && rmdir /var/tmp/wal", "Directory: the log has no 0000"),
-    ("cp -a /etc/ha-mail/backup/archive.key /var/tmp/key && echo wrong >/etc/ha-mail/backup/archive.key",
-     "cp -a /var/tmp/key /etc/ha-mail/backup/archive.key", "wrong password or no key found"),
-    # The largest one is proved every night. The next backup has to fetch it anew: test_a_good_backup_is_one.
-    (f"cd {KEPT}/present/mail/alpha.test/anna && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm", "true",
-     "cannot be read"),
-], ids=["flipped bytes", "a missing piece of the log", "a wrong key", "half a mailbox"])
+@pytest.mark.parametrize(
+    "command, again, sentence",
+    [
+        # A byte of the largest pack of the archive, and all packs with it: which of them is read tonight changes.
+        (
+            f"cp -a {KEPT}/archive /var/tmp/kept && "
+            f"for pack in $(find {KEPT}/archive/data -type f); do printf '\\377' | dd of=$pack bs=1 seek=40 conv=notrunc status=none; done",
+            f"rm -rf {KEPT}/archive && mv /var/tmp/kept {KEPT}/archive",
+            "The archive: restic",
+        ),
+        (
+            f"mkdir -p /var/tmp/wal && mv $(ls {KEPT}/present/directory/wal/0* | grep -v partial | tail -2 | head -1) /var/tmp/wal",
+            f"mv /var/tmp/wal/* {KEPT}/present/directory/wal && rmdir /var/tmp/wal",
+            "Directory: the log has no 0000",
+        ),
+        (
+            "cp -a /etc/ha-mail/backup/archive.key /var/tmp/key && echo wrong >/etc/ha-mail/backup/archive.key",
+            "cp -a /var/tmp/key /etc/ha-mail/backup/archive.key",
+            "wrong password or no key found",
+        ),
+        # The largest one is proved every night. The next backup has to fetch it anew: test_a_good_backup_is_one.
+        (
+            f"cd {KEPT}/present/mail/alpha.test/anna && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm",
+            "true",
+            "cannot be read",
+        ),
+    ],
+    ids=["flipped bytes", "a missing piece of the log", "a wrong key", "half a mailbox"],
+)
 def test_a_damaged_backup_is_no_proof(command, again, sentence):
     # This makes her mailbox the largest.
     put(ANNA, "Test/Large", "one", "two", lines=1_000_000 if "anna" in command else 1)
     on("ops1", *PROGRAM, "run")
     # An idle directory needs days to fill a piece of its log.
     for _piece in range(3):
-        on(leader(), "runuser", "-u", "postgres", "--", "psql", "-h", "/run/postgresql", "mail", "-c",
-           "SELECT pg_logical_emit_message(true, 'test', 'test')", "-c", "SELECT pg_switch_wal()")
+        on(
+            leader(),
+            "runuser",
+            "-u",
+            "postgres",
+            "--",
+            "psql",
+            "-h",
+            "/run/postgresql",
+            "mail",
+            "-c",
+            "SELECT pg_logical_emit_message(true, 'test', 'test')",
+            "-c",
+            "SELECT pg_switch_wal()",
+        )
     time.sleep(3)
     with damaged(command, again):
         result, said = playbook("prove-restore", check=False)
         assert result.returncode == 2 and sentence in said, said[-3000:]
         found = json.loads((ROOT / ".cache/backups/ops1.json").read_text())
-        assert any(sentence in problem for problem in found["problems"]) and 'failures="1"' in (ROOT / ".cache/backups/ops1.xml").read_text()
+        assert (
+            any(sentence in problem for problem in found["problems"])
+            and 'failures="1"' in (ROOT / ".cache/backups/ops1.xml").read_text()
+        )
 
 
 def test_a_good_backup_is_one():
@@ -176,17 +270,32 @@ def test_a_good_backup_is_one():
     assert on("ops1", "/usr/local/lib/ha-mail/backup-health") == "backups are made and proved\n"
 
 
-@pytest.mark.parametrize("given, sentence", [
-    ({"what": "mail"}, "address: found '', expected the address of an account"),
-    ({"what": "mails", "address": ANNA}, "what: found 'mails', expected one of mail, account, directory, all"),
-    ({"what": "mail", "address": "nobody@alpha.test"}, "nobody@alpha.test is no account that can be opened"),
-    ({"what": "mail", "address": ANNA, "at": "2001-01-01T10:00"}, "Found no backup of 2001-01-01 10:00 UTC or before. The first is of"),
-    ({"what": "mail", "address": ANNA, "at": "2001-01-01"}, "at: found '2001-01-01', expected a time before the loss"),
-    ({"what": "account", "address": BEN}, "at: found '', expected a time before the loss"),
-    ({"what": "directory", "domain": "alpha.test", "at": "2001-01-01T10:00"}, "domain: found with what=directory, which restores more"),
-    ({"what": "mail", "address": ANNA, "since": "last week"}, "the choice of messages is not valid"),
-    ({"what": "mail", "address": ANNA, "folder": "Inbx"}, "found no folder 'Inbx' in the mailbox or its backups. Near names: 'INBOX'"),
-])
+@pytest.mark.parametrize(
+    "given, sentence",
+    [
+        ({"what": "mail"}, "address: found '', expected the address of an account"),
+        ({"what": "mails", "address": ANNA}, "what: found 'mails', expected one of mail, account, directory, all"),
+        ({"what": "mail", "address": "nobody@alpha.test"}, "nobody@alpha.test is no account that can be opened"),
+        (
+            {"what": "mail", "address": ANNA, "at": "2001-01-01T10:00"},
+            "Found no backup of 2001-01-01 10:00 UTC or before. The first is of",
+        ),
+        (
+            {"what": "mail", "address": ANNA, "at": "2001-01-01"},
+            "at: found '2001-01-01', expected a time before the loss",
+        ),
+        ({"what": "account", "address": BEN}, "at: found '', expected a time before the loss"),
+        (
+            {"what": "directory", "domain": "alpha.test", "at": "2001-01-01T10:00"},
+            "domain: found with what=directory, which restores more",
+        ),
+        ({"what": "mail", "address": ANNA, "since": "last week"}, "the choice of messages is not valid"),
+        (
+            {"what": "mail", "address": ANNA, "folder": "Inbx"},
+            "found no folder 'Inbx' in the mailbox or its backups. Near names: 'INBOX'",
+        ),
+    ],
+)
 def test_it_is_refused(given, sentence):
     result, said = restore(check=False, **given)
     assert result.returncode == 2 and sentence in said, said[-2000:]

@@ -27,7 +27,9 @@ def on(node, *command, **how):
 
 def states():
     """What the replicators say that answer."""
-    answers = [run("podman", "exec", f"{LAB}-{node}", REPLICATOR, "status", "--json", check=False) for node in MAILSERVERS]
+    answers = [
+        run("podman", "exec", f"{LAB}-{node}", REPLICATOR, "status", "--json", check=False) for node in MAILSERVERS
+    ]
     return [json.loads(answer.stdout) for answer in answers if answer.returncode == 0]
 
 
@@ -43,9 +45,11 @@ def all_same():
     """Whether every copy of every mailbox is known to be the same, and nothing waits."""
     found = states()
     return len(found) == len(MAILSERVERS) and not any(
-        state["different"] or any(seat["copy"] != "the same" or seat["degraded"] for seat in state["seats"].values())
+        state["different"]
+        or any(seat["copy"] != "the same" or seat["degraded"] for seat in state["seats"].values())
         or any(peer["waiting"] or not peer["there"] for peer in state["peers"].values())
-        for state in found)
+        for state in found
+    )
 
 
 def seats():
@@ -61,7 +65,9 @@ def seat_state(node, seat):
 
 def settled():
     """Whether each seat is back on its preferred holder, so that none is about to move, and all copies are the same."""
-    primaries = {name: state["node"] for state in states() for name, seat in state["seats"].items() if seat["role"] == "primary"}
+    primaries = {
+        name: state["node"] for state in states() for name, seat in state["seats"].items() if seat["role"] == "primary"
+    }
     return primaries == {name: pair[0] for name, pair in seats().items()} and all_same()
 
 
@@ -79,8 +85,13 @@ def stopped(unit, *nodes):
 
 def deliver_on(node, subject, user=ANNA, text="text\n"):
     """Deliver on a node itself -> the exit code."""
-    return subprocess.run(["podman", "exec", "-i", f"{LAB}-{node}", "/usr/lib/dovecot/dovecot-lda", "-d", user], check=False, text=True,
-                          input=f"Subject: {subject}\n\n{text}", timeout=60).returncode
+    return subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-{node}", "/usr/lib/dovecot/dovecot-lda", "-d", user],
+        check=False,
+        text=True,
+        input=f"Subject: {subject}\n\n{text}",
+        timeout=60,
+    ).returncode
 
 
 # doveadm that asks nobody else, whoever serves the mailbox.
@@ -97,7 +108,13 @@ def holders(user):
     told = on("mail1", REPLICATOR, "status", user)
     names = [name for name in MAILSERVERS if name in told.split(";")[0]]
     seat = told.split(": ")[1].split(",")[0]
-    return sorted(names, key=lambda name: "MASTER" not in run("podman", "exec", f"{LAB}-{name}", "cat", f"/run/ha-mail/vrrp/{seat}", check=False).stdout)
+    return sorted(
+        names,
+        key=lambda name: (
+            "MASTER"
+            not in run("podman", "exec", f"{LAB}-{name}", "cat", f"/run/ha-mail/vrrp/{seat}", check=False).stdout
+        ),
+    )
 
 
 def mails(node, user):
@@ -176,10 +193,30 @@ def test_a_new_disk_is_filled_before_it_serves():
     first, second = holders(ANNA)
     power_off(first)
     run("podman", "start", f"{LAB}-{first}")
-    until(lambda: on(first, "systemctl", "is-system-running", check=False).strip() in ("running", "degraded"), 120, f"{first} has started")
-    on(first, "sh", "-c", "systemctl stop keepalived dovecot ha-mail-replicator && rm -rf /srv/mail/*.test /srv/mail/.copy /srv/mail/.replication")
-    assert "is the disk of the mailboxes mounted" in run("podman", "exec", f"{LAB}-{first}", "/usr/local/lib/ha-mail/mail-store-probe", check=False).stdout
-    run("ansible-playbook", "playbooks/site.yml", "--tags", "mail_store,dovecot,replicator,keepalived", "--limit", first, timeout=600)
+    until(
+        lambda: on(first, "systemctl", "is-system-running", check=False).strip() in ("running", "degraded"),
+        120,
+        f"{first} has started",
+    )
+    on(
+        first,
+        "sh",
+        "-c",
+        "systemctl stop keepalived dovecot ha-mail-replicator && rm -rf /srv/mail/*.test /srv/mail/.copy /srv/mail/.replication",
+    )
+    assert (
+        "is the disk of the mailboxes mounted"
+        in run("podman", "exec", f"{LAB}-{first}", "/usr/local/lib/ha-mail/mail-store-probe", check=False).stdout
+    )
+    run(
+        "ansible-playbook",
+        "playbooks/site.yml",
+        "--tags",
+        "mail_store,dovecot,replicator,keepalived",
+        "--limit",
+        first,
+        timeout=600,
+    )
     until(all_same, 120, "filled")
     assert mails(first, ANNA) == mails(second, ANNA) != []
     print(outside("survive", "disk.json", str(BUDGET)).stdout)
@@ -198,7 +235,12 @@ def test_what_only_a_burnt_disk_had_is_delivered_again():
     on(first, "systemctl", "stop", SERVICE)
     # One was accepted by the node that stores it, and one by another.
     for node in (first, third):
-        subprocess.run(["podman", "exec", "-i", f"{LAB}-{node}", "sendmail", "-i", ANNA], input=f"Subject: {subject}\n\ntext\n", text=True, check=True)
+        subprocess.run(
+            ["podman", "exec", "-i", f"{LAB}-{node}", "sendmail", "-i", ANNA],
+            input=f"Subject: {subject}\n\ntext\n",
+            text=True,
+            check=True,
+        )
     until(lambda: found(first) == 2, 30, "both are stored")
     time.sleep(3)  # and have left the queues
     assert found(second) == 0

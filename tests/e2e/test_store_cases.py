@@ -70,15 +70,32 @@ class Account:
         self.address, self.password = address or f"u{secrets.token_hex(4)}@{DOMAIN}", secrets.token_hex(12)
         self.primary, self.replica = seats()[seat]
         hashed = base64.b64encode(hashlib.sha512(f"{self.password}salt".encode()).digest() + b"salt").decode()
-        self.insert = ("INSERT INTO mail.accounts (address, password, seat) "
-                       f"VALUES ('{self.address}', '{{SSHA512}}{hashed}', '{seat}')")
+        self.insert = (
+            "INSERT INTO mail.accounts (address, password, seat) "
+            f"VALUES ('{self.address}', '{{SSHA512}}{hashed}', '{seat}')"
+        )
         sql(self.insert)
         until(lambda: all(map(self.home_on, MAILSERVERS)), 30, "all mailservers know the account")
         self.home = self.home_on(self.primary)
         self.program = subprocess.Popen(
-            ["podman", "exec", "-i", "--env", "E2E_SITE=/root/e2e/site.json", "--workdir", "/root/e2e",
-             f"{LAB}-outside", "python3", "mail_user.py", self.address, self.password],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            [
+                "podman",
+                "exec",
+                "-i",
+                "--env",
+                "E2E_SITE=/root/e2e/site.json",
+                "--workdir",
+                "/root/e2e",
+                f"{LAB}-outside",
+                "python3",
+                "mail_user.py",
+                self.address,
+                self.password,
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
 
     def _call(self, *request):
         print(json.dumps(request), file=self.program.stdin, flush=True)
@@ -120,8 +137,10 @@ def fixture_domain():
     sql(f"INSERT INTO mail.domains (name) VALUES ('{DOMAIN}') ON CONFLICT DO NOTHING")
     yield
     until(settled, 180, "the lab is whole again")
-    sql(f"DELETE FROM mail.accounts WHERE domain = '{DOMAIN}'; DELETE FROM mail.mailboxes WHERE name LIKE '{DOMAIN}/%';"
-        f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'")
+    sql(
+        f"DELETE FROM mail.accounts WHERE domain = '{DOMAIN}'; DELETE FROM mail.mailboxes WHERE name LIKE '{DOMAIN}/%';"
+        f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'"
+    )
     for node in MAILSERVERS:
         on(node, "sh", "-c", f"rm -rf /srv/mail/{DOMAIN} /srv/mail/.replication/retired/*.{DOMAIN}:*")
         # A replay would wait for the mailboxes of these copies.
@@ -165,8 +184,11 @@ def handed_over(user):
 def primary_lost(user):
     power_off(user.primary)
     try:
-        until(lambda: on(user.replica, "cat", f"/run/ha-mail-replicator/gates/{SEAT}", check=False),
-              TAKEOVER_SECONDS, "the replica takes over")
+        until(
+            lambda: on(user.replica, "cat", f"/run/ha-mail-replicator/gates/{SEAT}", check=False),
+            TAKEOVER_SECONDS,
+            "the replica takes over",
+        )
         yield
     finally:
         run("podman", "start", f"{LAB}-{user.primary}")
@@ -225,14 +247,18 @@ def test_damage_to_the_replica_is_repaired_and_does_not_spread(user):
     on(user.primary, REPLICATOR, "scrub", user.address)
     assert user.expect({"INBOX": ["old"], "Work": subjects}) == []
     assert on(user.replica, "env", "-C", folder, "sha256sum", *files) == on(
-        user.primary, "env", "-C", folder, "sha256sum", *files)
+        user.primary, "env", "-C", folder, "sha256sum", *files
+    )
 
 
 def test_an_account_changes_its_seat_only_with_all_its_mail(user):
     former_primary, subjects = user.primary, ["old", "one", "three", "two"]
     seat, holders = next((name, pair) for name, pair in seats().items() if former_primary not in pair)
-    change = {"mail_domains": [{"name": DOMAIN}], "mail_aliases": [],
-              "mail_accounts": [{"address": user.address, "password": user.password, "seat": seat}]}
+    change = {
+        "mail_domains": [{"name": DOMAIN}],
+        "mail_aliases": [],
+        "mail_accounts": [{"address": user.address, "password": user.password, "seat": seat}],
+    }
     with stopped(TUNNEL, former_primary):
         for subject in subjects[1:]:
             user.receive(subject)
@@ -253,8 +279,12 @@ def test_the_next_owner_of_an_address_gets_no_old_mail_while_a_database_lags(new
     user.append("INBOX", ["private"])
     user.expect({"INBOX": ["private"]})
     port = on(leader, "runuser", "-u", "postgres", "--", "psql", "-XAtc", "SHOW port").strip()
-    on(user.replica, "nft", "table inet lagging { chain input { type filter hook input priority -10; "
-                            f"iifname != lo tcp sport {port} drop; }}; }}")
+    on(
+        user.replica,
+        "nft",
+        "table inet lagging { chain input { type filter hook input priority -10; "
+        f"iifname != lo tcp sport {port} drop; }}; }}",
+    )
     try:
         sql(f"DELETE FROM mail.accounts WHERE address = '{user.address}'; {user.insert}", leader)
         until(lambda: user.home_on(user.primary) not in ("", user.home), 30, "the primary knows the new owner")
@@ -262,8 +292,11 @@ def test_the_next_owner_of_an_address_gets_no_old_mail_while_a_database_lags(new
         new_home = user.home_on(user.primary)
         assert user.view() == {}
         user.append("INBOX", ["new"])
-        until(lambda: on(user.replica, "sh", "-c", f"grep -rl 'Subject: new' {new_home}/mail", check=False), 30,
-              "replicated into the new mailbox")
+        until(
+            lambda: on(user.replica, "sh", "-c", f"grep -rl 'Subject: new' {new_home}/mail", check=False),
+            30,
+            "replicated into the new mailbox",
+        )
         assert user.home_on(user.replica) != new_home, "the replica's database was to lag"
     finally:
         on(user.replica, "nft", "delete table inet lagging")
@@ -380,9 +413,15 @@ def test_every_kind_of_write_but_flags_waits_for_the_replica(user):
     timeout = sync_timeout_seconds()
     user.fill("Work", ["copied", "moved", "expunged"])
     user.imap("select", "Work")
-    for waits, *command in ((False, "store", "3", "+FLAGS", r"(\Deleted)"), (True, "expunge"),
-                            (True, "copy", "1", "INBOX"), (True, "xatom", "MOVE", "2", "INBOX"),
-                            (True, "create", "New"), (True, "rename", "New", "Renamed"), (True, "delete", "Renamed")):
+    for waits, *command in (
+        (False, "store", "3", "+FLAGS", r"(\Deleted)"),
+        (True, "expunge"),
+        (True, "copy", "1", "INBOX"),
+        (True, "xatom", "MOVE", "2", "INBOX"),
+        (True, "create", "New"),
+        (True, "rename", "New", "Renamed"),
+        (True, "delete", "Renamed"),
+    ):
         until(all_same, 60, "writes wait again")
         with replica_frozen(user):
             seconds = seconds_of(user.imap, *command)
@@ -392,8 +431,14 @@ def test_every_kind_of_write_but_flags_waits_for_the_replica(user):
 
 def test_every_kind_of_sieve_change_waits_for_the_replica(user):
     timeout = sync_timeout_seconds()
-    for waits, command in ((True, put_script("rules", "keep;")), (True, 'SETACTIVE "rules"'), (False, "LISTSCRIPTS"),
-                           (True, 'RENAMESCRIPT "rules" "new"'), (True, 'SETACTIVE ""'), (True, 'DELETESCRIPT "new"')):
+    for waits, command in (
+        (True, put_script("rules", "keep;")),
+        (True, 'SETACTIVE "rules"'),
+        (False, "LISTSCRIPTS"),
+        (True, 'RENAMESCRIPT "rules" "new"'),
+        (True, 'SETACTIVE ""'),
+        (True, 'DELETESCRIPT "new"'),
+    ):
         until(all_same, 60, "writes wait again")
         with replica_frozen(user):
             seconds = seconds_of(user.sieve, command)
@@ -408,8 +453,15 @@ def test_what_was_acknowledged_survives_the_primary(user):
     user.imap("select", "Work")
     user.imap("store", "3", "+FLAGS", r"(\Deleted)")
     uidvalidity, before = user.uids("INBOX")
-    for command in (("select", "Work"), ("expunge",), ("copy", "1", "INBOX"), ("xatom", "MOVE", "2", "INBOX"),
-                    ("rename", "Before", "After"), ("delete", "Gone"), ("create", "Empty")):
+    for command in (
+        ("select", "Work"),
+        ("expunge",),
+        ("copy", "1", "INBOX"),
+        ("xatom", "MOVE", "2", "INBOX"),
+        ("rename", "Before", "After"),
+        ("delete", "Gone"),
+        ("create", "Empty"),
+    ):
         user.imap(*command)
     user.append("INBOX", ["appended"])
     expected = {"INBOX": ["appended", "copied", "moved", "old"], "Work": ["copied"], "After": ["renamed"]}
@@ -434,10 +486,17 @@ def test_a_seat_with_two_new_disks_is_refused_until_it_is_promoted(user):
     try:
         with stopped(SERVICE, *holders):
             for node in holders:
-                on(node, "sh", "-ec", f"rm -r /srv/mail/.replication {user.home}; "
-                                      "cat /proc/sys/kernel/random/uuid >/srv/mail/.copy")
-        until(lambda: all("never had a complete copy" in seat_state(node, SEAT)["refused"] for node in holders), 30,
-              "both holders refuse")
+                on(
+                    node,
+                    "sh",
+                    "-ec",
+                    f"rm -r /srv/mail/.replication {user.home}; cat /proc/sys/kernel/random/uuid >/srv/mail/.copy",
+                )
+        until(
+            lambda: all("never had a complete copy" in seat_state(node, SEAT)["refused"] for node in holders),
+            30,
+            "both holders refuse",
+        )
         assert not user.can_log_in()
         assert "This disk never had a complete copy" in playbook("promote-seat", code=2, **promotion)
         assert not any(seat_state(node, seat)["serving"] for node in holders for seat in orphans)

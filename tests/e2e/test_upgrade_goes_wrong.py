@@ -22,8 +22,14 @@ HEALTH = ["ansible-playbook", "-i", "inventories/lab/hosts.yml", "playbooks/chec
 
 def on(node, command, given=None):
     """Run a command on a node, for bash; return what it prints."""
-    done = subprocess.run(["podman", "exec", "-i", f"{LAB}-{node}", "bash", "-c", command, "bash"], input=given, capture_output=True, text=True, timeout=600,
-                          check=False)
+    done = subprocess.run(
+        ["podman", "exec", "-i", f"{LAB}-{node}", "bash", "-c", command, "bash"],
+        input=given,
+        capture_output=True,
+        text=True,
+        timeout=600,
+        check=False,
+    )
     assert done.returncode == 0, f"{command} on {node}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
     return done.stdout
 
@@ -31,13 +37,24 @@ def on(node, command, given=None):
 def publish(node, *packages, broken="/none"):
     """Newer packages for a node, as if Debian had just published them."""
     words = " ".join(packages)
-    return on(node, f"cat >/run/newer-packages; BROKEN={broken} bash /run/newer-packages {words}", (ROOT / "tests/newer-packages").read_text(encoding="utf-8"))
+    return on(
+        node,
+        f"cat >/run/newer-packages; BROKEN={broken} bash /run/newer-packages {words}",
+        (ROOT / "tests/newer-packages").read_text(encoding="utf-8"),
+    )
 
 
 def upgrade(nodes, *words, code=0):
     """Upgrade some nodes to the end."""
-    done = subprocess.run([*UPGRADE, f"only={nodes}", *words], capture_output=True, text=True, timeout=1800, check=False, cwd=ROOT,
-                          env={**os.environ, "ANSIBLE_SHOW_CUSTOM_STATS": "1"})
+    done = subprocess.run(
+        [*UPGRADE, f"only={nodes}", *words],
+        capture_output=True,
+        text=True,
+        timeout=1800,
+        check=False,
+        cwd=ROOT,
+        env={**os.environ, "ANSIBLE_SHOW_CUSTOM_STATS": "1"},
+    )
     assert done.returncode == code, done.stdout[-5000:] + done.stderr[-1000:]
     return " ".join(done.stdout.split())
 
@@ -45,8 +62,15 @@ def upgrade(nodes, *words, code=0):
 def kill_upgrade_at(nodes, text):
     """Start an upgrade, and kill it as soon as the playbook of a node prints this text."""
     output = []
-    with subprocess.Popen([*UPGRADE, f"only={nodes}"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          cwd=ROOT, env={**os.environ, "PYTHONUNBUFFERED": "1"}, start_new_session=True) as run:
+    with subprocess.Popen(
+        [*UPGRADE, f"only={nodes}"],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        cwd=ROOT,
+        env={**os.environ, "PYTHONUNBUFFERED": "1"},
+        start_new_session=True,
+    ) as run:
         for line in run.stdout:
             output.append(line)
             if f"upgrade-node.yml | {text}" in line:
@@ -110,12 +134,20 @@ def test_a_package_that_breaks_its_daemon():
     install_debians_version("lb2", "haproxy")
     publish("lb2", "haproxy", broken="/usr/sbin/haproxy")
     said = upgrade("lb2", code=2)
-    assert "The upgrade stopped at lb2" in said and "haproxy ran on lb2 before the upgrade, expected the same now" in said
+    assert (
+        "The upgrade stopped at lb2" in said and "haproxy ran on lb2 before the upgrade, expected the same now" in said
+    )
     assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
-    assert "haproxy ran on lb2 before the upgrade" in upgrade("lb2", code=2), "called again without a repair, it says the same"
+    assert "haproxy ran on lb2 before the upgrade" in upgrade("lb2", code=2), (
+        "called again without a repair, it says the same"
+    )
     publish("lb2", "--remove")
     # The command of roles/upgrade/README.md.
-    command, = (line.strip() for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines() if line.startswith("    xargs "))
+    (command,) = (
+        line.strip()
+        for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines()
+        if line.startswith("    xargs ")
+    )
     on("lb2", f"apt-get update --quiet=2 && {command}")
     upgrade("lb2")
     assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "ready"

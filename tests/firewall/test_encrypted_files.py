@@ -12,13 +12,26 @@ def test_known_hosts_may_be_encrypted(tmp_path):
     pair = Pair(PLATFORM, tmp_path)
     vault = tmp_path / "vault-password"
     vault.write_text("opens it\n")
-    subprocess.run([pathlib.Path(sys.executable).parent / "ansible-vault", "encrypt", "--vault-password-file", vault, pair.known_hosts],
-                   check=True, capture_output=True, timeout=300)
+    subprocess.run(
+        [
+            pathlib.Path(sys.executable).parent / "ansible-vault",
+            "encrypt",
+            "--vault-password-file",
+            vault,
+            pair.known_hosts,
+        ],
+        check=True,
+        capture_output=True,
+        timeout=300,
+    )
     try:
         tasks = [{"name": "info", "mail.ha.firewall_info": {"platform": PLATFORM, "version": "21.4"}}]
         code, said, text = play(pair, tmp_path, tasks, "--vault-password-file", str(vault))
         assert code == 0 and set(said["info"]) == {"fw1", "fw2"}, text
         code, said, text = play(pair, tmp_path, tasks)
-        assert code != 0 and f"'{pair.known_hosts}' is encrypted with ansible-vault, and no vault password was given" in text, text
+        assert (
+            code != 0
+            and f"'{pair.known_hosts}' is encrypted with ansible-vault, and no vault password was given" in text
+        ), text
     finally:
         pair.close()

@@ -22,14 +22,25 @@ bash 0::/user.slice/user-1000.slice/session-4.scope"""
 
 
 def firewall():
-    answers = {"simulate": (SIMULATED, 0), "grep": (OLD, 0), "reboot-required": ("", 0), "uname": ("6.12.9", 0), "ls /boot": ("", 0), "": ("", 0)}
+    answers = {
+        "simulate": (SIMULATED, 0),
+        "grep": (OLD, 0),
+        "reboot-required": ("", 0),
+        "uname": ("6.12.9", 0),
+        "ls /boot": ("", 0),
+        "": ("", 0),
+    }
     return Shell(answers)
 
 
 def test_what_there_is_to_upgrade():
     found = Linux(firewall()).upgrades(False)
-    assert [package["name"] for package in found["packages"]] == ["conntrackd", "libssl3t64"] and found["kept_back"] == ["linux-image-amd64"]
-    assert found["restart"] == ["conntrackd.service"] and found["reboot"] == ["dbus.service runs files that were replaced."]
+    assert [package["name"] for package in found["packages"]] == ["conntrackd", "libssl3t64"] and found[
+        "kept_back"
+    ] == ["linux-image-amd64"]
+    assert found["restart"] == ["conntrackd.service"] and found["reboot"] == [
+        "dbus.service runs files that were replaced."
+    ]
     assert [package["name"] for package in Linux(firewall()).upgrades(True)["packages"]] == ["libssl3t64"]
 
 
@@ -60,7 +71,13 @@ def test_a_reboot_is_over_when_the_machine_has_begun_anew():
     upgrades.reboot(run, Shell({}), 60, itertools.count(step=5).__next__, lambda _seconds: None)
     assert next(answers, None) is None
     with pytest.raises(DialectError, match="20 s later nobody can log in, or it runs as before"):
-        upgrades.reboot(lambda _command, deadline=None: "one", Shell({}), 20, itertools.count(step=5).__next__, lambda _seconds: None)
+        upgrades.reboot(
+            lambda _command, deadline=None: "one",
+            Shell({}),
+            20,
+            itertools.count(step=5).__next__,
+            lambda _seconds: None,
+        )
 
 
 def test_others_are_upgraded_by_their_vendors_way():

@@ -85,8 +85,22 @@ def verifier(folder: Path, breadth_first: bool) -> Path:
         (folder / MODEL.name).write_text(MODEL.read_text())
         subprocess.run(["spin", "-a", MODEL.name], cwd=folder, check=True)
         options = ["-DBFS", "-DSAFETY"] if breadth_first else ["-DNOSTUTTER"]
-        subprocess.run(["gcc", "-O1", "-w", "-DNOREDUCE", "-DNOFAIR", f"-DMEMLIM={MEMORY_MEGABYTES}", *options,
-                        "-o", program, "pan.c"], cwd=folder, check=True)
+        subprocess.run(
+            [
+                "gcc",
+                "-O1",
+                "-w",
+                "-DNOREDUCE",
+                "-DNOFAIR",
+                f"-DMEMLIM={MEMORY_MEGABYTES}",
+                *options,
+                "-o",
+                program,
+                "pan.c",
+            ],
+            cwd=folder,
+            check=True,
+        )
     return program
 
 
@@ -95,14 +109,22 @@ def search(run: Run, folder: Path) -> bool:
     settings = {
         "VARIANT": sum(CONSTANTS[name] for name in run.variant.split()),
         "CHECK": sum(CONSTANTS[name] for name in run.check.split()),
-        "FAULTS": run.faults, "MESSAGES": run.messages, "COPIES": run.copies,
+        "FAULTS": run.faults,
+        "MESSAGES": run.messages,
+        "COPIES": run.copies,
     }
     environment = os.environ | {name: str(value) for name, value in settings.items()}
     program = verifier(folder, breadth_first=not run.holds and not run.cycles)
 
     def pan(*options: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(["timeout", "-s", "INT", str(TIMEOUT_SECONDS), program, *options],
-                              cwd=folder, env=environment, capture_output=True, text=True, check=False)
+        return subprocess.run(
+            ["timeout", "-s", "INT", str(TIMEOUT_SECONDS), program, *options],
+            cwd=folder,
+            env=environment,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     done = pan("-E", "-n", "-m1000", "-w24" if run.holds else "-w20", *(["-a"] if run.cycles else []))
     states = re.search(r"(\S+) states, stored", done.stdout)
@@ -117,8 +139,11 @@ def search(run: Run, folder: Path) -> bool:
         result = "INCOMPLETE"
     else:
         result = "holds"
-    print(f"{run.name}: {run.check} {result}; {run.faults} faults, {run.messages} messages, {run.copies} copies, "
-          f"{states[1] if states else '?'} states{steps}", flush=True)
+    print(
+        f"{run.name}: {run.check} {result}; {run.faults} faults, {run.messages} messages, {run.copies} copies, "
+        f"{states[1] if states else '?'} states{steps}",
+        flush=True,
+    )
     return result == ("holds" if run.holds else "fails")
 
 

@@ -20,11 +20,21 @@ def inventory_script(exported):
     groups = {name: group | {"hosts": sorted(group.get("hosts", []))} for name, group in groups.items()}
     ungrouped = sorted(exported.get("ungrouped", {}).get("hosts", []))
     hosts = sorted({*ungrouped, *(host for group in groups.values() for host in group["hosts"])})
-    hostvars = {host: exported["_meta"]["hostvars"].get(host, {}) | {
-        "remote_host_enabled": "true", "remote_host_id": number,
-        "remote_tower_enabled": "true", "remote_tower_id": number} for number, host in enumerate(hosts, 1)}
-    data = {"all": {"vars": exported["all"].get("vars", {}), "hosts": ungrouped, "children": list(groups)},
-            **groups, "_meta": {"hostvars": hostvars}}
+    hostvars = {
+        host: exported["_meta"]["hostvars"].get(host, {})
+        | {
+            "remote_host_enabled": "true",
+            "remote_host_id": number,
+            "remote_tower_enabled": "true",
+            "remote_tower_id": number,
+        }
+        for number, host in enumerate(hosts, 1)
+    }
+    data = {
+        "all": {"vars": exported["all"].get("vars", {}), "hosts": ungrouped, "children": list(groups)},
+        **groups,
+        "_meta": {"hostvars": hostvars},
+    }
     return f"#!{sys.executable}\nprint({json.dumps(data)!r})\n"
 
 
@@ -35,9 +45,14 @@ class Project:
         self.root, self.source, self.scratch = root, source, scratch
         config = configparser.ConfigParser()
         config.read(root / "ansible.cfg")
-        self.environment = {"ANSIBLE_HOST_KEY_CHECKING": "False", "ANSIBLE_INVENTORY_UNPARSED_FAILED": "True",
-                            "ORIGINAL_STDOUT_CALLBACK": "mail.ha.screen", "ANSIBLE_NOCOLOR": "1", "PYTHONPATH": "",
-                            **(environment or {})}
+        self.environment = {
+            "ANSIBLE_HOST_KEY_CHECKING": "False",
+            "ANSIBLE_INVENTORY_UNPARSED_FAILED": "True",
+            "ORIGINAL_STDOUT_CALLBACK": "mail.ha.screen",
+            "ANSIBLE_NOCOLOR": "1",
+            "PYTHONPATH": "",
+            **(environment or {}),
+        }
         for kind, default in (("collections", str(image)), ("roles", "/usr/share/ansible/roles")):
             paths = [f"/runner/requirements_{kind}", config["defaults"].get(f"{kind}_path"), default]
             self.environment[f"ANSIBLE_{kind.upper()}_PATH"] = ":".join(filter(None, paths))
@@ -48,8 +63,15 @@ class Project:
     def command(self, *command):
         """Run a command in the repository, with the environment of a job."""
         settings = [f"{name}={value}" for name, value in self.environment.items()]
-        return subprocess.run(["env", *settings, *command], cwd=self.root, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=1800, check=False)
+        return subprocess.run(
+            ["env", *settings, *command],
+            cwd=self.root,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=1800,
+            check=False,
+        )
 
     def run(self, playbook, options="", **variables):
         """Run a job -> (exit code, output, data of the final event, which is {} if there was none)."""
@@ -59,10 +81,22 @@ class Project:
         hosts.write_text(self.script, encoding="utf-8")
         hosts.chmod(0o700)
         job = ansible_runner.run(
-            private_data_dir=str(private), project_dir=str(self.root), playbook=str(playbook), inventory=str(hosts),
-            cmdline=f"-u root {options}", envvars=self.environment, quiet=True, timeout=3600,
-            extravars={**JOB_VARIABLES, "inventory_dir": str(self.source.parent), "awx_job_id": 7,
-                       "awx_job_template_name": "a job", **variables})
+            private_data_dir=str(private),
+            project_dir=str(self.root),
+            playbook=str(playbook),
+            inventory=str(hosts),
+            cmdline=f"-u root {options}",
+            envvars=self.environment,
+            quiet=True,
+            timeout=3600,
+            extravars={
+                **JOB_VARIABLES,
+                "inventory_dir": str(self.source.parent),
+                "awx_job_id": 7,
+                "awx_job_template_name": "a job",
+                **variables,
+            },
+        )
         stats = next((event["event_data"] for event in job.events if event["event"] == "playbook_on_stats"), {})
         with job.stdout as output:
             return job.rc, output.read(), stats

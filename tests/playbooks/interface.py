@@ -25,7 +25,8 @@ def export(commit, directory):
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
     assert archive.returncode == 0, (
         f"Found no commit {commit} in {ROOT} ({archive.stderr.decode().strip()}), expected the whole history. "
-        "Run `git fetch --unshallow`, or use a full clone.")
+        "Run `git fetch --unshallow`, or use a full clone."
+    )
     subprocess.run(["tar", "-x", "-C", directory], input=archive.stdout, check=True)
     return directory
 
@@ -74,8 +75,15 @@ def plugins(root):
     """As ansible-doc lists them, so a filter counts only if it can be loaded."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(root / "collections"), "PYTHONPATH": ""}
-    dump = subprocess.run([PROGRAMS / "ansible-doc", "--metadata-dump", "mail.ha"], cwd=root, env=environment,
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    dump = subprocess.run(
+        [PROGRAMS / "ansible-doc", "--metadata-dump", "mail.ha"],
+        cwd=root,
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert dump.returncode == 0, dump.stderr
     found = json.loads(dump.stdout)["all"]
     for kind in PLUGIN_TYPES:
@@ -104,8 +112,11 @@ def breaks(old, new, place=""):
                 yield f"{item}: {key} was {before[key]}, and is {after.get(key)}"
         for key in ("choices", "aliases"):
             if key == "aliases" or key in after:
-                yield from (f"{item} no longer has {value} among its {key}"
-                            for value in before.get(key, []) if value not in after.get(key, []))
+                yield from (
+                    f"{item} no longer has {value} among its {key}"
+                    for value in before.get(key, [])
+                    if value not in after.get(key, [])
+                )
         for member, spec in members(after).items():
             if spec.get("required") and not members(before).get(member, {}).get("required"):
                 yield f"{item}: {member} is newly required"

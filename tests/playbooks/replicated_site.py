@@ -58,34 +58,62 @@ class ReplicatedSite:
         own = {seat: holders for seat, holders in seats.items() if node in holders}
         self.write(f"{node}/etc/ha-mail/replicator.json", {"seats": seats, "further": {}})
         self.write(f"{node}/usr/local/lib/ha-mail/replicator", REPLICATOR)
-        self.write(f"{node}/status.out", {"seats": {
-            seat: {"peer": holders[holders[0] == node], "serving": holders[0] == node, "copy": "the same"}
-            for seat, holders in own.items()}})
+        self.write(
+            f"{node}/status.out",
+            {
+                "seats": {
+                    seat: {"peer": holders[holders[0] == node], "serving": holders[0] == node, "copy": "the same"}
+                    for seat, holders in own.items()
+                }
+            },
+        )
         for seat, holders in own.items():
             self.write(f"{node}/run/ha-mail/copies/{seat}", "0\n")
             self.write(f"{node}/run/ha-mail/vrrp/{seat}", f"{'MASTER' if holders[0] == node else 'BACKUP'} 254 1.0\n")
         if dsync:
             self.write(f"{node}/{PACKAGE}/waiting.py", "")
 
-    def play(self, plays: list[dict[str, Any]], nodes: list[str], *arguments: str,
-             down: tuple[str, ...] = ()) -> tuple[int, str]:
+    def play(
+        self, plays: list[dict[str, Any]], nodes: list[str], *arguments: str, down: tuple[str, ...] = ()
+    ) -> tuple[int, str]:
         """The exit code, and the output without line breaks."""
-        hosts = {node: {"mail_address": f"192.0.2.{node[-1]}", "__replicator_root": str(self.directory / node),
-                        "ansible_connection": "ssh" if node in down else "local"} for node in nodes}
+        hosts = {
+            node: {
+                "mail_address": f"192.0.2.{node[-1]}",
+                "__replicator_root": str(self.directory / node),
+                "ansible_connection": "ssh" if node in down else "local",
+            }
+            for node in nodes
+        }
         for node in nodes:
             (self.directory / node / "etc/ha-mail").mkdir(parents=True, exist_ok=True)
-        variables = {"mail_seats": SEATS, "mail_store_strategy": "replicated", "mail_internal_domain": "mail.test",
-                     "ansible_python_interpreter": sys.executable}
+        variables = {
+            "mail_seats": SEATS,
+            "mail_store_strategy": "replicated",
+            "mail_internal_domain": "mail.test",
+            "ansible_python_interpreter": sys.executable,
+        }
         groups = {"mailservers": {"hosts": hosts}, "databases": {"hosts": dict.fromkeys(nodes)}}
         self.write("hosts.yml", {"all": {"vars": variables, "children": groups}})
         self.write("playbooks/test.yml", yaml.safe_dump(plays, sort_keys=False))
         environment = {
             **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "PATH": f"{self.directory}/programs:{os.environ['PATH']}", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_SSH_EXECUTABLE": f"{self.directory}/programs/ssh", "ANSIBLE_NOCOLOR": "1",
+            "PATH": f"{self.directory}/programs:{os.environ['PATH']}",
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_SSH_EXECUTABLE": f"{self.directory}/programs/ssh",
+            "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_LOCAL_TEMP": str(self.directory / "tmp"),
         }
         command = [str(Path(sys.executable).parent / "ansible-playbook"), "-i", "hosts.yml", "playbooks/test.yml"]
-        done = subprocess.run([*command, *arguments], cwd=self.directory, env=environment, text=True, timeout=300,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, check=False)
+        done = subprocess.run(
+            [*command, *arguments],
+            cwd=self.directory,
+            env=environment,
+            text=True,
+            timeout=300,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            stdin=subprocess.DEVNULL,
+            check=False,
+        )
         return done.returncode, " ".join(done.stdout.split())

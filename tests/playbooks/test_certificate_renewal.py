@@ -31,7 +31,8 @@ def create(path, name, days_left, ca_key=None):
     path.parent.mkdir(parents=True, exist_ok=True)
     path.with_suffix(".crt").write_bytes(certificate.sign(ca_key or key, hashes.SHA256()).public_bytes(PEM))
     path.with_suffix(".key").write_bytes(
-        key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
+        key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    )
     return key
 
 
@@ -53,36 +54,71 @@ class Site:
 
     def ansible(self, program, *arguments):
         run = subprocess.run(
-            [pathlib.Path(sys.executable).with_name(program), *arguments,
-             "--vault-password-file", self.root / "password"],
-            cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False)
+            [
+                pathlib.Path(sys.executable).with_name(program),
+                *arguments,
+                "--vault-password-file",
+                self.root / "password",
+            ],
+            cwd=ROOT,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=900,
+            check=False,
+        )
         return run.returncode, " ".join((run.stdout + run.stderr).split())
 
     def variables(self):
         return {
-            "ansible_python_interpreter": sys.executable, "certificates_authority_dir": str(self.root / "ca"),
-            "certificates_node_names": ["{{ inventory_hostname }}"], "certificates_node_addresses": ["192.0.2.1"],
-            "certificates_service_names": ["mail.test"], "certificates_service_wanted": True}
+            "ansible_python_interpreter": sys.executable,
+            "certificates_authority_dir": str(self.root / "ca"),
+            "certificates_node_names": ["{{ inventory_hostname }}"],
+            "certificates_node_addresses": ["192.0.2.1"],
+            "certificates_service_names": ["mail.test"],
+            "certificates_service_wanted": True,
+        }
 
     def job(self, *options, healthy):
         """Run renew-certificates.yml. The expression ``healthy`` replaces the health check."""
-        gate = {"hosts": "localhost", "gather_facts": False,
-                "tasks": [{"ansible.builtin.assert": {"that": healthy, "fail_msg": "The cluster is degraded."}}]}
+        gate = {
+            "hosts": "localhost",
+            "gather_facts": False,
+            "tasks": [{"ansible.builtin.assert": {"that": healthy, "fail_msg": "The cluster is degraded."}}],
+        }
         (self.root / "cluster").mkdir(exist_ok=True)
         (self.root / "gate.yml").write_text(yaml.safe_dump([gate]))
         (self.root / "hosts").write_text("[databases]\none ansible_connection=local\ntwo ansible_connection=local\n")
-        (self.root / "vars.yml").write_text(yaml.safe_dump(self.variables() | {
-            "__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}", "__renew_retries": 0,
-            "__release_path": f"{self.root}/release", "cluster_gate_playbook": f"{self.root}/gate.yml",
-            "__lock_nodes": ["localhost"], "__lock_dir": f"{self.root}/cluster/lock",
-            "mail_state_dir": f"{self.root}/cluster/state"}))
-        return self.ansible("ansible-playbook", "-i", self.root / "hosts", "-e", f"@{self.root}/vars.yml",
-                            "playbooks/renew-certificates.yml", *options)
+        (self.root / "vars.yml").write_text(
+            yaml.safe_dump(
+                self.variables()
+                | {
+                    "__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}",
+                    "__renew_retries": 0,
+                    "__release_path": f"{self.root}/release",
+                    "cluster_gate_playbook": f"{self.root}/gate.yml",
+                    "__lock_nodes": ["localhost"],
+                    "__lock_dir": f"{self.root}/cluster/lock",
+                    "mail_state_dir": f"{self.root}/cluster/state",
+                }
+            )
+        )
+        return self.ansible(
+            "ansible-playbook",
+            "-i",
+            self.root / "hosts",
+            "-e",
+            f"@{self.root}/vars.yml",
+            "playbooks/renew-certificates.yml",
+            *options,
+        )
 
     def play(self, *options, tasks_from="renew"):
         variables = self.variables()
-        task = {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": tasks_from},
-                "vars": {"__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}"}}
+        task = {
+            "ansible.builtin.include_role": {"name": "certificates", "tasks_from": tasks_from},
+            "vars": {"__certificates_dir": f"{self.root}/{{{{ inventory_hostname }}}}"},
+        }
         play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
         (self.root / "play.yml").write_text(yaml.safe_dump([play]))
         return self.ansible("ansible-playbook", "-i", "one,two", self.root / "play.yml", *options)

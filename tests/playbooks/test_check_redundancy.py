@@ -21,15 +21,33 @@ def fixture_check(tmp_path):
     ssh.chmod(0o755)
     environment = {
         **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-        "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_EXECUTABLE": str(ssh), "ANSIBLE_NOCOLOR": "1",
-        "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"), "LAB": "bad-input-test", "COLUMNS": "1000",
+        "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+        "ANSIBLE_SSH_EXECUTABLE": str(ssh),
+        "ANSIBLE_NOCOLOR": "1",
+        "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
+        "LAB": "bad-input-test",
+        "COLUMNS": "1000",
     }
 
     def run(*arguments, inventory="lab", playbook="check-redundancy.yml"):
-        command = [Path(sys.executable).parent / "ansible-playbook", "-i", ROOT / "inventories" / inventory / "hosts.yml",
-                   ROOT / "playbooks" / playbook, *arguments]
-        found = subprocess.run(command, cwd=ROOT, env=environment, text=True, timeout=900, stdout=subprocess.PIPE,
-                               stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL, check=False)
+        command = [
+            Path(sys.executable).parent / "ansible-playbook",
+            "-i",
+            ROOT / "inventories" / inventory / "hosts.yml",
+            ROOT / "playbooks" / playbook,
+            *arguments,
+        ]
+        found = subprocess.run(
+            command,
+            cwd=ROOT,
+            env=environment,
+            text=True,
+            timeout=900,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            stdin=subprocess.DEVNULL,
+            check=False,
+        )
         assert not (tmp_path / "touched").exists()
         return found
 
@@ -74,7 +92,10 @@ def test_two_mailservers_in_one_rack_fail(check, tmp_path):
     moved.write_text("all:\n  hosts:\n    mail2: {mail_rack: rack1}\n", encoding="utf-8")
     run = check("-i", moved)
     assert run.returncode == 2
-    assert "rack1 (rack): smtp and accounts lost with it" in run.stdout and "mail_accepted_single_points: [rack1]" in run.stdout
+    assert (
+        "rack1 (rack): smtp and accounts lost with it" in run.stdout
+        and "mail_accepted_single_points: [rack1]" in run.stdout
+    )
 
 
 def test_racks_are_no_mistake_of_an_inventory(check, tmp_path):

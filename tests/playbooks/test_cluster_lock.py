@@ -12,8 +12,11 @@ from test_run_playbook import MITOGEN, ROOT, Project
 NODES = ["db1", "db2", "db3"]
 LOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/lock.yml"), "vars": {"lock_operation": "a test"}}
 UNLOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/unlock.yml")}
-CHILD = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"), "run_once": True,
-         "vars": {"run_playbook": "inner.yml"}}
+CHILD = {
+    "ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"),
+    "run_once": True,
+    "vars": {"run_playbook": "inner.yml"},
+}
 WORK = {"ansible.builtin.debug": {"msg": "work was done"}}
 
 
@@ -21,12 +24,29 @@ class Cluster(Project):
     def __init__(self, directory, down=()):
         super().__init__(directory)
         self.write("programs/ssh", "#!/bin/sh\necho No route to host >&2\nexit 255\n")
-        self.write("hosts.yml", yaml.safe_dump({
-            "all": {"vars": {"__lock_dir": f"{directory}/{{{{ __lock_node }}}}", "mail_state_dir": str(directory),
-                             "ansible_python_interpreter": "{{ ansible_playbook_python }}"}},
-            "databases": {"hosts": {
-                node: {"ansible_host": "127.0.0.1", "ansible_connection": "ssh" if node in down else "local"}
-                for node in NODES}}}))
+        self.write(
+            "hosts.yml",
+            yaml.safe_dump(
+                {
+                    "all": {
+                        "vars": {
+                            "__lock_dir": f"{directory}/{{{{ __lock_node }}}}",
+                            "mail_state_dir": str(directory),
+                            "ansible_python_interpreter": "{{ ansible_playbook_python }}",
+                        }
+                    },
+                    "databases": {
+                        "hosts": {
+                            node: {
+                                "ansible_host": "127.0.0.1",
+                                "ansible_connection": "ssh" if node in down else "local",
+                            }
+                            for node in NODES
+                        }
+                    },
+                }
+            ),
+        )
 
     def tasks(self, *tasks):
         self.playbook("outer", *tasks, hosts="localhost:databases")
@@ -94,8 +114,9 @@ def test_a_run_that_has_lost_the_lock_stops(cluster):
     assert "This run has lost the cluster lock" in output and "work was done" not in output and not cluster.leases()
 
 
-@pytest.mark.parametrize("variables, code", [({}, 2), ({"mail_lock_force": True}, 0),
-                                             ({"lock_needs_majority": False}, 0)])
+@pytest.mark.parametrize(
+    "variables, code", [({}, 2), ({"mail_lock_force": True}, 0), ({"lock_needs_majority": False}, 0)]
+)
 def test_without_a_majority(tmp_path, variables, code):
     cluster = Cluster(tmp_path, down=["db2", "db3"])
     cluster.tasks(LOCK, UNLOCK)
@@ -113,8 +134,11 @@ def test_check_mode_and_a_bad_duration_write_nothing(cluster, argument, code):
 
 def test_mitogen_is_not_forked(cluster):
     record_fork = f"open('{cluster.directory}/forked', 'w').close()"
-    cluster.write("site/sitecustomize.py", "import os, sys\nos.register_at_fork(before=lambda: "
-                  f"sys._getframe(1).f_code.co_filename.endswith('action/cluster_lock.py') and {record_fork})\n")
+    cluster.write(
+        "site/sitecustomize.py",
+        "import os, sys\nos.register_at_fork(before=lambda: "
+        f"sys._getframe(1).f_code.co_filename.endswith('action/cluster_lock.py') and {record_fork})\n",
+    )
     cluster.tasks(LOCK, LOCK, UNLOCK)
     cluster.run(PYTHONPATH=str(cluster.directory / "site"), **MITOGEN)
     assert not (cluster.directory / "forked").exists() and not cluster.leases()

@@ -30,51 +30,82 @@ def fixture_today():
 @pytest.fixture(name="ansible_playbook")
 def fixture_ansible_playbook(tmp_path):
     """Run ansible-playbook with today's roles and plugins. Every ssh connection fails."""
+
     def run(*arguments):
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        environment |= {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_EXECUTABLE": "false",
-                        "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"), "LAB": "compatibility-test"}
-        done = subprocess.run([PROGRAMS / "ansible-playbook", *arguments], cwd=ROOT, env=environment, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=900,
-                              check=False)
+        environment |= {
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_SSH_EXECUTABLE": "false",
+            "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
+            "LAB": "compatibility-test",
+        }
+        done = subprocess.run(
+            [PROGRAMS / "ansible-playbook", *arguments],
+            cwd=ROOT,
+            env=environment,
+            text=True,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=900,
+            check=False,
+        )
         assert done.returncode == 0, done.stdout
+
     return run
 
 
 @pytest.fixture(name="evaluate")
 def fixture_evaluate(tmp_path, ansible_playbook):
     """Run tasks for one host on the control node, beside the group_vars of `directory`; the value of an expression."""
+
     def run(tasks, expression, directory=tmp_path, inventory="mail1,", host="mail1"):
         result = tmp_path / "result.json"
         save = {"copy": {"content": f"{{{{ ({expression}) | to_json }}}}", "dest": str(result)}}
         play = {"hosts": host, "gather_facts": False, "tasks": [*tasks, save]}
         (directory / "evaluate.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
-        ansible_playbook("-i", inventory, directory / "evaluate.yml", "-e", json.dumps(
-            {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}))
+        ansible_playbook(
+            "-i",
+            inventory,
+            directory / "evaluate.yml",
+            "-e",
+            json.dumps({"ansible_connection": "local", "ansible_python_interpreter": sys.executable}),
+        )
         return json.loads(result.read_text(encoding="utf-8"))
+
     return run
 
 
 @pytest.mark.parametrize("commit", SUPPORTED_COMMITS)
 def test_the_interface_is_still_offered(checkouts, today, commit):
     old = interface.read(checkouts[commit])
-    assert {"playbook site.yml", "tag postfix of site.yml", "make target lab", "playbook variable mail_ports",
-            "role validate_inventory (site)", "module mail.ha.mail_account", "filter mail.ha.members",
-            "test mail.ha.dovecot_password_verify"} <= set(old), "a reader found nothing"
+    assert {
+        "playbook site.yml",
+        "tag postfix of site.yml",
+        "make target lab",
+        "playbook variable mail_ports",
+        "role validate_inventory (site)",
+        "module mail.ha.mail_account",
+        "filter mail.ha.members",
+        "test mail.ha.dovecot_password_verify",
+    } <= set(old), "a reader found nothing"
     assert list(interface.breaks(old, today)) == []
 
 
-@pytest.mark.parametrize(("before", "after", "expected"), [
-    ({"options": {"a": {}}}, {"options": {"a": {}, "b": {}}}, []),
-    ({"options": {"a": {"required": True}}}, {"options": {"a": {}}}, []),
-    ({"choices": ["a"]}, {}, []),
-    ({"contains": {"a": {"contains": {"b": {}}}}}, {"contains": {"a": {}}}, ["x: a: b is gone"]),
-    ({"options": {"a": {}}}, {"options": {"a": {"required": True}}}, ["x: a is newly required"]),
-    ({}, {"suboptions": {"a": {"required": True}}}, ["x: a is newly required"]),
-    ({"type": "str"}, {"type": "int"}, ["x: type was str, and is int"]),
-    ({"choices": ["a", "b"]}, {"choices": ["a"]}, ["x no longer has b among its choices"]),
-    ({"aliases": ["a"]}, {}, ["x no longer has a among its aliases"]),
-])
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        ({"options": {"a": {}}}, {"options": {"a": {}, "b": {}}}, []),
+        ({"options": {"a": {"required": True}}}, {"options": {"a": {}}}, []),
+        ({"choices": ["a"]}, {}, []),
+        ({"contains": {"a": {"contains": {"b": {}}}}}, {"contains": {"a": {}}}, ["x: a: b is gone"]),
+        ({"options": {"a": {}}}, {"options": {"a": {"required": True}}}, ["x: a is newly required"]),
+        ({}, {"suboptions": {"a": {"required": True}}}, ["x: a is newly required"]),
+        ({"type": "str"}, {"type": "int"}, ["x: type was str, and is int"]),
+        ({"choices": ["a", "b"]}, {"choices": ["a"]}, ["x no longer has b among its choices"]),
+        ({"aliases": ["a"]}, {}, ["x no longer has a among its aliases"]),
+    ],
+)
 def test_what_counts_as_a_break(before, after, expected):
     assert list(interface.breaks({"x": before}, {"x": after})) == expected
 
@@ -92,25 +123,41 @@ def test_old_inventories_pass_the_check(checkouts, ansible_playbook, commit, inv
 @pytest.fixture(name="with_old_wiring")
 def fixture_with_old_wiring(checkouts, evaluate):
     """Validate the inputs that the wiring of c9baed2 gives today's role, and evaluate an expression with them."""
+
     def run(role, host, expression, tasks=()):
         spec = interface.load(ROOT / "roles" / role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
         load_defaults = {"import_role": {"name": role}, "when": False}
         old = checkouts["c9baed2"]
-        return evaluate([load_defaults, {"validate_argument_spec": {"argument_spec": spec}}, *tasks], expression,
-                        old / "playbooks", old / "inventories/lab/hosts.yml", host)
+        return evaluate(
+            [load_defaults, {"validate_argument_spec": {"argument_spec": spec}}, *tasks],
+            expression,
+            old / "playbooks",
+            old / "inventories/lab/hosts.yml",
+            host,
+        )
+
     return run
 
 
-@pytest.mark.parametrize(("role", "host", "expected"), [
-    ("haproxy", "lb1", [f"\nfrontend {name}\n" for name in
-                        ("smtp", "submissions", "submission", "imaps", "pop3s", "sieve")]),
-    ("postfix", "mail1", ["\n10025 inet ", "\n10465 inet ", "\n10587 inet "]),
-    ("dovecot", "mail2", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."]),
-])
+@pytest.mark.parametrize(
+    ("role", "host", "expected"),
+    [
+        (
+            "haproxy",
+            "lb1",
+            [f"\nfrontend {name}\n" for name in ("smtp", "submissions", "submission", "imaps", "pop3s", "sieve")],
+        ),
+        ("postfix", "mail1", ["\n10025 inet ", "\n10465 inet ", "\n10587 inet "]),
+        ("dovecot", "mail2", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."]),
+    ],
+)
 def test_roles_render_their_templates_from_old_inputs(with_old_wiring, role, host, expected):
     # Templates that are rendered in a loop need its item.
-    templates = [str(path) for path in (ROOT / "roles" / role / "templates").glob("*.j2")
-                 if "item" not in path.read_text(encoding="utf-8").replace("items", "")]
+    templates = [
+        str(path)
+        for path in (ROOT / "roles" / role / "templates").glob("*.j2")
+        if "item" not in path.read_text(encoding="utf-8").replace("items", "")
+    ]
     text = "\n".join(with_old_wiring(role, host, f"query('template', *{templates})"))
     assert [part for part in expected if part not in text] == []
 
@@ -124,14 +171,23 @@ def test_dovecot_derives_its_address_and_secret(with_old_wiring):
 
 def test_the_gate_asks_with_its_old_options(evaluate, tmp_path):
     inputs = {
-        "cluster_gate_expect": "nothing", "cluster_gate_addresses": [], "cluster_gate_near": [],
+        "cluster_gate_expect": "nothing",
+        "cluster_gate_addresses": [],
+        "cluster_gate_near": [],
         "cluster_gate_nodes": {"mail1": {"groups": ["databases"], "address": "127.0.0.1"}},
-        "cluster_gate_seats": {}, "cluster_gate_commands": [], "cluster_gate_members": ["mail1"],
-        "cluster_gate_patroni_url": "https://127.0.0.1:PORT/patroni", "cluster_gate_endpoints": [],
-        "cluster_gate_etcd_urls": {"mail1": "https://127.0.0.1:PORT/etcd"}, "cluster_gate_ca_file": "",
-        "cluster_gate_mail_store_engine": "mounted", "cluster_gate_mail_store_path": str(tmp_path),
-        "cluster_gate_mail_store_source": "", "cluster_gate_mail_store_volume": {},
-        "cluster_gate_delivery_socket": str(tmp_path / "lmtp"), "cluster_gate_domains": [],
+        "cluster_gate_seats": {},
+        "cluster_gate_commands": [],
+        "cluster_gate_members": ["mail1"],
+        "cluster_gate_patroni_url": "https://127.0.0.1:PORT/patroni",
+        "cluster_gate_endpoints": [],
+        "cluster_gate_etcd_urls": {"mail1": "https://127.0.0.1:PORT/etcd"},
+        "cluster_gate_ca_file": "",
+        "cluster_gate_mail_store_engine": "mounted",
+        "cluster_gate_mail_store_path": str(tmp_path),
+        "cluster_gate_mail_store_source": "",
+        "cluster_gate_mail_store_volume": {},
+        "cluster_gate_delivery_socket": str(tmp_path / "lmtp"),
+        "cluster_gate_domains": [],
     }
     with socket.socket() as closed:  # bound, but not listening
         closed.bind(("127.0.0.1", 0))
@@ -145,8 +201,9 @@ def test_the_gate_asks_with_its_old_options(evaluate, tmp_path):
 
 def test_the_gate_gives_each_check_the_options_that_it_had(checkouts, with_old_wiring):
     old = interface.load(checkouts["c9baed2"] / "roles/cluster_gate/vars/main.yml")["__cluster_gate_options"]
-    before, after = with_old_wiring("cluster_gate", "mail1", "[old_options, __cluster_gate_check_options]",
-                                    [{"set_fact": {"old_options": old}}])
+    before, after = with_old_wiring(
+        "cluster_gate", "mail1", "[old_options, __cluster_gate_check_options]", [{"set_fact": {"old_options": old}}]
+    )
     assert after == before
 
 
@@ -155,23 +212,31 @@ def test_health_checks_of_groups(evaluate):
     assert evaluate([], f"{groups} | map('mail.ha.health_checks')") == [
         ["node", "maintenance", "vrrp", "haproxy", "certificates"],
         ["node", "maintenance", "vrrp", "mail_store", "postfix_queue", "dovecot", "patroni", "etcd", "certificates"],
-        ["node"], ["firewall"]]
+        ["node"],
+        ["firewall"],
+    ]
 
 
 def test_cluster_health_info_takes_nodes_without_checks(evaluate):
-    nodes = {"ops1": {"groups": ["monitors"], "address": "192.0.2.1"},
-             "db1": {"groups": ["databases"], "address": "192.0.2.2"}}
+    nodes = {
+        "ops1": {"groups": ["monitors"], "address": "192.0.2.1"},
+        "db1": {"groups": ["databases"], "address": "192.0.2.2"},
+    }
     reports = {"ops1": {"round": "1", "checks": {"node": {"results": [], "problems": []}}}}
-    judge = {"mail.ha.cluster_health_info": {"round": "1", "reports": reports, "nodes": nodes, "addresses": []},
-             "register": "verdict"}
+    judge = {
+        "mail.ha.cluster_health_info": {"round": "1", "reports": reports, "nodes": nodes, "addresses": []},
+        "register": "verdict",
+    }
     verdict = evaluate([judge], "verdict")
     assert not verdict["healthy"] and verdict["answered"] == ["ops1"]
     assert verdict["evidence"]["patroni"].startswith("0 of 1 answered")
 
 
 def test_drift_report_reads_one_variable_for_each_group(evaluate):
-    hostvars = {host: {"drift_mailservers": {"state": {"packages": {"postfix": version}}, "errors": []}}
-                for host, version in {"mail1": "1", "mail2": "1", "mail3": "2"}.items()}
+    hostvars = {
+        host: {"drift_mailservers": {"state": {"packages": {"postfix": version}}, "errors": []}}
+        for host, version in {"mail1": "1", "mail2": "1", "mail3": "2"}.items()
+    }
     groups = {"mailservers": list(hostvars)}
     report = evaluate([], f"{groups} | mail.ha.drift_report({hostvars}, 'example.org', 'drift_')")
     assert report["problems"] == [] and [difference["odd"] for difference in report["differences"]] == [["mail3"]]

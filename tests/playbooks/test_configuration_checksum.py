@@ -10,8 +10,10 @@ from replicated_site import ROOT, plays_of
 from test_check_inventory import Site
 
 START, FINISH = plays_of("site.yml", "Compare the configuration", "8.")
-SECRETS = ("ca/ca.key ca/ca.crt directory_reader directory_writer login_guard dovecot_backup postgresql_superuser "
-           "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key")
+SECRETS = (
+    "ca/ca.key ca/ca.crt directory_reader directory_writer login_guard dovecot_backup postgresql_superuser "
+    "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key"
+)
 
 
 class RecordingSite(Site):
@@ -23,22 +25,29 @@ class RecordingSite(Site):
         self.file("secrets/ca").mkdir(parents=True)
         for name in SECRETS.split():
             self.file(f"secrets/{name}").write_text(f"secret of {name}\n")
-        self.variables = {"mail_service_certificate_file": "{{ mail_secrets_dir }}/service.crt",
-                          "mail_service_certificate_key_file": "{{ mail_secrets_dir }}/service.key",
-                          "ansible_connection": "local", "ansible_python_interpreter": sys.executable,
-                          "__configuration_path": f"{directory}/{{{{ inventory_hostname }}}}.json"}
+        self.variables = {
+            "mail_service_certificate_file": "{{ mail_secrets_dir }}/service.crt",
+            "mail_service_certificate_key_file": "{{ mail_secrets_dir }}/service.key",
+            "ansible_connection": "local",
+            "ansible_python_interpreter": sys.executable,
+            "__configuration_path": f"{directory}/{{{{ inventory_hostname }}}}.json",
+        }
 
     def records(self):
-        return {f"{path.stem} {role}": checksum for path in self.directory.glob("*.json")
-                for role, checksum in json.loads(path.read_text()).items()}
+        return {
+            f"{path.stem} {role}": checksum
+            for path in self.directory.glob("*.json")
+            for role, checksum in json.loads(path.read_text()).items()
+        }
 
     def run(self, *arguments, plays=(START, FINISH), **variables):
         """The checksums that the run has changed, as 'node role'."""
         before = self.records()
         self.playbook.write_text(yaml.safe_dump(list(plays), sort_keys=False))
         (self.directory / "extra.yml").write_text(json.dumps({**self.variables, **variables}))
-        run = self.play(self.playbook, "--limit=lb1,mail1,ops1", "-e", f"@{self.directory}/extra.yml", "--diff", "-v",
-                        *arguments)
+        run = self.play(
+            self.playbook, "--limit=lb1,mail1,ops1", "-e", f"@{self.directory}/extra.yml", "--diff", "-v", *arguments
+        )
         assert run.returncode == 0 and "secret of" not in run.stdout, run.stdout
         return {name for name, _checksum in before.items() ^ self.records().items()}
 
@@ -74,16 +83,32 @@ def test_awx_accounts_and_options_of_one_run_change_nothing(site):
     groups = yaml.safe_load(site.file("hosts.yml").read_text())["all"]["children"]
     listing = {name: {"hosts": list(group["hosts"])} for name, group in groups.items()}
     listing["_meta"] = {"hostvars": {**groups["site_a"]["hosts"], **groups["backups"]["hosts"]}}
-    listing["all"] = {"vars": {name: value for path in site.inventory.glob("group_vars/all/*.yml")
-                               for name, value in yaml.safe_load(path.read_text()).items()}}
+    listing["all"] = {
+        "vars": {
+            name: value
+            for path in site.inventory.glob("group_vars/all/*.yml")
+            for name, value in yaml.safe_load(path.read_text()).items()
+        }
+    }
     listing["mailservers"]["vars"] = yaml.safe_load(site.file("group_vars/mailservers/postfix.yml").read_text())
     listing["all"]["vars"]["mail_domains"].append({"name": "example.net"})
     listing["all"]["vars"]["mail_accounts"] += [{"address": f"user{number}@example.org"} for number in range(10000)]
     project, site.inventory = site.inventory, site.directory / "script"
     site.inventory.write_text(f"#!/bin/sh\ncat <<'END'\n{json.dumps(listing, sort_keys=True)}\nEND\n")
     site.inventory.chmod(0o755)
-    assert site.run(awx_job_id=7, inventory_dir=str(project), mail_secrets_make=False, ansible_user="admin",
-                    mail_store_renew_copy=True, node="mail1", configure=True, haproxy_retries=3) == set()
+    assert (
+        site.run(
+            awx_job_id=7,
+            inventory_dir=str(project),
+            mail_secrets_make=False,
+            ansible_user="admin",
+            mail_store_renew_copy=True,
+            node="mail1",
+            configure=True,
+            haproxy_retries=3,
+        )
+        == set()
+    )
 
 
 def test_a_value_a_secret_and_a_certificate_change_only_the_roles_that_use_them(site):
@@ -91,7 +116,11 @@ def test_a_value_a_secret_and_a_certificate_change_only_the_roles_that_use_them(
     site.file("secrets/service.crt").write_text("renewed\n")
     site.file("secrets/patroni_api").unlink()
     assert site.run(plays=[START], haproxy_retries=4) == {
-        "lb1 haproxy", "mail1 dovecot", "mail1 certificates", "mail1 postgresql"}
+        "lb1 haproxy",
+        "mail1 dovecot",
+        "mail1 certificates",
+        "mail1 postgresql",
+    }
     assert "lb1 haproxy" not in site.records(), "after an interrupted run, the old inventory must not look applied"
     assert not site.file("secrets/patroni_api").exists()
 

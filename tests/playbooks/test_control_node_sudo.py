@@ -29,11 +29,15 @@ PLAYBOOK = """
 ACTIONS = {"ansible.builtin.assert", "ansible.builtin.validate_argument_spec", "mail.ha.show"}
 
 
-@pytest.mark.parametrize("variables, options", [
-    ({"ansible_become": True, "ansible_user": "admin"}, []),
-    ({}, ["-b", "--become-password-file", "password"]),
-    ({}, ["-e", "ansible_become=true", "-u", "admin"]),
-], ids=["group_vars", "-b", "-e"])
+@pytest.mark.parametrize(
+    "variables, options",
+    [
+        ({"ansible_become": True, "ansible_user": "admin"}, []),
+        ({}, ["-b", "--become-password-file", "password"]),
+        ({}, ["-e", "ansible_become=true", "-u", "admin"]),
+    ],
+    ids=["group_vars", "-b", "-e"],
+)
 def test_only_nodes_use_sudo(variables, options, tmp_path):
     (tmp_path / "host_vars").symlink_to(ROOT / "playbooks/host_vars")
     (tmp_path / "play.yml").write_text(PLAYBOOK)
@@ -48,8 +52,13 @@ def test_only_nodes_use_sudo(variables, options, tmp_path):
     (tmp_path / "site/group_vars/all.yml").write_text(yaml.safe_dump(variables))
     run = subprocess.run(
         [pathlib.Path(sys.executable).with_name("ansible-playbook"), "-i", "site", *options, "play.yml"],
-        cwd=tmp_path, env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_STRATEGY": "linear"},
-        capture_output=True, text=True, timeout=600, check=False)
+        cwd=tmp_path,
+        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_STRATEGY": "linear"},
+        capture_output=True,
+        text=True,
+        timeout=600,
+        check=False,
+    )
     assert run.returncode == 0, run.stdout + run.stderr
     assert [line.split()[-1] for line in (tmp_path / "sudo.log").read_text().splitlines()] == ["on-node", "on-node"]
 
@@ -64,8 +73,12 @@ def mappings(value):
 
 def test_the_control_node_is_always_addressed_as_localhost():
     """Under any other name it would not get playbooks/host_vars/localhost.yml."""
-    paths = [*ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/tasks/*.yml"), *ROOT.glob("roles/*/tasks/**/*.yml"),
-             *ROOT.glob("roles/*/handlers/*.yml")]
+    paths = [
+        *ROOT.glob("playbooks/*.yml"),
+        *ROOT.glob("playbooks/tasks/*.yml"),
+        *ROOT.glob("roles/*/tasks/**/*.yml"),
+        *ROOT.glob("roles/*/handlers/*.yml"),
+    ]
     assert len(paths) > 100
     found = set()
     for path in paths:

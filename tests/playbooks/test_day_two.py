@@ -15,25 +15,73 @@ def fixture_site(tmp_path_factory):
     return made
 
 
-@pytest.mark.parametrize("playbook, given, sentence", [
-    ("maintenance", {"node": "mail1,mail2", "state": "enter"},
-     "node: found 'mail1,mail2', expected one of lb1, lb2, mail1, mail2, mail3, ops1; name one with -e node=NAME."),
-    ("maintenance", {"node": "mail1", "state": "out"}, "state: found 'out', expected enter or exit;"),
-    ("upgrade", {"upgrade": "everything"}, "upgrade: found 'everything', expected all, security; give one of them."),
-    ("upgrade", {"stop_after": "one"}, "stop_after: found 'one', expected a number of nodes of each kind; 1 for instance."),
-    ("upgrade", {"only": "mail1, mail9"}, "only: found 'mail9', expected names out of lb1, lb2, mail1, mail2, mail3, ops1, with commas between them."),
-    ("upgrade", {"window": "5:00-5:00"}, "window: found '5:00-5:00', expected two different times of the day, such as 22:00-05:00."),
-    ("rebuild-node", {"node": "mail1,mail2"},
-     "node: found 'mail1,mail2', expected one of lb1, lb2, mail1, mail2, mail3, ops1; name one with -e node=NAME."),
-    ("rebuild-node", {}, "node: found '', expected one of"),
-    ("remove-node", {"node": "mail9"}, "node: found 'mail9', expected one or more of lb1, lb2, mail1, mail2, mail3, ops1;"),
-    ("remove-node", {"node": "lb2"}, "Without lb2 the group loadbalancers has 1 left, expected 2 or more, so that one can fail."),
-    ("remove-node", {"node": "mail2, mail3", "accept_fewer": "true", "mail_store_strategy": "shared"}, "mail2 has one of the three copies of the mail"),
-    ("remove-node", {"node": "mail2,mail1", "accept_fewer": "true"}, "Found mail1, mail2, expected one mailserver at a time:"),
-    ("remove-node", {"node": "mail3", "accept_fewer": "true"}, "Without mail3 there are 2 databases, expected an odd number:"),
-])
+@pytest.mark.parametrize(
+    "playbook, given, sentence",
+    [
+        (
+            "maintenance",
+            {"node": "mail1,mail2", "state": "enter"},
+            "node: found 'mail1,mail2', expected one of lb1, lb2, mail1, mail2, mail3, ops1; name one with -e node=NAME.",
+        ),
+        ("maintenance", {"node": "mail1", "state": "out"}, "state: found 'out', expected enter or exit;"),
+        (
+            "upgrade",
+            {"upgrade": "everything"},
+            "upgrade: found 'everything', expected all, security; give one of them.",
+        ),
+        (
+            "upgrade",
+            {"stop_after": "one"},
+            "stop_after: found 'one', expected a number of nodes of each kind; 1 for instance.",
+        ),
+        (
+            "upgrade",
+            {"only": "mail1, mail9"},
+            "only: found 'mail9', expected names out of lb1, lb2, mail1, mail2, mail3, ops1, with commas between them.",
+        ),
+        (
+            "upgrade",
+            {"window": "5:00-5:00"},
+            "window: found '5:00-5:00', expected two different times of the day, such as 22:00-05:00.",
+        ),
+        (
+            "rebuild-node",
+            {"node": "mail1,mail2"},
+            "node: found 'mail1,mail2', expected one of lb1, lb2, mail1, mail2, mail3, ops1; name one with -e node=NAME.",
+        ),
+        ("rebuild-node", {}, "node: found '', expected one of"),
+        (
+            "remove-node",
+            {"node": "mail9"},
+            "node: found 'mail9', expected one or more of lb1, lb2, mail1, mail2, mail3, ops1;",
+        ),
+        (
+            "remove-node",
+            {"node": "lb2"},
+            "Without lb2 the group loadbalancers has 1 left, expected 2 or more, so that one can fail.",
+        ),
+        (
+            "remove-node",
+            {"node": "mail2, mail3", "accept_fewer": "true", "mail_store_strategy": "shared"},
+            "mail2 has one of the three copies of the mail",
+        ),
+        (
+            "remove-node",
+            {"node": "mail2,mail1", "accept_fewer": "true"},
+            "Found mail1, mail2, expected one mailserver at a time:",
+        ),
+        (
+            "remove-node",
+            {"node": "mail3", "accept_fewer": "true"},
+            "Without mail3 there are 2 databases, expected an odd number:",
+        ),
+    ],
+)
 def test_it_is_refused(site, playbook, given, sentence):
-    run = site.play(ROOT / f"playbooks/{playbook}.yml", *(word for name, value in given.items() for word in ("-e", f'{{"{name}": "{value}"}}')))
+    run = site.play(
+        ROOT / f"playbooks/{playbook}.yml",
+        *(word for name, value in given.items() for word in ("-e", f'{{"{name}": "{value}"}}')),
+    )
     assert run.returncode == 2 and sentence in words(run), run.stdout
     assert not site.touched.exists()
 

@@ -34,8 +34,10 @@ class LocalSite(Site):
         self.write("library/round_trip.py", ROUND_TRIP)
         self.write("roles/directory/tasks/accounts.yml", DIRECTORY)
         self.write("roles/replicator/tasks/main.yml", "[]")
-        self.write("show-last.yml", "- {hosts: localhost, gather_facts: false, "
-                                    "tasks: [import_tasks: tasks/show-next-steps.yml]}")
+        self.write(
+            "show-last.yml",
+            "- {hosts: localhost, gather_facts: false, tasks: [import_tasks: tasks/show-next-steps.yml]}",
+        )
         for name in ("group_vars", "tasks", "templates"):
             (self.playbooks / name).symlink_to(ROOT / "playbooks" / name)
         for name in ("accounts.yml", "check-release.yml", "check-service.yml"):
@@ -52,8 +54,9 @@ class LocalSite(Site):
         return path
 
     def run(self, name, *arguments, code=0):
-        run = self.play(self.playbooks / name, "-c", "local", "-e", f"ansible_python_interpreter={sys.executable}",
-                        *arguments)
+        run = self.play(
+            self.playbooks / name, "-c", "local", "-e", f"ansible_python_interpreter={sys.executable}", *arguments
+        )
         assert run.returncode == code, run.stdout
         return words(run)
 
@@ -83,7 +86,10 @@ def test_from_accounts_to_a_checked_service(site):
     assert f"MAIL WORKS: mail.example.org, tested from mail1 with the mailbox {ADDRESS}." in output
     assert "submission at 192.0.2.102: accepted in 0.1 s, read by IMAP at 192.0.2.101 after 0.2 s" in output
     assert [(trip["smtp_address"][-3:], trip.get("smtp_password"), trip["imap_password"]) for trip in site.trips()] == [
-        ("101", password, password), ("102", password, password), ("101", None, password)]
+        ("101", password, password),
+        ("102", password, password),
+        ("101", None, password),
+    ]
 
 
 def test_the_check_uses_a_password_of_the_inventory_and_no_hash(site):
@@ -96,10 +102,16 @@ def test_the_check_uses_a_password_of_the_inventory_and_no_hash(site):
 
 def test_the_last_screen_of_a_build(site):
     output = site.run("show-last.yml")
-    for part in ("IMAP port 993, SSL/TLS", "SMTP port 587, STARTTLS", f"user name {ADDRESS}",
-                 "(mail.ha.accounts generates it;", f"{site.inventory}/secrets/ca/ca.crt",
-                 "mail.example.org. IN A 192.0.2.102", "example.org. IN MX 10 mail.example.org.",
-                 f"ansible-playbook -i {site.inventory} mail.ha.accounts"):
+    for part in (
+        "IMAP port 993, SSL/TLS",
+        "SMTP port 587, STARTTLS",
+        f"user name {ADDRESS}",
+        "(mail.ha.accounts generates it;",
+        f"{site.inventory}/secrets/ca/ca.crt",
+        "mail.example.org. IN A 192.0.2.102",
+        "example.org. IN MX 10 mail.example.org.",
+        f"ansible-playbook -i {site.inventory} mail.ha.accounts",
+    ):
         assert part in output
     assert not site.password_file.exists()
 
@@ -111,14 +123,20 @@ def test_the_last_screen_of_a_build(site):
 
 def test_another_mta_is_stopped_once_and_not_in_check_mode(site):
     log = site.directory / "systemctl.log"
-    systemctl = site.write("bin/systemctl", f"""#!/bin/sh
+    systemctl = site.write(
+        "bin/systemctl",
+        f"""#!/bin/sh
 [ "$1" = list-units ] || {{ echo "$1 $2" >>{log}; exit; }}
 [ -e {log} ] || echo "exim4.service loaded active running exim Mail Transport Agent"
-""")
+""",
+    )
     systemctl.chmod(0o755)
     site.environment["PATH"] = f"{systemctl.parent}:{os.environ['PATH']}"
-    site.write("mta.yml", "- {hosts: mail1, gather_facts: false, "
-                          f"tasks: [import_tasks: {ROOT}/roles/postfix/tasks/stop_other_mta.yml]}}")
+    site.write(
+        "mta.yml",
+        "- {hosts: mail1, gather_facts: false, "
+        f"tasks: [import_tasks: {ROOT}/roles/postfix/tasks/stop_other_mta.yml]}}",
+    )
     output = site.run("mta.yml", "--check")
     assert "Would stop exim4.service." in output and "changed=1" in output and not log.exists()
     assert "changed=1" in site.run("mta.yml")

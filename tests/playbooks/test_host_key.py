@@ -17,11 +17,15 @@ Offending ED25519 key in {folder}/known_hosts:1
 Host key for mail1 has changed"""
 
 
-@pytest.mark.parametrize("error, answering, code, expected", [
-    (CHANGED, "named", 0, "failed=0"),
-    (CHANGED, "other", 2, "failed_when_result"),
-    ("Connection refused", "named", 2, "mail1 cannot be reached"),
-], ids=["named key", "another key at the second connection", "down"])
+@pytest.mark.parametrize(
+    "error, answering, code, expected",
+    [
+        (CHANGED, "named", 0, "failed=0"),
+        (CHANGED, "other", 2, "failed_when_result"),
+        ("Connection refused", "named", 2, "mail1 cannot be reached"),
+    ],
+    ids=["named key", "another key at the second connection", "down"],
+)
 def test_connect(tmp_path, error, answering, code, expected):
     for name in ("named", "other"):
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", tmp_path / name], check=True)
@@ -30,10 +34,26 @@ def test_connect(tmp_path, error, answering, code, expected):
     ssh = tmp_path / "ssh"
     ssh.write_text(SSH.format(folder=tmp_path, answering=answering, error=error.format(key=key, folder=tmp_path)))
     ssh.chmod(0o755)
-    (tmp_path / "play.yml").write_text(json.dumps([{
-        "hosts": "mail1", "gather_facts": False, "strategy": "linear",
-        "vars": {"ansible_ssh_executable": str(ssh), "new_machine_host_key": key},
-        "tasks": [{"include_role": {"name": "new_machine", "tasks_from": "connect"}}]}]))
-    done = subprocess.run([ANSIBLE_PLAYBOOK, "-i", "mail1,", tmp_path / "play.yml"], cwd=ROOT, check=False,
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+    (tmp_path / "play.yml").write_text(
+        json.dumps(
+            [
+                {
+                    "hosts": "mail1",
+                    "gather_facts": False,
+                    "strategy": "linear",
+                    "vars": {"ansible_ssh_executable": str(ssh), "new_machine_host_key": key},
+                    "tasks": [{"include_role": {"name": "new_machine", "tasks_from": "connect"}}],
+                }
+            ]
+        )
+    )
+    done = subprocess.run(
+        [ANSIBLE_PLAYBOOK, "-i", "mail1,", tmp_path / "play.yml"],
+        cwd=ROOT,
+        check=False,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=300,
+    )
     assert done.returncode == code and expected in words(done), done.stdout + done.stderr

@@ -17,9 +17,23 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 LIVE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "mail_address": "192.0.2.1"}
-SITE = {"mail_service_vips": [], "mail_seats": [], "mail_internal_domain": "nodes.test", "directory_reader_password": "Thursday1"}
-GATE = [{"hosts": "monitors", "gather_facts": False, "any_errors_fatal": True, "tasks": [
-    {"name": "Gate", "ansible.builtin.include_role": {"name": "cluster_gate"}}, {"name": "behind", "ansible.builtin.debug": {"msg": "went on"}}]}]
+SITE = {
+    "mail_service_vips": [],
+    "mail_seats": [],
+    "mail_internal_domain": "nodes.test",
+    "directory_reader_password": "Thursday1",
+}
+GATE = [
+    {
+        "hosts": "monitors",
+        "gather_facts": False,
+        "any_errors_fatal": True,
+        "tasks": [
+            {"name": "Gate", "ansible.builtin.include_role": {"name": "cluster_gate"}},
+            {"name": "behind", "ansible.builtin.debug": {"msg": "went on"}},
+        ],
+    }
+]
 
 
 def webmail(place: Path) -> dict:
@@ -43,7 +57,9 @@ def fixture_run(tmp_path):
     for name in ("check-health.yml", "check-drift.yml"):
         shutil.copy(ROOT / "playbooks" / name, playbooks)
     (playbooks / "gate.yml").write_text(yaml.safe_dump(GATE, sort_keys=False), encoding="utf-8")
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"vars": SITE, "children": {"monitors": {"hosts": {"live1": LIVE, "live2": LIVE}}}}}))
+    (tmp_path / "hosts.yml").write_text(
+        yaml.safe_dump({"all": {"vars": SITE, "children": {"monitors": {"hosts": {"live1": LIVE, "live2": LIVE}}}}})
+    )
     (tmp_path / "well").touch()
     (tmp_path / "live1.conf").write_text("kernel.pid_max = 1\n", encoding="utf-8")
     (tmp_path / "live2.conf").write_text("kernel.pid_max = 1\nkernel.ostype = 1\n", encoding="utf-8")
@@ -52,12 +68,24 @@ def fixture_run(tmp_path):
         (wiring / "webmail.yml").write_text(yaml.safe_dump({"__webmail_registers": list(entries)}), encoding="utf-8")
         environment = {
             **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"), "ANSIBLE_NOCOLOR": "1", "COLUMNS": "1000",
-            "ANSIBLE_ROLES_PATH": str(ROOT / "roles"), "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
+            "ANSIBLE_NOCOLOR": "1",
+            "COLUMNS": "1000",
+            "ANSIBLE_ROLES_PATH": str(ROOT / "roles"),
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
         }
-        done = subprocess.run([Path(sys.executable).parent / "ansible-playbook", "-i", tmp_path / "hosts.yml", playbooks / playbook], cwd=tmp_path,
-                              env=environment, text=True, timeout=900, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, stdin=subprocess.DEVNULL,
-                              check=False)
+        done = subprocess.run(
+            [Path(sys.executable).parent / "ansible-playbook", "-i", tmp_path / "hosts.yml", playbooks / playbook],
+            cwd=tmp_path,
+            env=environment,
+            text=True,
+            timeout=900,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            stdin=subprocess.DEVNULL,
+            check=False,
+        )
         return done.returncode, " ".join(done.stdout.split())
 
     return run
@@ -65,7 +93,9 @@ def fixture_run(tmp_path):
 
 def test_health_and_gate_ask_what_a_role_registers(run, tmp_path):
     code, output = run("check-health.yml", webmail(tmp_path))
-    assert code == 0 and "node 2 of 2 answered; webmail 2 ok certificates 2 of 2 answered; 0 of 0 read" in output, output
+    assert code == 0 and "node 2 of 2 answered; webmail 2 ok certificates 2 of 2 answered; 0 of 0 read" in output, (
+        output
+    )
     (tmp_path / "well").unlink()
     code, output = run("gate.yml", webmail(tmp_path))
     assert code != 0 and "TASK [behind]" not in output, output
@@ -80,9 +110,16 @@ def test_drift_compares_what_a_role_registers(run, tmp_path):
 
 @pytest.mark.parametrize("playbook", ["check-health.yml", "check-drift.yml"])
 def test_a_bad_registration_is_refused_before_a_node_is_asked(run, tmp_path, playbook):
-    code, output = run(playbook, {**webmail(tmp_path), "groups": ["monitor"], "checks": {"certificate": {}}}, {"groups": ["nodes"], "driftt": {}})
+    code, output = run(
+        playbook,
+        {**webmail(tmp_path), "groups": ["monitor"], "checks": {"certificate": {}}},
+        {"groups": ["nodes"], "driftt": {}},
+    )
     assert code != 0 and "answered" not in output and "compared" not in output, output
     assert "__webmail_registers: found the group 'monitor', expected only nodes, loadbalancers, " in output
     assert "; rename it to 'monitors', or remove it." in output
     assert "__webmail_registers: found the check 'certificate', expected only " in output
-    assert "__webmail_registers: found the key 'driftt', expected only groups, checks, commands and drift; rename it to 'drift', or remove it." in output
+    assert (
+        "__webmail_registers: found the key 'driftt', expected only groups, checks, commands and drift; rename it to 'drift', or remove it."
+        in output
+    )

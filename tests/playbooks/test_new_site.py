@@ -10,8 +10,18 @@ import pytest
 import yaml
 from test_check_inventory import ANSIBLE_PLAYBOOK, ROOT, Site
 
-ANSWERS = {"domain": "kontor.test", "network": "10.20.30.0/24", "lb1": "10.20.30.11", "lb2": "10.20.30.12", "mail1": "10.20.30.21", "mail2": "10.20.30.22",
-           "mail3": "10.20.30.23", "service1": "10.20.30.111", "service2": "10.20.30.112", "seats": "10.20.30.241"}
+ANSWERS = {
+    "domain": "kontor.test",
+    "network": "10.20.30.0/24",
+    "lb1": "10.20.30.11",
+    "lb2": "10.20.30.12",
+    "mail1": "10.20.30.21",
+    "mail2": "10.20.30.22",
+    "mail3": "10.20.30.23",
+    "service1": "10.20.30.111",
+    "service2": "10.20.30.112",
+    "seats": "10.20.30.241",
+}
 THREE = {"domain": "kontor.test", "machines": "10.20.30.21,10.20.30.22,10.20.30.23", "free": "10.20.30.101/24"}
 HOSTER = {"domain": "kontor.test", "machines": "10.1.0.5 10.2.0.6 10.250.7.7", "free": "none"}
 ALL_OPTIONS = {"user": "admin", "encrypt": "yes"}
@@ -20,16 +30,29 @@ ALL_OPTIONS = {"user": "admin", "encrypt": "yes"}
 def new_site(path, base=None, **answers):
     """Without a terminal, and without packages (-S): a plain Python is enough."""
     given = [f"{name}={value}" for name, value in ((base or ANSWERS) | answers).items() if value is not None]
-    return subprocess.run([sys.executable, "-S", ROOT / "tools/new-site", path, *given],
-                          text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, timeout=60)
+    return subprocess.run(
+        [sys.executable, "-S", ROOT / "tools/new-site", path, *given],
+        text=True,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        check=False,
+        timeout=60,
+    )
 
 
 def at_a_terminal(path, lines, *arguments):
     ours, theirs = pty.openpty()
     os.write(ours, "".join(f"{line}\n" for line in lines).encode() + b"\x04")
     try:
-        return subprocess.run([sys.executable, ROOT / "tools/new-site", path, *arguments],
-                              stdin=theirs, capture_output=True, text=True, timeout=60, check=False)
+        return subprocess.run(
+            [sys.executable, ROOT / "tools/new-site", path, *arguments],
+            stdin=theirs,
+            capture_output=True,
+            text=True,
+            timeout=60,
+            check=False,
+        )
     finally:
         os.close(ours)
         os.close(theirs)
@@ -48,13 +71,22 @@ def test_what_it_writes_has_no_error(tmp_path):
     site = Site("small", tmp_path)
     site.inventory = tmp_path / "sites/kontor"
     done = new_site(site.inventory)
-    assert done.returncode == 0 and "mail.kontor.test with the addresses 10.20.30.111 and 10.20.30.112" in done.stdout, done.stdout
+    assert (
+        done.returncode == 0 and "mail.kontor.test with the addresses 10.20.30.111 and 10.20.30.112" in done.stdout
+    ), done.stdout
     run = site.check()
     assert run.returncode == 0 and not site.touched.exists(), run.stdout
     assert warnings(run) == ["group backups"]
     assert os.listdir(site.inventory.parent) == ["kontor"]
-    shown = subprocess.run([ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "-i", site.inventory, "--list"],
-                           cwd=ROOT, env=site.environment, text=True, capture_output=True, check=True, timeout=600).stdout
+    shown = subprocess.run(
+        [ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "-i", site.inventory, "--list"],
+        cwd=ROOT,
+        env=site.environment,
+        text=True,
+        capture_output=True,
+        check=True,
+        timeout=600,
+    ).stdout
     assert "192.0.2." not in shown and "example.org" not in shown
 
 
@@ -62,73 +94,89 @@ def test_ten_values_of_the_template_have_to_be_changed(tmp_path):
     assert new_site(tmp_path / "site").returncode == 0
     changed = 0
     for file in (ROOT / "inventories/small").rglob("*.yml"):
-        old, new = (path.read_text(encoding="utf-8").splitlines() for path in (file, tmp_path / "site" / file.relative_to(ROOT / "inventories/small")))
+        old, new = (
+            path.read_text(encoding="utf-8").splitlines()
+            for path in (file, tmp_path / "site" / file.relative_to(ROOT / "inventories/small"))
+        )
         changed += sum(before != after for before, after in zip(old, new, strict=True))
     assert len(ANSWERS) == 10 and changed <= 11
-    assert yaml.safe_load((tmp_path / "site/hosts.yml").read_text(encoding="utf-8"))["all"]["children"]["site_a"]["hosts"]["mail3"] == {
-        "mail_address": "10.20.30.23"}
+    assert yaml.safe_load((tmp_path / "site/hosts.yml").read_text(encoding="utf-8"))["all"]["children"]["site_a"][
+        "hosts"
+    ]["mail3"] == {"mail_address": "10.20.30.23"}
 
 
 def test_ipv6(tmp_path):
-    answers = {name: re.sub(r"10\.20\.30\.(\d+)", r"fd00:1::\1", value).replace("/24", "/64") for name, value in ANSWERS.items()}
+    answers = {
+        name: re.sub(r"10\.20\.30\.(\d+)", r"fd00:1::\1", value).replace("/24", "/64")
+        for name, value in ANSWERS.items()
+    }
     site = Site("small", tmp_path)
     site.inventory = tmp_path / "six"
     assert new_site(site.inventory, **answers | {"network": "fd00:1::/64"}).returncode == 0
     assert site.check().returncode == 0
 
 
-@pytest.mark.parametrize("answers, sentence", [
-    ({"domain": "kontor"}, "domain: 'kontor' is no mail domain: it needs at least two labels, as in example.org."),
-    ({"network": "10.20.30.0"}, "network: found '10.20.30.0', expected a prefix length of at most 32 after it;"),
-    ({"lb2": "10.20.30.12/16"}, "lb2: 10.20.30.12 was given with /16, expected that of 10.20.30.0/24;"),
-    ({"free": "none"}, "found free and lb1, expected either"),
-    ({"mail1": "10.20.31.21"}, "mail1: 10.20.31.21 is no address of a machine in 10.20.30.0/24."),
-    ({"mail1": "10.20.30.255"}, "mail1: 10.20.30.255 is no address of a machine in 10.20.30.0/24."),
-    ({"mail2": "10.20.30.21"}, "mail2: 10.20.30.21 is taken already, by mail1."),
-    ({"seats": "10.20.30.105"}, "seats: 10.20.30.111 is taken already, by service1."),
-    ({"seats": "10.20.30.250"}, "seats: 10.20.30.255 is no address of a machine in 10.20.30.0/24."),
-    ({"seats": None}, "found no terminal to ask for seats, expected them as arguments; add seats=... and so on."),
-    ({"vip1": "10.20.30.1"}, "found 'vip1', expected only domain, machines, free,"),
-])
+@pytest.mark.parametrize(
+    "answers, sentence",
+    [
+        ({"domain": "kontor"}, "domain: 'kontor' is no mail domain: it needs at least two labels, as in example.org."),
+        ({"network": "10.20.30.0"}, "network: found '10.20.30.0', expected a prefix length of at most 32 after it;"),
+        ({"lb2": "10.20.30.12/16"}, "lb2: 10.20.30.12 was given with /16, expected that of 10.20.30.0/24;"),
+        ({"free": "none"}, "found free and lb1, expected either"),
+        ({"mail1": "10.20.31.21"}, "mail1: 10.20.31.21 is no address of a machine in 10.20.30.0/24."),
+        ({"mail1": "10.20.30.255"}, "mail1: 10.20.30.255 is no address of a machine in 10.20.30.0/24."),
+        ({"mail2": "10.20.30.21"}, "mail2: 10.20.30.21 is taken already, by mail1."),
+        ({"seats": "10.20.30.105"}, "seats: 10.20.30.111 is taken already, by service1."),
+        ({"seats": "10.20.30.250"}, "seats: 10.20.30.255 is no address of a machine in 10.20.30.0/24."),
+        ({"seats": None}, "found no terminal to ask for seats, expected them as arguments; add seats=... and so on."),
+        ({"vip1": "10.20.30.1"}, "found 'vip1', expected only domain, machines, free,"),
+    ],
+)
 def test_a_bad_answer_writes_nothing(tmp_path, answers, sentence):
     done = new_site(tmp_path / "site", **answers)
     assert done.returncode == 2 and f"new-site: {sentence}" in done.stdout, done.stdout
     assert not os.listdir(tmp_path)
 
 
-@pytest.mark.parametrize("answers, remedy", [
-    ({"domain": "anna@kontor.test"}, "give only the part after the @"),
-    ({"domain": "m\u00fcl\u200bler.de"}, "type it again"),
-    ({"machines": "10.20.30.21,10.20.30.22"}, "found 2 addresses, expected three or five"),
-    ({"machines": "10.20.30.21,10.20.30.22,10.20.30.21"}, "10.20.30.21 is taken already, by mail1"),
-    ({"machines": "10.20.30.21,10.20.30.22,fd00::1"}, "give IPv4 for all machines"),
-    ({"machines": "10.20.30.21,10.20.30.22,127.0.0.1"}, "with scope global"),
-    ({"machines": "a.kontor.test,b.kontor.test,c.kontor.test"}, "give the address instead of the host name"),
-    ({"machines": "10.20.30.11-15", "free": "none"}, "at a hoster, give three machines"),
-    ({"free": "10.20.30.101"}, "write it as in 10.20.30.101/24"),
-    ({"free": "10.20.31.101/24"}, "or none if they share no LAN"),
-    ({"free": "10.20.30.10/24"}, "10.20.30.21 is taken already, by mail1"),
-    ({"free": "10.20.30.242/24"}, "10.20.30.255 is no address of a machine"),
-    ({"free": "10.20.30.101-114/24"}, "give one address, not a range"),
-    ({"backup": "10,20,30,31"}, "write dots between the numbers"),
-    ({"backup": "10.20.30.031"}, "remove the leading zeros"),
-    ({"backup": "10.20.30.114"}, "10.20.30.114 is taken already, by seats"),
-    ({"user": "admin@mail1"}, "give the name alone"),
-    ({"encrypt": "maybe"}, "expected yes or no"),
-])
+@pytest.mark.parametrize(
+    "answers, remedy",
+    [
+        ({"domain": "anna@kontor.test"}, "give only the part after the @"),
+        ({"domain": "m\u00fcl\u200bler.de"}, "type it again"),
+        ({"machines": "10.20.30.21,10.20.30.22"}, "found 2 addresses, expected three or five"),
+        ({"machines": "10.20.30.21,10.20.30.22,10.20.30.21"}, "10.20.30.21 is taken already, by mail1"),
+        ({"machines": "10.20.30.21,10.20.30.22,fd00::1"}, "give IPv4 for all machines"),
+        ({"machines": "10.20.30.21,10.20.30.22,127.0.0.1"}, "with scope global"),
+        ({"machines": "a.kontor.test,b.kontor.test,c.kontor.test"}, "give the address instead of the host name"),
+        ({"machines": "10.20.30.11-15", "free": "none"}, "at a hoster, give three machines"),
+        ({"free": "10.20.30.101"}, "write it as in 10.20.30.101/24"),
+        ({"free": "10.20.31.101/24"}, "or none if they share no LAN"),
+        ({"free": "10.20.30.10/24"}, "10.20.30.21 is taken already, by mail1"),
+        ({"free": "10.20.30.242/24"}, "10.20.30.255 is no address of a machine"),
+        ({"free": "10.20.30.101-114/24"}, "give one address, not a range"),
+        ({"backup": "10,20,30,31"}, "write dots between the numbers"),
+        ({"backup": "10.20.30.031"}, "remove the leading zeros"),
+        ({"backup": "10.20.30.114"}, "10.20.30.114 is taken already, by seats"),
+        ({"user": "admin@mail1"}, "give the name alone"),
+        ({"encrypt": "maybe"}, "expected yes or no"),
+    ],
+)
 def test_each_mistake_gets_its_own_remedy(tmp_path, answers, remedy):
     done = new_site(tmp_path / "site", THREE, **answers)
     assert done.returncode == 2 and remedy in done.stdout and not os.listdir(tmp_path), done.stdout
 
 
-@pytest.mark.parametrize("base, typed, meant", [
-    *((THREE, {"domain": typed}, {}) for typed in ("Kontor.TEST", "kontor.test.", "@kontor.test")),
-    (THREE, {"domain": "Mu\u0308ller.de"}, {"domain": "xn--mller-kva.de"}),
-    (THREE, {"domain": "fa\u00df.de"}, {"domain": "xn--fa-hia.de"}),
-    (THREE, {"machines": "10.20.30.21-23/24", "free": "10.20.30.101"}, {}),
-    (THREE, {"free": "10.20.30.101/255.255.255.0"}, {}),
-    (ANSWERS, {"network": "10.20.30.1/255.255.255.0", "lb1": "10.20.30.11/24"}, {}),
-])
+@pytest.mark.parametrize(
+    "base, typed, meant",
+    [
+        *((THREE, {"domain": typed}, {}) for typed in ("Kontor.TEST", "kontor.test.", "@kontor.test")),
+        (THREE, {"domain": "Mu\u0308ller.de"}, {"domain": "xn--mller-kva.de"}),
+        (THREE, {"domain": "fa\u00df.de"}, {"domain": "xn--fa-hia.de"}),
+        (THREE, {"machines": "10.20.30.21-23/24", "free": "10.20.30.101"}, {}),
+        (THREE, {"free": "10.20.30.101/255.255.255.0"}, {}),
+        (ANSWERS, {"network": "10.20.30.1/255.255.255.0", "lb1": "10.20.30.11/24"}, {}),
+    ],
+)
 def test_what_is_unambiguous_is_normalised(tmp_path, base, typed, meant):
     done = new_site(tmp_path / "typed", base, **typed)
     assert done.returncode == 0 and (base | meant)["domain"] in done.stdout, done.stdout
@@ -136,11 +184,15 @@ def test_what_is_unambiguous_is_normalised(tmp_path, base, typed, meant):
     assert files(tmp_path / "typed") == files(tmp_path / "meant")
 
 
-@pytest.mark.parametrize("base, backup, variables", [
-    (THREE, "10.20.30.31", {"mail_address": "10.20.30.31"}),
-    # The third machine is near the first choice for the overlay network.
-    (HOSTER, "10.3.0.8", {"mail_public_address": "10.3.0.8", "mail_address": "10.251.0.31"}),
-], ids=["lan", "hoster"])
+@pytest.mark.parametrize(
+    "base, backup, variables",
+    [
+        (THREE, "10.20.30.31", {"mail_address": "10.20.30.31"}),
+        # The third machine is near the first choice for the overlay network.
+        (HOSTER, "10.3.0.8", {"mail_public_address": "10.3.0.8", "mail_address": "10.251.0.31"}),
+    ],
+    ids=["lan", "hoster"],
+)
 def test_three_machines_with_all_options_pass_the_check(tmp_path, base, backup, variables):
     site = Site("small", tmp_path)
     site.inventory = tmp_path / "kontor"
@@ -176,8 +228,17 @@ def test_an_empty_directory_is_used_and_another_one_stays(tmp_path):
 
 
 def test_six_questions_and_another_try_after_a_bad_answer(tmp_path):
-    lines = ["mail.kontor.test", "kontor.test", "10.9.9.9 10.9.9.9 10.9.9.8", HOSTER["machines"],
-             "10.1.0.101/24", "none", "", "", ""]
+    lines = [
+        "mail.kontor.test",
+        "kontor.test",
+        "10.9.9.9 10.9.9.9 10.9.9.8",
+        HOSTER["machines"],
+        "10.1.0.101/24",
+        "none",
+        "",
+        "",
+        "",
+    ]
     done = at_a_terminal(tmp_path / "asked", lines)
     assert done.returncode == 0 and "answer kontor.test, or @mail.kontor.test" in done.stdout, done.stdout
     assert new_site(tmp_path / "given", HOSTER).returncode == 0

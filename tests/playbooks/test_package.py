@@ -20,12 +20,32 @@ from release_source import build_tarball, commit_working_tree, git, source_files
 
 SECRET = b"planted by test_package"
 COMMITTED_BY_A_FORK = (
-    "inventories/mysite/group_vars/all/accounts.yml", "inventories/small/secrets/admin", "production/accounts.yml",
-    "nodes/accounts.yml", "play/accounts.yml", "roles.old/accounts.yml", "vault-password", ".env",
-    "playbooks/secrets/admin", "playbooks/group_vars/all/vault.yml", "roles/certificates/files/site.key")
+    "inventories/mysite/group_vars/all/accounts.yml",
+    "inventories/small/secrets/admin",
+    "production/accounts.yml",
+    "nodes/accounts.yml",
+    "play/accounts.yml",
+    "roles.old/accounts.yml",
+    "vault-password",
+    ".env",
+    "playbooks/secrets/admin",
+    "playbooks/group_vars/all/vault.yml",
+    "roles/certificates/files/site.key",
+)
 UNTRACKED = ("playbooks/passwords.yml", "roles/postfix/files/relay-password", ".cache/firewalls/fw1.before")
-TOP_LEVEL = {"CHANGELOG.md", "LICENSE", "README.md",
-             "awx", "docs", "ledger", "meta", "node", "playbooks", "plugins", "roles"}
+TOP_LEVEL = {
+    "CHANGELOG.md",
+    "LICENSE",
+    "README.md",
+    "awx",
+    "docs",
+    "ledger",
+    "meta",
+    "node",
+    "playbooks",
+    "plugins",
+    "roles",
+}
 NEW_SITE = ("ansible-playbook", "mail.ha.new_site")
 TIMEOUT_SECONDS = 900
 
@@ -36,8 +56,11 @@ def write(path, content):
 
 
 def contents(directory):
-    return {str(path.relative_to(directory)): path.read_bytes() for path in directory.rglob("*")
-            if path.is_file() and "__pycache__" not in path.parts}
+    return {
+        str(path.relative_to(directory)): path.read_bytes()
+        for path in directory.rglob("*")
+        if path.is_file() and "__pycache__" not in path.parts
+    }
 
 
 def options(answers):
@@ -49,14 +72,23 @@ class User:
 
     def __init__(self, home):
         self.collection = home / ".ansible/collections/ansible_collections/mail/ha"
-        self.environment = {name: value for name, value in os.environ.items()
-                            if not name.startswith(("ANSIBLE_", "PYTHONPATH"))}
+        self.environment = {
+            name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))
+        }
         self.environment |= {"HOME": str(home), "ANSIBLE_SSH_EXECUTABLE": "false", "ANSIBLE_NOCOLOR": "1"}
 
     def run(self, directory, *command, fails=False, **environment):
-        done = subprocess.run(command, cwd=directory, env=self.environment | environment, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_SECONDS,
-                              check=False)
+        done = subprocess.run(
+            command,
+            cwd=directory,
+            env=self.environment | environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=TIMEOUT_SECONDS,
+            check=False,
+        )
         assert bool(done.returncode) == fails, done.stdout
         return " ".join(done.stdout.split())
 
@@ -92,9 +124,14 @@ def fixture_site(user, tmp_path_factory):
 
 
 def test_the_package_has_the_product_and_nothing_else(release, user):
-    expected = {name for name in source_files() if name.split("/")[0] in TOP_LEVEL and "/tests/" not in name
-                and not name.startswith(("playbooks/lab-", "playbooks/test-"))
-                and not (name.startswith("docs/") and name.endswith(".py"))} | {"MANIFEST.json", "FILES.json"}
+    expected = {
+        name
+        for name in source_files()
+        if name.split("/")[0] in TOP_LEVEL
+        and "/tests/" not in name
+        and not name.startswith(("playbooks/lab-", "playbooks/test-"))
+        and not (name.startswith("docs/") and name.endswith(".py"))
+    } | {"MANIFEST.json", "FILES.json"}
     installed = contents(user.collection)
     assert set(installed) == expected
     assert [name for name, content in installed.items() if SECRET in content] == []
@@ -119,8 +156,11 @@ def test_the_tarball_lacks_the_target_of_a_link_that_leaves_the_repository(tmp_p
 def test_requirements_yml_installs_the_same_files_from_the_tarball(release, user, site, tmp_path):
     def installed(collection):
         # The two JSON files depend on the order in which the file system lists directories.
-        return {name: (content, (collection / name).lstat().st_mode) for name, content in contents(collection).items()
-                if name not in ("MANIFEST.json", "FILES.json")}
+        return {
+            name: (content, (collection / name).lstat().st_mode)
+            for name, content in contents(collection).items()
+            if name not in ("MANIFEST.json", "FILES.json")
+        }
 
     for path in (site / "requirements.yml", release["tarball"]):
         shutil.copy(path, tmp_path)
@@ -142,12 +182,22 @@ def test_new_site_with_all_options_equals_the_tool_and_pins_a_commit(release, us
 
 
 def test_new_site_asks_at_a_terminal(user, site, tmp_path):
-    dialogue = [("Your mail domain", "mail.kontor.test"), ("Your mail domain", "Kontor.TEST"),
-                ("At a hoster", THREE["free"]), ("[root]", ""), ("[none]", ""), ("[no]", "")]
+    dialogue = [
+        ("Your mail domain", "mail.kontor.test"),
+        ("Your mail domain", "Kontor.TEST"),
+        ("At a hoster", THREE["free"]),
+        ("[root]", ""),
+        ("[none]", ""),
+        ("[no]", ""),
+    ]
     ours, theirs = pty.openpty()
     at_terminal = "import os, sys; os.login_tty(0); os.execvp(sys.argv[1], sys.argv[1:])"
-    process = subprocess.Popen([sys.executable, "-c", at_terminal, *NEW_SITE, f"-emachines={THREE['machines']}"],
-                               cwd=tmp_path, env=user.environment | {"TERM": "xterm"}, stdin=theirs)
+    process = subprocess.Popen(
+        [sys.executable, "-c", at_terminal, *NEW_SITE, f"-emachines={THREE['machines']}"],
+        cwd=tmp_path,
+        env=user.environment | {"TERM": "xterm"},
+        stdin=theirs,
+    )
     deadline, screen = time.monotonic() + TIMEOUT_SECONDS, ""
     try:
         while process.poll() is None:
@@ -166,12 +216,16 @@ def test_new_site_asks_at_a_terminal(user, site, tmp_path):
     assert files(tmp_path) == files(site)
 
 
-@pytest.mark.parametrize(("arguments", "fails", "message"), [
-    ([*options(THREE), "--check", "--diff"], False, "+mail_service_name: mail.kontor.test"),
-    ([], True, "found no terminal to ask for domain, machines, free, expected them as arguments; add -e domain="),
-    (options(THREE | {"encrpyt": "yes"}), True, "found 'encrpyt', expected only"),
-    (options(HOSTER), True, "separate addresses with commas and no spaces"),
-], ids=["check mode", "no answers", "misspelt", "spaces"])
+@pytest.mark.parametrize(
+    ("arguments", "fails", "message"),
+    [
+        ([*options(THREE), "--check", "--diff"], False, "+mail_service_name: mail.kontor.test"),
+        ([], True, "found no terminal to ask for domain, machines, free, expected them as arguments; add -e domain="),
+        (options(THREE | {"encrpyt": "yes"}), True, "found 'encrpyt', expected only"),
+        (options(HOSTER), True, "separate addresses with commas and no spaces"),
+    ],
+    ids=["check mode", "no answers", "misspelt", "spaces"],
+)
 def test_new_site_writes_nothing(user, tmp_path, arguments, fails, message):
     assert message in user.run(tmp_path, *NEW_SITE, *arguments, fails=fails)
     assert not os.listdir(tmp_path)
@@ -204,8 +258,11 @@ def test_the_check_precedes_other_playbooks(user, site, tmp_path):
 
 
 def test_every_playbook_resolves(user, site):
-    names = {path.stem.replace("-", "_") for path in ROOT.glob("playbooks/*.yml")
-             if not path.name.startswith(("lab-", "test-", "."))}
+    names = {
+        path.stem.replace("-", "_")
+        for path in ROOT.glob("playbooks/*.yml")
+        if not path.name.startswith(("lab-", "test-", "."))
+    }
     screen = user.run(site, "ansible-playbook", "--syntax-check", *(f"mail.ha.{name}" for name in sorted(names)))
     assert screen.count(f"playbook: {user.collection}/") == len(names) > 30
 
@@ -222,11 +279,18 @@ def test_old_import_paths_work_in_a_plugin_and_in_a_module(user, tmp_path):
     runtime = load(user.collection / "meta/runtime.yml")
     old = "ansible_collections.mail.ha.plugins.module_utils"
     used = f"from {old}.addresses import check_domain"
-    plugin = [*(f"from {name} import __name__ as _" for name in runtime["import_redirection"]), used,
-              "class FilterModule:", "    def filters(self): return {'old': check_domain}"]
-    module = [*(f"from {old}.{name} import __name__ as _" for name in runtime["plugin_routing"]["module_utils"]), used,
-              "from ansible.module_utils.basic import AnsibleModule",
-              "AnsibleModule({}).exit_json(problems=check_domain('module'))"]
+    plugin = [
+        *(f"from {name} import __name__ as _" for name in runtime["import_redirection"]),
+        used,
+        "class FilterModule:",
+        "    def filters(self): return {'old': check_domain}",
+    ]
+    module = [
+        *(f"from {old}.{name} import __name__ as _" for name in runtime["plugin_routing"]["module_utils"]),
+        used,
+        "from ansible.module_utils.basic import AnsibleModule",
+        "AnsibleModule({}).exit_json(problems=check_domain('module'))",
+    ]
     write(tmp_path / "filter_plugins/old.py", "\n".join(plugin).encode())
     write(tmp_path / "library/old.py", "\n".join(["#!/usr/bin/python", *module]).encode())
     tasks = [{"old": {}, "register": "result"}, {"debug": {"msg": "{{ result.problems + 'plugin' | old }}"}}]

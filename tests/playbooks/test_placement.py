@@ -9,18 +9,39 @@ from replicated_site import PACKAGE, ReplicatedSite, plays_of
 
 NODES = ["mail1", "mail2", "mail3"]
 # No order of the hosts gives this one.
-STORED = {"seat1": ["mail3", "mail1"], "seat2": ["mail3", "mail2"], "seat3": ["mail2", "mail1"],
-          "seat4": ["mail2", "mail3"], "seat5": ["mail1", "mail3"], "seat6": ["mail1", "mail2"]}
+STORED = {
+    "seat1": ["mail3", "mail1"],
+    "seat2": ["mail3", "mail2"],
+    "seat3": ["mail2", "mail1"],
+    "seat4": ["mail2", "mail3"],
+    "seat5": ["mail1", "mail3"],
+    "seat6": ["mail1", "mail2"],
+}
 PLAN, BEGIN, FINISH = plays_of("site.yml", "Check that the mailbox", "Begin the conv", "Finish the conv")
-FIRST = {"hosts": "mailservers", "gather_facts": False, "tasks": [
-    {"ansible.builtin.ping": None, "failed_when": "inventory_hostname == broken | default('')"}]}
-ROLES = {"hosts": "mailservers", "gather_facts": False, "tasks": [
-    {"ansible.builtin.import_role": {"name": "replicator", "tasks_from": "seats"}, "tags": ["replicator"]},
-    {"ansible.builtin.file": {"path": f"{{{{ __replicator_root }}}}/{PACKAGE}/waiting.py", "state": "absent"},
-     "tags": ["replicator"]},
-    {"ansible.builtin.copy": {"content": "{{ keepalived_instances[-6:] | to_json }}",
-                              "dest": "{{ __replicator_root }}/keepalived"},
-     "vars": {"mail_service_vips": []}, "tags": ["keepalived"]}]}
+FIRST = {
+    "hosts": "mailservers",
+    "gather_facts": False,
+    "tasks": [{"ansible.builtin.ping": None, "failed_when": "inventory_hostname == broken | default('')"}],
+}
+ROLES = {
+    "hosts": "mailservers",
+    "gather_facts": False,
+    "tasks": [
+        {"ansible.builtin.import_role": {"name": "replicator", "tasks_from": "seats"}, "tags": ["replicator"]},
+        {
+            "ansible.builtin.file": {"path": f"{{{{ __replicator_root }}}}/{PACKAGE}/waiting.py", "state": "absent"},
+            "tags": ["replicator"],
+        },
+        {
+            "ansible.builtin.copy": {
+                "content": "{{ keepalived_instances[-6:] | to_json }}",
+                "dest": "{{ __replicator_root }}/keepalived",
+            },
+            "vars": {"mail_service_vips": []},
+            "tags": ["keepalived"],
+        },
+    ],
+}
 SITE = [PLAN, FIRST, BEGIN, ROLES, FINISH]
 
 
@@ -112,13 +133,16 @@ def test_the_conversion_is_resumed_and_then_not_repeated(old):
         assert old.read("mail2/calls") == "wait 300\n" * 2
 
 
-@pytest.mark.parametrize("arguments, sentence", [
-    (["--limit=mail1"], "this run leaves out mail2, mail3."),
-    (["--skip-tags=replicator"], "this run leaves out role replicator."),
-    (["-e", "broken=mail2"], "would be converted to the one-way replicator without mail2"),
-    (["--check"], ""),
-    (["--tags=directory", "--limit=mail1"], ""),
-])
+@pytest.mark.parametrize(
+    "arguments, sentence",
+    [
+        (["--limit=mail1"], "this run leaves out mail2, mail3."),
+        (["--skip-tags=replicator"], "this run leaves out role replicator."),
+        (["-e", "broken=mail2"], "would be converted to the one-way replicator without mail2"),
+        (["--check"], ""),
+        (["--tags=directory", "--limit=mail1"], ""),
+    ],
+)
 def test_a_partial_run_leaves_an_old_site_alone(old, arguments, sentence):
     code, output = old.play(SITE, NODES, *arguments)
     assert code == (2 if sentence else 0) and sentence in output, output
@@ -126,11 +150,14 @@ def test_a_partial_run_leaves_an_old_site_alone(old, arguments, sentence):
     assert old.read("mail1/run/ha-mail/copies/seat1") == "0\n"
 
 
-@pytest.mark.parametrize("playbook, nodes, sentence", [
-    ("upgrade-node.yml", NODES, "leaves out mail2, mail3. Expected all mailservers to be converted together"),
-    ("rebuild-node.yml", NODES, "leaves out mail2, mail3. Expected all mailservers to be converted together"),
-    ("add-node.yml", [*NODES, "mail4"], "still have to be converted"),
-])
+@pytest.mark.parametrize(
+    "playbook, nodes, sentence",
+    [
+        ("upgrade-node.yml", NODES, "leaves out mail2, mail3. Expected all mailservers to be converted together"),
+        ("rebuild-node.yml", NODES, "leaves out mail2, mail3. Expected all mailservers to be converted together"),
+        ("add-node.yml", [*NODES, "mail4"], "still have to be converted"),
+    ],
+)
 def test_playbooks_for_one_node_refuse_an_old_site(old, playbook, nodes, sentence):
     (play,) = plays_of(playbook, "2.")
     tasks = [task for task in play["tasks"] if task.get("ansible.builtin.include_role", {}).get("tasks_from") == "plan"]
@@ -138,8 +165,9 @@ def test_playbooks_for_one_node_refuse_an_old_site(old, playbook, nodes, sentenc
     assert code == 2 and sentence in output and "[ping]" not in output, output
 
 
-@pytest.mark.parametrize("arguments, shown, run", [([], True, True), (["--check"], True, False),
-                                                   (["-e", "only=lb1"], False, False)])
+@pytest.mark.parametrize(
+    "arguments, shown, run", [([], True, True), (["--check"], True, False), (["-e", "only=lb1"], False, False)]
+)
 def test_upgrade_converts_before_any_turn(old, arguments, shown, run):
     find, convert = plays_of("upgrade.yml", "2.", "3.")
     find["tasks"] = [task for task in find["tasks"] if task["name"].startswith("See whether the mailservers")]

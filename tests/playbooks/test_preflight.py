@@ -38,8 +38,15 @@ class InstalledSite(Site):
         code = f"import sys; {prelude}; from ansible.cli.playbook import main; main()"
         run = subprocess.run(
             [*([sys.executable, "-c", code] if prelude else [program]), "-i", self.file(source), *arguments],
-            cwd=cwd or self.directory, env=self.environment, text=True, timeout=900, check=False,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            cwd=cwd or self.directory,
+            env=self.environment,
+            text=True,
+            timeout=900,
+            check=False,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
         assert "hunter2" not in run.stdout and not self.touched.exists(), run.stdout
         return run
 
@@ -104,7 +111,7 @@ def test_missing_collections(site, playbook):
     output = site.refusal(f"mail.ha.{playbook}")
     assert re.search(r"ansible-galaxy collection install .*'community\.crypto:>=", output)
     listed = yaml.safe_load((ROOT / "collections/requirements.yml").read_bytes())["collections"]
-    version, = (entry["version"] for entry in listed if entry["name"] == "awx.awx")
+    (version,) = (entry["version"] for entry in listed if entry["name"] == "awx.awx")
     assert (f"awx.awx:{version}" in output) == (playbook == "awx")
 
 
@@ -112,8 +119,12 @@ def test_python_packages_are_demanded_only_where_they_are_used(tmp_path):
     site = InstalledSite(tmp_path)
 
     def demanded(*recipients):
-        output = site.refusal("mail.ha.check_inventory", "-e", json.dumps({"mail_backups": {"recipients": recipients}}),
-                              prelude="sys.modules.update(netmiko=None, pyrage=None, passlib=None)")
+        output = site.refusal(
+            "mail.ha.check_inventory",
+            "-e",
+            json.dumps({"mail_backups": {"recipients": recipients}}),
+            prelude="sys.modules.update(netmiko=None, pyrage=None, passlib=None)",
+        )
         return re.findall(rf"{re.escape(sys.executable)} -m pip install '(\w+)>=", output)
 
     assert demanded("age1" + "q" * 58) == ["libpass", "netmiko", "pyrage"]
@@ -136,10 +147,16 @@ def test_a_state_directory_that_is_relative_or_inside_the_inventory(site, path):
 def test_a_child_playbook_stays_with_the_site(site):
     tasks = {
         "parent": {"ansible.builtin.include_tasks": "tasks/run-playbook.yml", "vars": {"run_playbook": "child.yml"}},
-        "child": {"mail.ha.show": {"text": "{{ ansible_config_file }} in {{ '.' | realpath }}."}}}
+        "child": {"mail.ha.show": {"text": "{{ ansible_config_file }} in {{ '.' | realpath }}."}},
+    }
     for name, task in tasks.items():
-        play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": [task],
-                "roles": ["validate_inventory"] if name == "child" else []}
+        play = {
+            "hosts": "localhost",
+            "connection": "local",
+            "gather_facts": False,
+            "tasks": [task],
+            "roles": ["validate_inventory"] if name == "child" else [],
+        }
         (site.collection / f"playbooks/{name}.yml").write_text(yaml.safe_dump([play]))
     site.environment |= {"PATH": os.defpath, "PYTHONDONTWRITEBYTECODE": "1"}
     before = set(site.collection.rglob("*"))

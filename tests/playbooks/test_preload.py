@@ -24,8 +24,14 @@ assert lookup_loader.get('ansible.builtin.template')
 
 def ask(first_task):
     """Ask for plugins in a process that can load no more of them -> what it says when it fails."""
-    return subprocess.run([sys.executable, "-c", ASK.format(first_task=first_task)], cwd=ROOT, capture_output=True, text=True, timeout=900,
-                          check=False).stderr
+    return subprocess.run(
+        [sys.executable, "-c", ASK.format(first_task=first_task)],
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+        timeout=900,
+        check=False,
+    ).stderr
 
 
 def test_nothing_is_loaded_again():
@@ -37,5 +43,7 @@ def test_before_the_first_task_nothing_is_there():
 
 
 def test_it_is_enabled():
-    dump = subprocess.run(["ansible-config", "dump", "--only-changed"], cwd=ROOT, capture_output=True, text=True, timeout=900, check=True).stdout
+    dump = subprocess.run(
+        ["ansible-config", "dump", "--only-changed"], cwd=ROOT, capture_output=True, text=True, timeout=900, check=True
+    ).stdout
     assert "mail.ha.preload" in next(line for line in dump.splitlines() if line.startswith("CALLBACKS_ENABLED"))

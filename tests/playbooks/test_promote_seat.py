@@ -20,18 +20,22 @@ def fixture_site(tmp_path):
 
 
 def promote(site, *arguments):
-    return site.play(PLAYS, ["mail1", "mail2"], "-e", "node=mail2 seat=seat1 __promote_retries=1", *arguments,
-                     down=("mail1",))
+    return site.play(
+        PLAYS, ["mail1", "mail2"], "-e", "node=mail2 seat=seat1 __promote_retries=1", *arguments, down=("mail1",)
+    )
 
 
-@pytest.mark.parametrize("arguments, exit_code, sentence", [
-    ([], 2, "add -e confirm=mail2."),
-    (["-e", "confirm=yes"], 2, "confirm: found 'yes', expected mail2;"),
-    (["-e", "confirm=mail2", "--check"], 0, "3 mailboxes would be empty."),
-    (["-e", "confirm=mail2 seat=seat1,seat9"], 2, "seat: found 'seat9', expected one or more of seat1,"),
-    (["-e", "confirm=mail9 node=mail9"], 2, "node: found 'mail9', expected one of mail1, mail2;"),
-    (["-e", "seat=seat2"], 0, "seat2: already served here."),
-])
+@pytest.mark.parametrize(
+    "arguments, exit_code, sentence",
+    [
+        ([], 2, "add -e confirm=mail2."),
+        (["-e", "confirm=yes"], 2, "confirm: found 'yes', expected mail2;"),
+        (["-e", "confirm=mail2", "--check"], 0, "3 mailboxes would be empty."),
+        (["-e", "confirm=mail2 seat=seat1,seat9"], 2, "seat: found 'seat9', expected one or more of seat1,"),
+        (["-e", "confirm=mail9 node=mail9"], 2, "node: found 'mail9', expected one of mail1, mail2;"),
+        (["-e", "seat=seat2"], 0, "seat2: already served here."),
+    ],
+)
 def test_nothing_is_forced(site, arguments, exit_code, sentence):
     code, output = promote(site, *arguments)
     assert code == exit_code and sentence in output and "--force" not in site.read("mail2/calls"), output

@@ -12,8 +12,12 @@ NODES = ["mail1", "mail2", "mail3"]
 OURS = {"version": yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"], "format": FORMAT}
 NEWER = {"version": "99.0.0", "format": FORMAT + 1}
 (CHECK,) = plays_of("check-release.yml", "Check")
-RECORD = {"name": "Change", "hosts": "mailservers", "gather_facts": False,
-          "tasks": [task for task in plays_of("site.yml", "1.")[0]["pre_tasks"] if "mail.ha.node_release" in task]}
+RECORD = {
+    "name": "Change",
+    "hosts": "mailservers",
+    "gather_facts": False,
+    "tasks": [task for task in plays_of("site.yml", "1.")[0]["pre_tasks"] if "mail.ha.node_release" in task],
+}
 PATH = ("-e", json.dumps({"__release_path": "{{ __replicator_root }}/release", "__release_timeout": 200}))
 
 
@@ -22,8 +26,10 @@ def fixture_site(tmp_path):
     return ReplicatedSite(tmp_path)
 
 
-@pytest.mark.parametrize("arguments", ["--check", "--limit=mail1 --tags=postfix", "--limit=localhost,mail2",
-                                       "--tags=postfix,dovecot --skip-tags=always"])
+@pytest.mark.parametrize(
+    "arguments",
+    ["--check", "--limit=mail1 --tags=postfix", "--limit=localhost,mail2", "--tags=postfix,dovecot --skip-tags=always"],
+)
 def test_a_newer_format_on_one_node_stops_the_whole_run(site, arguments):
     site.write("mail3/release", NEWER)
     code, output = site.play([CHECK, RECORD], NODES, *PATH, *arguments.split(), down=("mail2",))
@@ -53,9 +59,25 @@ def test_recording_refuses_a_newer_format_and_writes_nothing_in_check_mode(site)
     assert "changed: [mail1]" in output and site.read("mail1/release") == ""
 
 
-@pytest.mark.parametrize("name", [
-    "site", "accounts", "backup", "maintenance", "promote-seat", "replay-journal", "restore", "upgrade", "upgrade-node",
-    "add-node", "remove-node", "rebuild-node", "migrate-store", "prove-restore"])
+@pytest.mark.parametrize(
+    "name",
+    [
+        "site",
+        "accounts",
+        "backup",
+        "maintenance",
+        "promote-seat",
+        "replay-journal",
+        "restore",
+        "upgrade",
+        "upgrade-node",
+        "add-node",
+        "remove-node",
+        "rebuild-node",
+        "migrate-store",
+        "prove-restore",
+    ],
+)
 def test_playbooks_that_change_nodes_check_before_their_first_play_on_nodes(name):
     plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
     position = [play.get("ansible.builtin.import_playbook") for play in plays].index("check-release.yml")

@@ -61,12 +61,17 @@ def test_a_message_is_followed_through_all_nodes(site):
         world.message(route)
     sent = world.sent[-1]
     inhabited(site, world)
-    run = site.play(ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": sent["subject"], "since": "yesterday"}))
+    run = site.play(
+        ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": sent["subject"], "since": "yesterday"})
+    )
     assert run.returncode == 0, run.stdout
     assert f"{sent['recipient']}: DELIVERED: in the mailbox of {sent['recipient']}, folder Shops/Müller" in words(run)
     assert "1 message with subject " in words(run) and not site.touched.exists()
     run = site.play(ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": "Dear {{ first_name }}"}))
-    assert "No message with subject 'Dear {{ first_name }}' in the logs of mail1, mail2 and mail3 since 2 days ago (UTC)." in words(run), run.stdout
+    assert (
+        "No message with subject 'Dear {{ first_name }}' in the logs of mail1, mail2 and mail3 since 2 days ago (UTC)."
+        in words(run)
+    ), run.stdout
 
 
 def test_queues_of_nodes_that_are_gone(site):
@@ -79,8 +84,10 @@ def test_queues_of_nodes_that_are_gone(site):
 
 
 def test_a_search_for_nothing_touches_no_host(site):
-    for arguments, sentence in (((), "Nothing says which message; give at least one of -e sender=..."),
-                                (("-e", "sender=x", "-e", "limit=none"), "limit: found 'none', expected a number of messages, 1 or more.")):
+    for arguments, sentence in (
+        ((), "Nothing says which message; give at least one of -e sender=..."),
+        (("-e", "sender=x", "-e", "limit=none"), "limit: found 'none', expected a number of messages, 1 or more."),
+    ):
         run = site.play(ROOT / "playbooks/trace-message.yml", *arguments)
         assert run.returncode == 2 and sentence in words(run), run.stdout
         assert not site.touched.exists()
@@ -91,7 +98,12 @@ def test_certificates_of_nodes_that_are_gone(site):
     assert run.returncode == 2, run.stdout
     for host in ("lb1", "lb2", "mail1", "mail2", "mail3"):
         assert f"- {host} could not ask: " in words(run)
-    assert "findings, first: lb1 could not ask: " in words(run) and any(line.startswith("DAYS  UNTIL") for line in run.stdout.splitlines()[:2])
+    assert "findings, first: lb1 could not ask: " in words(run) and any(
+        line.startswith("DAYS  UNTIL") for line in run.stdout.splitlines()[:2]
+    )
     site.touched.unlink()
     run = site.play(ROOT / "playbooks/check-certificates.yml", "-e", "check_certificates_format=xml")
-    assert "check_certificates_format: found 'xml', expected text or json; give one of them." in words(run) and not site.touched.exists()
+    assert (
+        "check_certificates_format: found 'xml', expected text or json; give one of them." in words(run)
+        and not site.touched.exists()
+    )

@@ -53,9 +53,12 @@ class Project:
         self.directory = directory
         self.environment = {
             **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "PATH": f"{directory}/programs:{PROGRAMS}:{os.environ['PATH']}", "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
-            "ANSIBLE_BECOME_ALLOW_SAME_USER": "true"}  # or root would not call sudo
+            "PATH": f"{directory}/programs:{PROGRAMS}:{os.environ['PATH']}",
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
+            "ANSIBLE_BECOME_ALLOW_SAME_USER": "true",
+        }  # or root would not call sudo
         self.command = [str(PROGRAMS / "ansible-playbook"), "-i", "hosts.yml", "playbooks/outer.yml"]
         local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
         hosts = {"localhost": local, "node": local, "remote": {"ansible_host": "127.0.0.1"}}
@@ -81,8 +84,14 @@ class Project:
         self.write(f"playbooks/{name}.yml", yaml.safe_dump([{"hosts": hosts, "gather_facts": False, "tasks": tasks}]))
 
     def calls(self, parent, child, **variables):
-        self.playbook(parent, {"ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"),
-                               "vars": {"run_playbook": f"{child}.yml", **variables}}, hosts="localhost")
+        self.playbook(
+            parent,
+            {
+                "ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"),
+                "vars": {"run_playbook": f"{child}.yml", **variables},
+            },
+            hosts="localhost",
+        )
 
     def save(self, expression):
         """A task that writes the value into the file `saved`."""
@@ -92,8 +101,15 @@ class Project:
         return self.save(f"lookup('file', '{self.directory}/secret')")
 
     def start(self, *arguments, **environment):
-        return subprocess.Popen([*self.command, *arguments], cwd=self.directory, env=self.environment | environment,
-                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        return subprocess.Popen(
+            [*self.command, *arguments],
+            cwd=self.directory,
+            env=self.environment | environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
 
     def run(self, *arguments, code=0, **environment):
         with self.start(*arguments, **environment) as process:
@@ -102,8 +118,14 @@ class Project:
         return output
 
     def run_at_terminal(self, arguments, answers, **environment):
-        terminal = pexpect.spawn(self.command[0], self.command[1:] + arguments, cwd=self.directory, timeout=300,
-                                 env=self.environment | environment, encoding="utf-8")
+        terminal = pexpect.spawn(
+            self.command[0],
+            self.command[1:] + arguments,
+            cwd=self.directory,
+            timeout=300,
+            env=self.environment | environment,
+            encoding="utf-8",
+        )
         for prompt, answer in answers.items():
             terminal.expect(prompt)
             terminal.sendline(answer)
@@ -117,24 +139,37 @@ def fixture_project(tmp_path):
     return Project(tmp_path)
 
 
-@pytest.mark.parametrize("variables, times", [({}, 1), ({"run_playbook_tries": "3", "run_playbook_pause": 0}, 3)],
-                         ids=["once", "three times"])
+@pytest.mark.parametrize(
+    "variables, times",
+    [({}, 1), ({"run_playbook_tries": "3", "run_playbook_pause": 0}, 3)],
+    ids=["once", "three times"],
+)
 def test_it_is_tried_as_often_as_was_said(project, variables, times):
     """A second try of an upgrade finds the package that broke its daemon installed already."""
     project.calls("outer", "inner", **variables)
-    project.playbook("inner", {"ansible.builtin.shell": f"echo run >>{project.directory}/runs"},
-                     {"ansible.builtin.fail": {"msg": "The disk is full."}})
+    project.playbook(
+        "inner",
+        {"ansible.builtin.shell": f"echo run >>{project.directory}/runs"},
+        {"ansible.builtin.fail": {"msg": "The disk is full."}},
+    )
     assert "playbooks/inner.yml failed, node: The disk is full. The whole output is in" in project.run(code=2)
     assert project.read("runs").split() == ["run"] * times
     assert "The disk is full." in project.read(".cache/upgrade/inner.log")
 
 
-@pytest.mark.parametrize("task, message", [
-    ({"ansible.builtin.fail": {"msg": "Two errors:\n\n1. one\n2. two"}}, "node: Two errors: 1. one 2. two The whole"),
-    ({"ansible.builtin.shell": "echo no space >&2; false"}, "no space The whole"),
-    ({"ansible.builtin.fail": {"msg": "bad {{ item }}"}, "loop": [1]}, "node: bad 1"),
-    ({"no_such_module": {}}, "couldn't resolve module/action 'no_such_module'"),
-], ids=["several lines", "command", "loop", "syntax"])
+@pytest.mark.parametrize(
+    "task, message",
+    [
+        (
+            {"ansible.builtin.fail": {"msg": "Two errors:\n\n1. one\n2. two"}},
+            "node: Two errors: 1. one 2. two The whole",
+        ),
+        ({"ansible.builtin.shell": "echo no space >&2; false"}, "no space The whole"),
+        ({"ansible.builtin.fail": {"msg": "bad {{ item }}"}, "loop": [1]}, "node: bad 1"),
+        ({"no_such_module": {}}, "couldn't resolve module/action 'no_such_module'"),
+    ],
+    ids=["several lines", "command", "loop", "syntax"],
+)
 def test_the_cause_is_in_the_message_of_the_parent(project, task, message):
     project.playbook("inner", {"ansible.builtin.fail": {"msg": "harmless"}, "ignore_errors": True}, task)
     (line,) = [line for line in project.run(code=2).splitlines() if line.startswith("fatal: [localhost]")]
@@ -148,8 +183,19 @@ def test_variables_and_vault_password_reach_a_grandchild(project, environment):
     project.playbook("inner", project.save("[pair, flow, filed, vaulted, own] | to_json"))
     project.write("plain.yml", "filed: '{{ pair }}'\nown: user")
     project.write("vaulted.yml", encrypted("vaulted: hidden"))
-    output = project.run("--vault-password-file", "vault-password", "-e", "pair='a b' own=user", "-e", '{"flow": [1]}',
-                         "-e", "@plain.yml", "-e", "@vaulted.yml", **environment)
+    output = project.run(
+        "--vault-password-file",
+        "vault-password",
+        "-e",
+        "pair='a b' own=user",
+        "-e",
+        '{"flow": [1]}',
+        "-e",
+        "@plain.yml",
+        "-e",
+        "@vaulted.yml",
+        **environment,
+    )
     assert json.loads(project.read("saved")) == ["a b", [1], "a b", "hidden", "child"]
     assert "  middle.yml |   inner.yml | changed: [node]" in output
 
@@ -157,10 +203,18 @@ def test_variables_and_vault_password_reach_a_grandchild(project, environment):
 def test_typed_passwords_arrive_and_are_exposed_nowhere(project):
     # Command line and environment of each process from the child's task up to this test.
     processes = f"p=$$; while [ $p -ne {os.getpid()} ]; do ps eww $p; p=$(ps -o ppid= -p $p); done"
-    project.playbook("inner", project.save_secret(), {"ansible.builtin.shell": (
-        f"cd {project.directory}; ({processes}) >processes; find tmp -type f -exec cat {{}} + >files")})
-    output = project.run_at_terminal(["-b", "-K", "--ask-vault-pass", "-vvv"],
-                                     {"BECOME password": SUDO_PASSWORD, "Vault password": VAULT_PASSWORD})
+    project.playbook(
+        "inner",
+        project.save_secret(),
+        {
+            "ansible.builtin.shell": (
+                f"cd {project.directory}; ({processes}) >processes; find tmp -type f -exec cat {{}} + >files"
+            )
+        },
+    )
+    output = project.run_at_terminal(
+        ["-b", "-K", "--ask-vault-pass", "-vvv"], {"BECOME password": SUDO_PASSWORD, "Vault password": VAULT_PASSWORD}
+    )
     assert (project.read("saved"), project.read("sudo-password")) == ("decrypted", SUDO_PASSWORD)
     assert "--become-password-file=" in project.read("processes") and "IDENTITY_LIST=" in project.read("processes")
     files = (project.directory / "files").read_bytes().decode(errors="replace")
@@ -172,9 +226,12 @@ def test_typed_passwords_arrive_and_are_exposed_nowhere(project):
 def test_several_vault_ids_and_prompts_from_the_settings(project):
     project.write("other", encrypted("second", "other-password"))
     project.playbook("inner", project.save(f"query('file', '{project.directory}/secret', '{project.directory}/other')"))
-    project.run_at_terminal(["--vault-id", "site@vault-password"],
-                            {"BECOME password": "unused", r"Vault password \(other\)": "other-password"},
-                            ANSIBLE_VAULT_IDENTITY_LIST="other@prompt", ANSIBLE_BECOME_ASK_PASS="true")
+    project.run_at_terminal(
+        ["--vault-id", "site@vault-password"],
+        {"BECOME password": "unused", r"Vault password \(other\)": "other-password"},
+        ANSIBLE_VAULT_IDENTITY_LIST="other@prompt",
+        ANSIBLE_BECOME_ASK_PASS="true",
+    )
     assert json.loads(project.read("saved")) == ["decrypted", "second"]
 
 
@@ -188,8 +245,20 @@ def test_a_password_file_wins_over_the_variables_of_the_control_node(project):
 
 def test_ssh_options_and_password(project):
     project.playbook("inner", {"ansible.builtin.raw": "true"}, hosts="remote")
-    project.run_at_terminal(["-k", "-u", "admin", "--private-key", "key", "-T", "7", "--ssh-common-args=-o Port=2222",
-                             "--ssh-extra-args=-4"], {"SSH password": "ssh-secret"})
+    project.run_at_terminal(
+        [
+            "-k",
+            "-u",
+            "admin",
+            "--private-key",
+            "key",
+            "-T",
+            "7",
+            "--ssh-common-args=-o Port=2222",
+            "--ssh-extra-args=-4",
+        ],
+        {"SSH password": "ssh-secret"},
+    )
     key = f'IdentityFile="{project.directory}/key"'
     for expected in ('User="admin"', key, "ConnectTimeout=7", "Port=2222", " -4 "):
         assert expected in project.read("ssh-arguments")
@@ -204,9 +273,11 @@ def test_selections_of_the_parent(project):
     assert "inner.yml | +ran" in project.run("--limit=localhost", "--skip-tags=unwanted", "--diff")
 
 
-@pytest.mark.parametrize("number, environment", [(signal.SIGINT, {}), (signal.SIGTERM, {}), (signal.SIGKILL, {}),
-                                                 (signal.SIGINT, MITOGEN)],
-                         ids=["interrupt", "terminate", "kill", "interrupt with mitogen"])
+@pytest.mark.parametrize(
+    "number, environment",
+    [(signal.SIGINT, {}), (signal.SIGTERM, {}), (signal.SIGKILL, {}), (signal.SIGINT, MITOGEN)],
+    ids=["interrupt", "terminate", "kill", "interrupt with mitogen"],
+)
 def test_progress_is_shown_and_the_child_ends_with_its_parent(project, number, environment):
     project.playbook("inner", {"name": "Long task", "ansible.builtin.pause": {"seconds": 200}})
 
@@ -223,13 +294,22 @@ def test_progress_is_shown_and_the_child_ends_with_its_parent(project, number, e
 
 def test_under_awx(project):
     """AWX answers prompts, and gives variables in a file. The child's events are not those of the job."""
-    project.playbook("inner", {"name": "Of the child", **project.save(
-        f"lookup('file', '{project.directory}/secret') ~ ' ' ~ awx_job_id")})
+    project.playbook(
+        "inner",
+        {"name": "Of the child", **project.save(f"lookup('file', '{project.directory}/secret') ~ ' ' ~ awx_job_id")},
+    )
     project.write("env/extravars", "awx_job_id: 7")
     done = ansible_runner.run(
-        private_data_dir=str(project.directory), project_dir=str(project.directory), playbook="playbooks/outer.yml",
-        inventory=str(project.directory / "hosts.yml"), envvars=project.environment, quiet=True,
-        suppress_env_files=True, cmdline="--ask-vault-pass", passwords={r"Vault password:\s*?$": VAULT_PASSWORD})
+        private_data_dir=str(project.directory),
+        project_dir=str(project.directory),
+        playbook="playbooks/outer.yml",
+        inventory=str(project.directory / "hosts.yml"),
+        envvars=project.environment,
+        quiet=True,
+        suppress_env_files=True,
+        cmdline="--ask-vault-pass",
+        passwords={r"Vault password:\s*?$": VAULT_PASSWORD},
+    )
     with done.stdout as stdout:
         output = stdout.read()
     assert done.rc == 0 and project.read("saved") == "decrypted 7", output

@@ -16,12 +16,20 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 TEXT = "FULL STRENGTH\n\n  node  \"well\"\n"
 ERRORS = "It has 2 errors:\n1. one\n2. two"
-PLAY = [{"name": "A play", "hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": [
-    {"name": "Ask", "ansible.builtin.command": "true"},
-    {"name": "Pass over", "ansible.builtin.command": "true", "when": False},
-    {"name": "Show", "mail.ha.show": {"text": TEXT}},
-    {"name": "Judge", "ansible.builtin.assert": {"that": False, "quiet": True, "fail_msg": ERRORS}},
-]}]
+PLAY = [
+    {
+        "name": "A play",
+        "hosts": "localhost",
+        "connection": "local",
+        "gather_facts": False,
+        "tasks": [
+            {"name": "Ask", "ansible.builtin.command": "true"},
+            {"name": "Pass over", "ansible.builtin.command": "true", "when": False},
+            {"name": "Show", "mail.ha.show": {"text": TEXT}},
+            {"name": "Judge", "ansible.builtin.assert": {"that": False, "quiet": True, "fail_msg": ERRORS}},
+        ],
+    }
+]
 
 
 @pytest.fixture(name="playbook")
@@ -30,13 +38,21 @@ def fixture_playbook(tmp_path):
         path = tmp_path / name
         path.write_text(yaml.safe_dump(PLAY), encoding="utf-8")
         return path
+
     return write
 
 
 def play(path, *arguments, **environment):
-    found = subprocess.run([Path(sys.executable).parent / "ansible-playbook", "-i", "localhost,", path, *arguments], cwd=ROOT, text=True, timeout=300,
-                           stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=False,
-                           env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), **environment})
+    found = subprocess.run(
+        [Path(sys.executable).parent / "ansible-playbook", "-i", "localhost,", path, *arguments],
+        cwd=ROOT,
+        text=True,
+        timeout=300,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        check=False,
+        env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), **environment},
+    )
     assert found.returncode == 2
     return found.stdout
 
@@ -48,13 +64,27 @@ def test_a_report_is_what_it_shows_and_why_it_failed(playbook):
 def test_a_host_that_cannot_be_reached_takes_one_line_unless_the_report_tells_it(tmp_path):
     path = tmp_path / "check-thing.yml"
     ask = {"name": "Ask", "ansible.builtin.ping": None}
-    path.write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": [{**ask, "ignore_unreachable": True}, ask]}]), encoding="utf-8")
+    path.write_text(
+        yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": [{**ask, "ignore_unreachable": True}, ask]}]),
+        encoding="utf-8",
+    )
     ssh = tmp_path / "ssh"
     ssh.write_text("#!/bin/sh\nexit 255\n", encoding="utf-8")
     ssh.chmod(0o755)
-    shown = subprocess.run([Path(sys.executable).parent / "ansible-playbook", "-i", "gone,", path], cwd=ROOT, text=True, timeout=300,
-                           capture_output=True, check=False,
-                           env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_EXECUTABLE": str(ssh)})
+    shown = subprocess.run(
+        [Path(sys.executable).parent / "ansible-playbook", "-i", "gone,", path],
+        cwd=ROOT,
+        text=True,
+        timeout=300,
+        capture_output=True,
+        check=False,
+        env={
+            **os.environ,
+            "ANSIBLE_NOCOLOR": "1",
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "ANSIBLE_SSH_EXECUTABLE": str(ssh),
+        },
+    )
     assert shown.returncode == 4 and re.fullmatch(r"gone: .+\n", shown.stdout), shown.stdout
 
 
@@ -74,11 +104,19 @@ def test_output_for_programs_stays_json(playbook):
     assert shown["plays"][0]["tasks"][2]["hosts"]["localhost"]["msg"] == TEXT
 
 
-@pytest.mark.parametrize("settings", [{"ANSIBLE_STDOUT_CALLBACK": "mail.ha.screen"}, {}], ids=["its settings name our output", "as it comes"])
+@pytest.mark.parametrize(
+    "settings", [{"ANSIBLE_STDOUT_CALLBACK": "mail.ha.screen"}, {}], ids=["its settings name our output", "as it comes"]
+)
 def test_in_awx(playbook, tmp_path, settings):
     playbook("check-thing.yml")
-    run = ansible_runner.run(private_data_dir=str(tmp_path), project_dir=str(ROOT), playbook=str(tmp_path / "check-thing.yml"), inventory="localhost,",
-                             envvars={"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **settings}, quiet=True)
+    run = ansible_runner.run(
+        private_data_dir=str(tmp_path),
+        project_dir=str(ROOT),
+        playbook=str(tmp_path / "check-thing.yml"),
+        inventory="localhost,",
+        envvars={"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **settings},
+        quiet=True,
+    )
     shown = re.sub(r"\x1b\[[0-9;]*m", "", run.stdout.read()).replace("\r", "")
     assert run.rc == 2
     if settings:

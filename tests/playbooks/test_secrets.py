@@ -25,18 +25,44 @@ class Secrets:
     def encrypt(self) -> None:
         """Encrypt everything with the command that the example of an inventory names."""
         text = (ROOT / "inventories/example/group_vars/all/site.yml").read_text(encoding="utf-8")
-        command = re.search("^# +(grep .*ansible-vault encrypt)$", text, re.MULTILINE)[1].replace("inventories/<your site>/secrets", str(self.directory))
-        subprocess.run(command, shell=True, check=True, capture_output=True, timeout=900, env={
-            **os.environ, "PATH": f"{PROGRAMS}:{os.environ['PATH']}", "ANSIBLE_VAULT_PASSWORD_FILE": str(self.vault)})
+        command = re.search("^# +(grep .*ansible-vault encrypt)$", text, re.MULTILINE)[1].replace(
+            "inventories/<your site>/secrets", str(self.directory)
+        )
+        subprocess.run(
+            command,
+            shell=True,
+            check=True,
+            capture_output=True,
+            timeout=900,
+            env={
+                **os.environ,
+                "PATH": f"{PROGRAMS}:{os.environ['PATH']}",
+                "ANSIBLE_VAULT_PASSWORD_FILE": str(self.vault),
+            },
+        )
 
     def play(self, *tasks: dict, arguments: tuple = (), opened: bool = True) -> tuple[int, str]:
         """Exit code, and all that was said, on one line."""
-        play = {"hosts": "localhost", "gather_facts": False, "tasks": list(tasks), "vars": {
-            "ansible_connection": "local", "ansible_python_interpreter": sys.executable, "secrets": str(self.directory)}}
+        play = {
+            "hosts": "localhost",
+            "gather_facts": False,
+            "tasks": list(tasks),
+            "vars": {
+                "ansible_connection": "local",
+                "ansible_python_interpreter": sys.executable,
+                "secrets": str(self.directory),
+            },
+        }
         self.playbook.write_text(yaml.safe_dump([play]), encoding="utf-8")
         vault = ["--vault-password-file", self.vault] if opened else []
-        done = subprocess.run([PROGRAMS / "ansible-playbook", "-i", "localhost,", *vault, *arguments, self.playbook],
-                              cwd=ROOT, capture_output=True, text=True, timeout=900, check=False)
+        done = subprocess.run(
+            [PROGRAMS / "ansible-playbook", "-i", "localhost,", *vault, *arguments, self.playbook],
+            cwd=ROOT,
+            capture_output=True,
+            text=True,
+            timeout=900,
+            check=False,
+        )
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
 
@@ -46,13 +72,25 @@ def fixture_secrets(tmp_path):
 
 
 def expect(lookup: str, secret: str) -> dict:
-    return {"ansible.builtin.assert": {"that": f"lookup('mail.ha.secret', secrets ~ '{lookup}) == '{secret}'", "quiet": True}}
+    return {
+        "ansible.builtin.assert": {
+            "that": f"lookup('mail.ha.secret', secrets ~ '{lookup}) == '{secret}'",
+            "quiet": True,
+        }
+    }
 
 
 def test_a_secret_is_the_same_before_and_after_encryption(secrets):
-    code, said = secrets.play({"ansible.builtin.assert": {"that": [
-        "lookup('mail.ha.secret', secrets ~ '/one') is match('^[A-Za-z0-9]{32}$')",
-        "lookup('mail.ha.secret', secrets ~ '/accounts/two', length=24) | length == 24"]}})
+    code, said = secrets.play(
+        {
+            "ansible.builtin.assert": {
+                "that": [
+                    "lookup('mail.ha.secret', secrets ~ '/one') is match('^[A-Za-z0-9]{32}$')",
+                    "lookup('mail.ha.secret', secrets ~ '/accounts/two', length=24) | length == 24",
+                ]
+            }
+        }
+    )
     assert code == 0, said
     secret = (secrets.directory / "one").read_text(encoding="utf-8").strip()
     secrets.encrypt()
@@ -61,14 +99,24 @@ def test_a_secret_is_the_same_before_and_after_encryption(secrets):
     code, said = secrets.play(expect("/one'", secret))
     assert code == 0, said
     code, said = secrets.play(expect("/one'", secret), opened=False)
-    assert code == 2 and f"'{secrets.directory}/one' is encrypted with ansible-vault, and no vault password was given; give the one" in said, said
+    assert (
+        code == 2
+        and f"'{secrets.directory}/one' is encrypted with ansible-vault, and no vault password was given; give the one"
+        in said
+    ), said
     code, said = secrets.play(expect("/three', make=false", secret))
-    assert code == 2 and f"There is no '{secrets.directory}/three', expected a secret that an earlier run has made;" in said, said
+    assert (
+        code == 2
+        and f"There is no '{secrets.directory}/three', expected a secret that an earlier run has made;" in said
+    ), said
     assert sorted(path.name for path in secrets.directory.iterdir()) == ["accounts", "one"]
 
 
 def test_the_authority_outlives_its_encryption(secrets):
-    role = {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": "authority"}, "vars": {"certificates_authority_dir": "{{ secrets }}/ca"}}
+    role = {
+        "ansible.builtin.include_role": {"name": "certificates", "tasks_from": "authority"},
+        "vars": {"certificates_authority_dir": "{{ secrets }}/ca"},
+    }
     key, certificate = secrets.directory / "ca/ca.key", secrets.directory / "ca/ca.crt"
     code, said = secrets.play(role, arguments=("--check",))
     assert code == 0 and not secrets.directory.exists(), said
@@ -92,12 +140,20 @@ def test_the_authority_outlives_its_encryption(secrets):
 
 
 CREATE = [
-    {"ansible.builtin.include_role": {"name": "certificates", "tasks_from": "authority"},
-     "vars": {"certificates_authority_dir": "{{ secrets }}/ca"}},
-    {"ansible.builtin.assert": {"that": [
-        "lookup('mail.ha.secret', secrets ~ '/one') is match('^[A-Za-z0-9]{32}$')",
-        "lookup('mail.ha.secret', secrets ~ '/one') == lookup('mail.ha.secret', secrets ~ '/one')",
-        "lookup('mail.ha.secret', secrets ~ '/one') != lookup('mail.ha.secret', secrets ~ '/accounts/two')"]}}]
+    {
+        "ansible.builtin.include_role": {"name": "certificates", "tasks_from": "authority"},
+        "vars": {"certificates_authority_dir": "{{ secrets }}/ca"},
+    },
+    {
+        "ansible.builtin.assert": {
+            "that": [
+                "lookup('mail.ha.secret', secrets ~ '/one') is match('^[A-Za-z0-9]{32}$')",
+                "lookup('mail.ha.secret', secrets ~ '/one') == lookup('mail.ha.secret', secrets ~ '/one')",
+                "lookup('mail.ha.secret', secrets ~ '/one') != lookup('mail.ha.secret', secrets ~ '/accounts/two')",
+            ]
+        }
+    },
+]
 ENCRYPTED = ("-e", "mail_secrets_encrypted=true")
 
 
@@ -106,9 +162,17 @@ def test_new_secrets_are_encrypted_from_the_start(secrets):
     assert code == 0 and " PUT " not in said, "a module with the key in it was written to a file: " + said
     files = {path.name: path.read_bytes() for path in secrets.directory.rglob("*") if path.is_file()}
     assert files.pop("ca.crt").startswith(b"-----BEGIN CERTIFICATE-----")
-    assert {name: text[:15] for name, text in files.items()} == dict.fromkeys(["ca.key", "one", "two"], b"$ANSIBLE_VAULT;")
-    view = subprocess.run([PROGRAMS / "ansible-vault", "view", "--vault-password-file", secrets.vault, secrets.directory / "one"],
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=True)
+    assert {name: text[:15] for name, text in files.items()} == dict.fromkeys(
+        ["ca.key", "one", "two"], b"$ANSIBLE_VAULT;"
+    )
+    view = subprocess.run(
+        [PROGRAMS / "ansible-vault", "view", "--vault-password-file", secrets.vault, secrets.directory / "one"],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=900,
+        check=True,
+    )
     code, said = secrets.play(*CREATE, expect("/one'", view.stdout.strip()), arguments=ENCRYPTED)
     assert code == 0 and "changed=0" in said, said
 

@@ -26,8 +26,13 @@ def test_what_passes_and_why(site):
 
 
 # A statement that no other platform has.
-WORDS = {"linux": "delete table inet ha_mail_firewall", "cisco_asa": "access-group ", "fortinet": "firewall policy",
-         "juniper_junos": "set groups ha-mail security policies from-zone wan0 to-zone dmz0", "vyos": "set firewall "}
+WORDS = {
+    "linux": "delete table inet ha_mail_firewall",
+    "cisco_asa": "access-group ",
+    "fortinet": "firewall policy",
+    "juniper_junos": "set groups ha-mail security policies from-zone wan0 to-zone dmz0",
+    "vyos": "set firewall ",
+}
 
 
 @pytest.mark.parametrize("platform", WORDS)
@@ -41,7 +46,9 @@ def test_a_rule_that_names_nothing_known(site):
     site.edit("group_vars/all/site.yml", RULES, RULES + "    - {name: odd, from: [moon], to: [dmz], ports: ['80']}\n")
     run = show(site)
     assert run.returncode == 2
-    assert "rule 'odd': found 'moon' in \"from\", expected a zone (dmz, wan), a group of the inventory," in words(run).replace("\\", "")
+    assert "rule 'odd': found 'moon' in \"from\", expected a zone (dmz, wan), a group of the inventory," in words(
+        run
+    ).replace("\\", "")
 
 
 def test_zones_that_are_no_mappings(site):
@@ -53,7 +60,10 @@ def test_zones_that_are_no_mappings(site):
 def test_a_format_that_does_not_exist(site):
     run = show(site, "-e", "show_firewall_format=asa")
     assert run.returncode == 2
-    assert "show_firewall_format: found 'asa', expected one of text, json, cisco_asa, fortinet, juniper_junos, linux, vyos." in words(run)
+    assert (
+        "show_firewall_format: found 'asa', expected one of text, json, cisco_asa, fortinet, juniper_junos, linux, vyos."
+        in words(run)
+    )
 
 
 def test_a_site_without_a_pair(site):

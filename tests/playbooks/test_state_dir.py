@@ -20,15 +20,19 @@ PLAY = """
 """
 
 
-@pytest.mark.parametrize("installed, config, hosts, source, settings, expected", [
-    (False, "site", "site/inventory", "site/inventory", {}, "collection/.cache"),
-    (True, "site", "site/inventory", "site/inventory", {}, "site/state"),
-    (True, "site", "site/inventory/mail", "site/inventory", {}, "site/state"),
-    (True, "site", "site", "site/hosts.yml", {}, "site/state"),
-    (True, "elsewhere", "site/inventory", "site/inventory", {}, "site/state"),
-    (True, "site/inventory", "site/inventory", "site/inventory", {}, "site/state"),
-    (True, "site", "site/inventory", "site/inventory", {"mail_state_dir": "/srv/state"}, "/srv/state"),
-], ids=["checkout", "installed", "nested", "flat", "config elsewhere", "config in inventory", "set"])
+@pytest.mark.parametrize(
+    "installed, config, hosts, source, settings, expected",
+    [
+        (False, "site", "site/inventory", "site/inventory", {}, "collection/.cache"),
+        (True, "site", "site/inventory", "site/inventory", {}, "site/state"),
+        (True, "site", "site/inventory/mail", "site/inventory", {}, "site/state"),
+        (True, "site", "site", "site/hosts.yml", {}, "site/state"),
+        (True, "elsewhere", "site/inventory", "site/inventory", {}, "site/state"),
+        (True, "site/inventory", "site/inventory", "site/inventory", {}, "site/state"),
+        (True, "site", "site/inventory", "site/inventory", {"mail_state_dir": "/srv/state"}, "/srv/state"),
+    ],
+    ids=["checkout", "installed", "nested", "flat", "config elsewhere", "config in inventory", "set"],
+)
 def test_location(tmp_path, *, installed, config, hosts, source, settings, expected):
     playbooks = tmp_path / "collection/playbooks"
     shutil.copytree(ROOT / "playbooks/group_vars", playbooks / "group_vars")
@@ -40,9 +44,15 @@ def test_location(tmp_path, *, installed, config, hosts, source, settings, expec
     (tmp_path / config / "ansible.cfg").write_text("[defaults]\nprecedence = all_plugins_play, all_inventory\n")
     variables = {"mail_secrets_dir": "/secrets", "expected": str(tmp_path / expected), **settings}
     (tmp_path / hosts / "hosts.yml").write_text(
-        json.dumps({"all": {"vars": variables}, "databases": {"hosts": {"db1": {"ansible_connection": "local"}}}}))
+        json.dumps({"all": {"vars": variables}, "databases": {"hosts": {"db1": {"ansible_connection": "local"}}}})
+    )
     run = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "-i", source, playbooks / "play.yml"], cwd=tmp_path,
-        env={**os.environ, "ANSIBLE_CONFIG": str(tmp_path / config / "ansible.cfg")}, stdin=subprocess.DEVNULL,
-        capture_output=True, text=True, check=False)
+        [Path(sys.executable).with_name("ansible-playbook"), "-i", source, playbooks / "play.yml"],
+        cwd=tmp_path,
+        env={**os.environ, "ANSIBLE_CONFIG": str(tmp_path / config / "ansible.cfg")},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert run.returncode == 0 and run.stdout.count("All assertions passed") == 2, run.stdout + run.stderr

@@ -13,20 +13,32 @@ from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_se
 
 OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text(encoding="utf-8"))
 PORTS = client_services.service_ports(OURS["mail_services"]) | OURS["mail_cluster_ports"]
-SERVICES = client_services.only_keys(client_services.client_services(OURS["mail_services"]), "name", "protocol", "check")
-SITE = {"haproxy_ports": PORTS, "haproxy_services": SERVICES, "__haproxy_limits": haproxy_limits.limits(SERVICES, 8000, 500),
-        "haproxy_vips": [{"name": "vip1", "address": "192.0.2.101", "address6": "2001:db8::101", "vrid": 51},
-                         {"name": "vip2", "address": "2001:db8::102", "vrid": 52}],
-        "haproxy_backends": [{"name": "mail1", "address": "192.0.2.21"}, {"name": "mail2", "address": "2001:db8::22"}]}
+SERVICES = client_services.only_keys(
+    client_services.client_services(OURS["mail_services"]), "name", "protocol", "check"
+)
+SITE = {
+    "haproxy_ports": PORTS,
+    "haproxy_services": SERVICES,
+    "__haproxy_limits": haproxy_limits.limits(SERVICES, 8000, 500),
+    "haproxy_vips": [
+        {"name": "vip1", "address": "192.0.2.101", "address6": "2001:db8::101", "vrid": 51},
+        {"name": "vip2", "address": "2001:db8::102", "vrid": 52},
+    ],
+    "haproxy_backends": [{"name": "mail1", "address": "192.0.2.21"}, {"name": "mail2", "address": "2001:db8::22"}],
+}
 ONLY_SMTP = {"haproxy_services": [{"name": "smtp", "check": "postfix", "balance": "roundrobin", "idle": "11m"}]}
 
 
-@pytest.mark.parametrize("changes", [
-    {},
-    {"haproxy_status_address": "192.0.2.11", "haproxy_source_rate": 50},
-    {"haproxy_status_address": "2001:db8::11", "haproxy_source_connections": 0},
-    ONLY_SMTP,
-], ids=["defaults", "limits", "no limits", "one service"])
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {},
+        {"haproxy_status_address": "192.0.2.11", "haproxy_source_rate": 50},
+        {"haproxy_status_address": "2001:db8::11", "haproxy_source_connections": 0},
+        ONLY_SMTP,
+    ],
+    ids=["defaults", "limits", "no limits", "one service"],
+)
 def test_haproxy_accepts(changes):
     code, output = on_node(render("haproxy", "haproxy.cfg.j2", SITE | changes), "haproxy -c -f $1")
     assert code == 0, output
@@ -43,8 +55,11 @@ def test_haproxy_refuses_a_time_that_is_none():
 def test_no_service_fills_another_and_none_the_questions_of_keepalived():
     """HAProxy takes nothing more at its global limit, not even at /alive, and the VIPs go."""
     text = render("haproxy", "haproxy.cfg.j2", SITE | {"haproxy_status_address": "192.0.2.11"})
-    whole, = map(int, re.findall(r"^global\n.*?^    maxconn (\d+)$", text, re.M | re.S))
-    each = {name: int(number) for name, number in re.findall(r"^frontend (\S+)\n(?:    .*\n)*?    maxconn (\d+)$", text, re.M)}
+    (whole,) = map(int, re.findall(r"^global\n.*?^    maxconn (\d+)$", text, re.M | re.S))
+    each = {
+        name: int(number)
+        for name, number in re.findall(r"^frontend (\S+)\n(?:    .*\n)*?    maxconn (\d+)$", text, re.M)
+    }
     assert set(each) == {"status"} | {service["name"] for service in SERVICES}
     assert sum(each.values()) == whole and each["status"] == 100
     assert "    bind 192.0.2.11:8404 transparent maxconn 50\n" in text, "monitoring leaves some to keepalived"

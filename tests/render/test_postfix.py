@@ -16,13 +16,17 @@ from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_se
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles/postfix"
 OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text())
-FURTHER = [{"name": "partners", "port": 26, "proxied_port": 10027, "protocol": "smtp", "tls": "starttls"},
-           {"name": "submissions_2525", "port": 2525, "protocol": "submission", "tls": "implicit"}]
+FURTHER = [
+    {"name": "partners", "port": 26, "proxied_port": 10027, "protocol": "smtp", "tls": "starttls"},
+    {"name": "submissions_2525", "port": 2525, "protocol": "submission", "tls": "implicit"},
+]
 
 
 def services_of_postfix(further):
     services = client_services.client_services(OURS["mail_services"], further)
-    return client_services.only_keys([service for service in services if service["daemon"] == "postfix"], "name", "protocol", "tls")
+    return client_services.only_keys(
+        [service for service in services if service["daemon"] == "postfix"], "name", "protocol", "tls"
+    )
 
 
 INPUTS = {
@@ -73,14 +77,20 @@ def render(directory, inputs):
         "tasks": [
             {"ansible.builtin.file": {"path": f"{directory}/directory", "state": "directory", "mode": "0755"}},
             {
-                "ansible.builtin.template": {"src": f"{ROLE}/templates/{{{{ item.src }}}}", "dest": f"{directory}/{{{{ item.dest }}}}", "mode": "0644"},
+                "ansible.builtin.template": {
+                    "src": f"{ROLE}/templates/{{{{ item.src }}}}",
+                    "dest": f"{directory}/{{{{ item.dest }}}}",
+                    "mode": "0644",
+                },
                 "loop": "{{ __postfix_files }}",
             },
         ],
     }
     (directory / "play.yml").write_text(yaml.safe_dump([play]))
     (directory / "inputs.yml").write_text(yaml.safe_dump(inputs))
-    done = run("ansible-playbook", "-i", "localhost,", "-e", f"@{directory}/inputs.yml", directory / "play.yml", cwd=ROOT)
+    done = run(
+        "ansible-playbook", "-i", "localhost,", "-e", f"@{directory}/inputs.yml", directory / "play.yml", cwd=ROOT
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -101,7 +111,9 @@ class Configuration:
         """Everything that Postfix has to say against the configuration."""
         answers = [on_node("postfix", "-c", self.path, "check")]
         answers += [on_node("postconf", "-c", self.path, option) for option in ("-n", "-M", "-P")]
-        return "".join(f"exit code {answer.returncode}\n" * bool(answer.returncode) + answer.stderr for answer in answers)
+        return "".join(
+            f"exit code {answer.returncode}\n" * bool(answer.returncode) + answer.stderr for answer in answers
+        )
 
     def value(self, parameter):
         return on_node("postconf", "-c", self.path, "-xh", parameter).stdout.strip()
@@ -141,7 +153,15 @@ def test_every_seat_has_its_class(site):
 def test_maps_hold_no_password_and_verify_the_server(site):
     files, _ = site
     maps = sorted((files / "directory").glob("*.cf"))
-    assert [file.stem for file in maps] == ["accounts", "always", "domains", "recipients", "routes", "senders", "unreachable"]
+    assert [file.stem for file in maps] == [
+        "accounts",
+        "always",
+        "domains",
+        "recipients",
+        "routes",
+        "senders",
+        "unreachable",
+    ]
     for file in maps:
         text = file.read_text()
         assert "secret" not in text

@@ -47,8 +47,14 @@ def change_under_test() -> list[str]:
 
 def for_run(suite: Suite, asked: list[Part]) -> Suite:
     """The suite with the environment of a run. Named parts borrow the user's lab, unless one would destroy it."""
-    environment = {**suite.environment, "ANSIBLE_FORCE_COLOR": "0", "NO_COLOR": "1", "PY_COLORS": "0", "LAYOUT": "",
-                   "FAST": os.environ.get("FAST", "1")}
+    environment = {
+        **suite.environment,
+        "ANSIBLE_FORCE_COLOR": "0",
+        "NO_COLOR": "1",
+        "PY_COLORS": "0",
+        "LAYOUT": "",
+        "FAST": os.environ.get("FAST", "1"),
+    }
     labs = dict(suite.labs)
     destroyed = {part.lab for part in asked if part.bare or part.makes or part.removes}
     layout = os.environ.get("LAYOUT", "")
@@ -75,8 +81,15 @@ def save(choice: Choice, used: Suite, commit: str, result: Result) -> None:
         if changes.fingerprint(suite, part, changes.files(ROOT)) != checksum:
             say(f"{part.name}: its files changed during the run, so this pass is already outdated")
         uncommitted = bool(changes.relevant(suite, part, changes.since(ROOT, commit) or []))
-        record.update(part.name, commit=commit, seconds=result.seconds, checksum=checksum, passed=record.now(),
-                      uncommitted=uncommitted, failed="")
+        record.update(
+            part.name,
+            commit=commit,
+            seconds=result.seconds,
+            checksum=checksum,
+            passed=record.now(),
+            uncommitted=uncommitted,
+            failed="",
+        )
 
 
 def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
@@ -85,8 +98,11 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
     commit = changes.git(ROOT, "rev-parse", "--short", "HEAD") or ""
     usual = {name: entry.seconds for name, entry in choice.entries.items() if entry.checksum}
     run = Run(used, usual, limit=limit, keep=bool(asked), finished=lambda result: save(choice, used, commit, result))
-    for title, stage in (("To run", plan.required), ("Then, touched by the change", plan.touched),
-                         ("Then, longest without a run", plan.waiting)):
+    for title, stage in (
+        ("To run", plan.required),
+        ("Then, touched by the change", plan.touched),
+        ("Then, longest without a run", plan.waiting),
+    ):
         if stage:
             print(f"{title}: {', '.join(part.name for part in stage)}", flush=True)
     # Commands run in sessions of their own, and would outlive this process.
@@ -107,14 +123,19 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
     report.summary(results, run.spent())
     if interrupted:
         return 130
-    return int(any(result.verdict == FAILED or (result.reason == ALL_TESTS_SKIPPED and result.part in plan.required)
-                   for result in results))
+    return int(
+        any(
+            result.verdict == FAILED or (result.reason == ALL_TESTS_SKIPPED and result.part in plan.required)
+            for result in results
+        )
+    )
 
 
 def main() -> int:
     """Choose, run, report."""
-    parser = argparse.ArgumentParser(prog="tests/run", description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="tests/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--all", action="store_true", help="every part that is not up to date, without a time limit")
     parser.add_argument("--list", action="store_true", help="say when each part last passed, and what would run")
     parser.add_argument("part", nargs="*", help="only these parts, or those on this lab")

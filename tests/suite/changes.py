@@ -20,7 +20,13 @@ RECORD_TEMPORARY = "tests/record.json.new"
 
 def files(root: pathlib.Path) -> dict[str, str]:
     """``{path: checksum}`` of all files as they are now, without those that git ignores."""
-    listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"], cwd=root, check=True, capture_output=True, text=True)
+    listed = subprocess.run(
+        ["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"],
+        cwd=root,
+        check=True,
+        capture_output=True,
+        text=True,
+    )
     found = {}
     for name in set(filter(None, listed.stdout.split("\0"))) - {RECORD, RECORD_TEMPORARY}:
         path = root / name

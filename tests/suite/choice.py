@@ -53,15 +53,23 @@ class Choice:
 
         A file that all parts depend on singles out none of them, so it puts none among the touched ones.
         """
-        due = [part for part in self.suite.parts
-               if not self.is_current(part) or time.time() - self.passed_at(part) > REPEAT_DAYS * 86400]
+        due = [
+            part
+            for part in self.suite.parts
+            if not self.is_current(part) or time.time() - self.passed_at(part) > REPEAT_DAYS * 86400
+        ]
         core = []
         for part in self.suite.parts:
             if part.core:
                 substitutes = [other for other in due if other.name in part.instead and part not in due]
                 core.append(substitutes[0] if substitutes else part)
-        touched = [part for part in due if part not in core and not self.is_current(part) and (
-            self.entries[part.name].failed or any(changes.is_specific(self.suite, part, name) for name in change))]
+        touched = [
+            part
+            for part in due
+            if part not in core
+            and not self.is_current(part)
+            and (self.entries[part.name].failed or any(changes.is_specific(self.suite, part, name) for name in change))
+        ]
         waiting = [part for part in due if part not in core + touched]
         waiting.sort(key=lambda part: (bool(self.entries[part.name].checksum), self.passed_at(part)))
         return Plan(core, touched, waiting)

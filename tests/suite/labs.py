@@ -60,7 +60,7 @@ class Labs:
         """Whether the lab was altered by this part, by one that follows it in the suite, or by one that failed."""
         if part.removes or self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
             return False
-        later = self.suite.parts[self.suite.parts.index(part):]
+        later = self.suite.parts[self.suite.parts.index(part) :]
         return self._mark(part.lab).read_text(encoding="utf-8") in {UNFINISHED, *(other.name for other in later)}
 
     def _newer_file(self, part: Part) -> str:
@@ -72,8 +72,14 @@ class Labs:
         deployed = [name for name in changes.files(ROOT) if changes.matches(name, self.suite.deployed)]
         if self.suite.labs[part.lab].borrowed:
             deployed = changes.relevant(self.suite, part, deployed)
-        return next((name for name in sorted(deployed) if (ROOT / name).lstat().st_mtime > converged
-                     and not changes.matches(name, self.suite.documentation)), "")
+        return next(
+            (
+                name
+                for name in sorted(deployed)
+                if (ROOT / name).lstat().st_mtime > converged and not changes.matches(name, self.suite.documentation)
+            ),
+            "",
+        )
 
     def needs_build(self, part: Part) -> bool:
         """Whether a lab has to be built before this part can start."""

@@ -64,7 +64,9 @@ class Suite:
         known = {part.name for part in self.parts}
         unknown = [name for name in names if name not in known and name not in self.labs]
         if unknown:
-            raise BadParts(f"There is no part {', '.join(unknown)}; expected some of: {', '.join(part.name for part in self.parts)}.")
+            raise BadParts(
+                f"There is no part {', '.join(unknown)}; expected some of: {', '.join(part.name for part in self.parts)}."
+            )
         return [part for part in self.parts if part.name in names or part.lab in names]
 
     def group(self, part: Part) -> list[Part]:
@@ -83,12 +85,15 @@ def load(text: str, roles: list[str]) -> Suite:
     except yaml.YAMLError as error:
         raise BadParts(f"{FILE}: {' '.join(str(error).split())}") from error
     areas: dict[str, list[str]] = {
-        role: [f"roles/{role}/*", f"molecule/{role}/*", f"playbooks/group_vars/all/wiring/{role}.yml"] for role in roles}
+        role: [f"roles/{role}/*", f"molecule/{role}/*", f"playbooks/group_vars/all/wiring/{role}.yml"] for role in roles
+    }
     areas["roles"] = [pattern for role in roles for pattern in areas[role]]
     for name, patterns in data["areas"].items():
         areas.setdefault(name, []).extend(patterns)
-    labs = {name: Lab(name, lab["environment"], lab["make"], lab.get("small", False), lab.get("snapshots", False))
-            for name, lab in data["labs"].items()}
+    labs = {
+        name: Lab(name, lab["environment"], lab["make"], lab.get("small", False), lab.get("snapshots", False))
+        for name, lab in data["labs"].items()
+    }
     parts = []
     for name, entry in data["parts"].items():
         unknown = set(entry) - {field.name for field in dataclasses.fields(Part)}
@@ -116,4 +121,7 @@ def load(text: str, roles: list[str]) -> Suite:
 
 def read() -> Suite:
     """The parts of this checkout."""
-    return load((ROOT / FILE).read_text(encoding="utf-8"), sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir()))
+    return load(
+        (ROOT / FILE).read_text(encoding="utf-8"),
+        sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir()),
+    )

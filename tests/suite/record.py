@@ -40,8 +40,10 @@ def read() -> dict[str, Entry]:
     except FileNotFoundError:
         return {}
     except (ValueError, KeyError, TypeError, AttributeError) as error:
-        raise BadRecord(f"{changes.RECORD} is damaged ({error}); expected JSON with an entry for each part. "
-                        "Resolve the merge conflict, or restore the file from git.") from error
+        raise BadRecord(
+            f"{changes.RECORD} is damaged ({error}); expected JSON with an entry for each part. "
+            "Resolve the merge conflict, or restore the file from git."
+        ) from error
 
 
 def update(part: str, **fields: str | int) -> None:

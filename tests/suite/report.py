@@ -16,14 +16,18 @@ def listing(choice: Choice, plan: Plan) -> None:
     for part in parts:
         entry = choice.entries[part.name]
         usual = f"{entry.seconds} s" if entry.checksum else "?"
-        print(f"{part.name:26} {usual:>7}  {stages.get(part.name, '-'):10}  {choice.last_pass(part):28}  "
-              f"{choice.state(part)}")
+        print(
+            f"{part.name:26} {usual:>7}  {stages.get(part.name, '-'):10}  {choice.last_pass(part):28}  "
+            f"{choice.state(part)}"
+        )
     current = sum(map(choice.is_current, parts))
     never = sum(not choice.entries[part.name].checksum for part in parts)
-    print("\n`make test` runs the core, then the touched parts, then the waiting ones with the lowest numbers, "
-          "while there is time.\nA + after a commit means: with uncommitted changes.\n"
-          f"{len(parts)} parts: {current} up to date, {len(parts) - current - never} outdated or failed, "
-          f"{never} never passed")
+    print(
+        "\n`make test` runs the core, then the touched parts, then the waiting ones with the lowest numbers, "
+        "while there is time.\nA + after a commit means: with uncommitted changes.\n"
+        f"{len(parts)} parts: {current} up to date, {len(parts) - current - never} outdated or failed, "
+        f"{never} never passed"
+    )
 
 
 def summary(results: list[Result], seconds: float) -> None:
@@ -36,5 +40,8 @@ def summary(results: list[Result], seconds: float) -> None:
             log = LOGS / f"{result.part.name}.log"
             print(f"\nFAILED: {result.part.name} ({log.relative_to(ROOT)})", *causes(log), sep="\n")
     count = {verdict: sum(result.verdict == verdict for result in results) for verdict in (PASSED, FAILED, SKIPPED)}
-    print(f"\nAfter {seconds / 60:.0f} minutes (`make test-all` runs every part that is not up to date):\n"
-          f"{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped", flush=True)
+    print(
+        f"\nAfter {seconds / 60:.0f} minutes (`make test-all` runs every part that is not up to date):\n"
+        f"{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped",
+        flush=True,
+    )

@@ -68,8 +68,15 @@ class Run:
     :param finished: called with each result at once
     """
 
-    def __init__(self, suite: Suite, usual: dict[str, int], *, limit: float = math.inf, keep: bool = False,
-                 finished: Callable[[Result], None] = lambda result: None) -> None:
+    def __init__(
+        self,
+        suite: Suite,
+        usual: dict[str, int],
+        *,
+        limit: float = math.inf,
+        keep: bool = False,
+        finished: Callable[[Result], None] = lambda result: None,
+    ) -> None:
         self.suite, self.usual, self.limit, self.finished = suite, usual, limit, finished
         self.labs = Labs(suite, keep, say, save=limit == math.inf and not keep)
         self.began = time.monotonic()
@@ -78,17 +85,24 @@ class Run:
         self._running: set[subprocess.Popen] = set()
         self._stopped = False
 
-    def command(self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False,
-                timeout: float = TIMEOUT_SECONDS) -> bool:
+    def command(
+        self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False, timeout: float = TIMEOUT_SECONDS
+    ) -> bool:
         """Run a bash command from the root of the checkout; whether it succeeded."""
         environment = {**os.environ, **self.suite.environment, **(self.suite.labs[lab].environment if lab else {})}
         log.parent.mkdir(parents=True, exist_ok=True)
         with self._lock, open(log, "wb") as out:
             if self._stopped:
                 return False
-            process = subprocess.Popen([*machine.prefix(idle), "bash", "-euo", "pipefail", "-c", text], cwd=ROOT,
-                                       env=environment, stdin=subprocess.DEVNULL, stdout=out,
-                                       stderr=subprocess.STDOUT, start_new_session=True)
+            process = subprocess.Popen(
+                [*machine.prefix(idle), "bash", "-euo", "pipefail", "-c", text],
+                cwd=ROOT,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=subprocess.STDOUT,
+                start_new_session=True,
+            )
             self._running.add(process)
         try:
             code = process.wait(timeout)
@@ -115,8 +129,11 @@ class Run:
 
     def slowdown(self) -> float:
         """How many times slower than the record this run has been so far."""
-        known = [(result.seconds, self.usual[name]) for name, result in list(self.results.items())
-                 if result.verdict == PASSED and not result.part.idle and self.usual.get(name, 0) > 20]
+        known = [
+            (result.seconds, self.usual[name])
+            for name, result in list(self.results.items())
+            if result.verdict == PASSED and not result.part.idle and self.usual.get(name, 0) > 20
+        ]
         return max(0.5, sum(now for now, _ in known) / sum(then for _, then in known)) if known else 1.0
 
     def _duration(self, part: Part | None) -> float:
@@ -148,8 +165,10 @@ class Run:
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
         say(f"{part.name} ...")
         began = self.spent()
-        timeout = max(LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
-                      TIMEOUT_FACTOR * self.usual.get(part.name, 0))
+        timeout = max(
+            LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
+            TIMEOUT_FACTOR * self.usual.get(part.name, 0),
+        )
         good = self.command(part.run, log, part.lab, part.idle, min(timeout, deadline - began))
         seconds = round(self.spent() - began)
         if not part.idle:

@@ -34,8 +34,22 @@ class Account:
 
 def sql(node: Node, statement: str, check: bool = True) -> str:
     """Ask a node's database."""
-    return node.run("runuser", "-u", "postgres", "--", "psql", "-XAt", "-v", "ON_ERROR_STOP=1", "-d", "mail",
-                    "-c", statement, check=check, timeout=60).strip()
+    return node.run(
+        "runuser",
+        "-u",
+        "postgres",
+        "--",
+        "psql",
+        "-XAt",
+        "-v",
+        "ON_ERROR_STOP=1",
+        "-d",
+        "mail",
+        "-c",
+        statement,
+        check=check,
+        timeout=60,
+    ).strip()
 
 
 def database_leader(lab: Lab) -> Node:
@@ -43,8 +57,9 @@ def database_leader(lab: Lab) -> Node:
     leaders: list[Node] = []
 
     def found() -> bool:
-        leaders[:] = [node for node in lab.having("patroni")
-                      if node.pid and sql(node, "SELECT pg_is_in_recovery()", False) == "f"]
+        leaders[:] = [
+            node for node in lab.having("patroni") if node.pid and sql(node, "SELECT pg_is_in_recovery()", False) == "f"
+        ]
         return len(leaders) == 1
 
     wait_until(found, 120, "the database has one leader")
@@ -54,16 +69,20 @@ def database_leader(lab: Lab) -> Node:
 def remove_from_directory(lab: Lab) -> None:
     """Remove the accounts of all runs, also of an interrupted one."""
     ours = f"LIKE '%.{PARENT_DOMAIN}'"
-    sql(database_leader(lab), f"""DELETE FROM mail.aliases WHERE domain {ours};
+    sql(
+        database_leader(lab),
+        f"""DELETE FROM mail.aliases WHERE domain {ours};
         DELETE FROM mail.accounts WHERE domain {ours}; DELETE FROM mail.mailboxes WHERE address {ours};
-        DELETE FROM mail.domains WHERE name {ours}""")
+        DELETE FROM mail.domains WHERE name {ours}""",
+    )
 
 
 def queued(node: Node, suffix: str = f".{PARENT_DOMAIN}") -> list[Record]:
     """The messages in a node's queue with a recipient that ends so."""
     entries = map(json.loads, node.run("postqueue", "-j").splitlines())
-    return [entry for entry in entries
-            if any(recipient["address"].endswith(suffix) for recipient in entry["recipients"])]
+    return [
+        entry for entry in entries if any(recipient["address"].endswith(suffix) for recipient in entry["recipients"])
+    ]
 
 
 class Accounts:
@@ -73,8 +92,10 @@ class Accounts:
         self.lab, self.seed, self.domain = lab, seed, f"run{int(time.time())}.{PARENT_DOMAIN}"
         seats = random.Random(seed).sample(sorted(lab.seats), len(lab.seats))
         spread = list({tuple(lab.seats[seat]): seat for seat in seats}.values())
-        self.all = [Account(f"user{number}", f"user{number}@{self.domain}", spread[number % len(spread)])
-                    for number in range(1, USERS + 1)]
+        self.all = [
+            Account(f"user{number}", f"user{number}@{self.domain}", spread[number % len(spread)])
+            for number in range(1, USERS + 1)
+        ]
         mailserver = lab.mailservers[0]
         name = mailserver.run("doveconf", "-h", "hostname").strip()
         vips = sorted({line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()})
@@ -91,31 +112,50 @@ class Accounts:
 
     def create(self) -> None:
         """Write the accounts into the directory, and wait until all mailservers know them."""
-        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')"
-                         for account in self.all)
-        sql(database_leader(self.lab), f"INSERT INTO mail.domains (name) VALUES ('{self.domain}'); "
-                                       f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}")
+        rows = ", ".join(
+            f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in self.all
+        )
+        sql(
+            database_leader(self.lab),
+            f"INSERT INTO mail.domains (name) VALUES ('{self.domain}'); "
+            f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}",
+        )
         for account in self.all:
             account.mailbox = account.address.split("@")[1] + "/" + account.owner
-        wait_until(lambda: not any(node.failure_of("doveadm", "user", self.all[-1].address)
-                                   for node in self.lab.mailservers), 60, "all mailservers know the new accounts")
+        wait_until(
+            lambda: not any(node.failure_of("doveadm", "user", self.all[-1].address) for node in self.lab.mailservers),
+            60,
+            "all mailservers know the new accounts",
+        )
 
     def change(self, **entry: str) -> subprocess.Popen[bytes]:
         """Start accounts.yml for one entry."""
-        return self.lab.playbook("accounts", mail_domains=[{"name": self.domain}], mail_aliases=[],
-                                 mail_accounts=[entry])
+        return self.lab.playbook(
+            "accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[entry]
+        )
 
     def settings(self, account: Account) -> str:
         """The line that tells a program on `outside` how to log in."""
-        return json.dumps(self.service | {"owner": account.owner, "address": account.address,
-                                          "password": account.password, "seed": self.seed}) + "\n"
+        return (
+            json.dumps(
+                self.service
+                | {"owner": account.owner, "address": account.address, "password": account.password, "seed": self.seed}
+            )
+            + "\n"
+        )
 
     def start_user(self, account: Account) -> None:
         """Let the user work; the history goes to a file of the run."""
         outside = self.lab.outside
         with open(self.lab.output / f"history-{account.owner}.jsonl", "a", encoding="utf-8") as history:
-            account.process = subprocess.Popen([*outside.enter(), *outside.program("user")], stdin=subprocess.PIPE,
-                                               text=True, stdout=history, start_new_session=True, env=NODE_ENVIRONMENT)
+            account.process = subprocess.Popen(
+                [*outside.enter(), *outside.program("user")],
+                stdin=subprocess.PIPE,
+                text=True,
+                stdout=history,
+                start_new_session=True,
+                env=NODE_ENVIRONMENT,
+            )
         self.tell(account, self.settings(account))
 
     @staticmethod
@@ -140,6 +180,7 @@ class Accounts:
 
     def drain_queues(self, seconds: float, suffix: str = f".{PARENT_DOMAIN}") -> None:
         """Flush the queues until they have no mail for these recipients."""
+
         def drained() -> bool:
             waiting = [node for node in self.lab.mailservers if queued(node, suffix)]
             for node in waiting:

@@ -9,6 +9,7 @@ from .schedule import UNITS
 
 def heal_everything(lab: Lab) -> None:
     """Undo every kind of fault on every node."""
+
     def heal(node: Node) -> None:
         is_mailserver = node in lab.mailservers
         node.freeze(False)
@@ -16,7 +17,8 @@ def heal_everything(lab: Lab) -> None:
             disks.thaw(node)
             # A power cut that was interrupted leaves file systems that are shut down, or interfaces that are down.
             if "shutdown" in node.run("findmnt", "-no", "OPTIONS", "/srv/mail", check=False) or node.failure_of(
-                    "sh", "-c", "ls /srv/mail/ && ! ip -brief link show type veth | grep DOWN"):
+                "sh", "-c", "ls /srv/mail/ && ! ip -brief link show type veth | grep DOWN"
+            ):
                 node.kill()
         if is_mailserver and not node.pid:
             disks.check(node)
@@ -37,13 +39,26 @@ def heal_everything(lab: Lab) -> None:
 
 def remove_accounts(lab: Lab) -> None:
     """Remove the accounts of all runs with their queued and stored mail."""
+
     def remove_queued(node: Node) -> None:
         wait_until(lambda: not node.failure_of("postqueue", "-j"), 60, f"Postfix answers on {node.name}")
         node.run("postsuper", "-d", "-", stdin="".join(f"{entry['queue_id']}\n" for entry in queued(node)))
 
     def remove_stored(node: Node) -> None:
-        command = ["find", "/srv/mail", "-maxdepth", "4", "-name", f"*.{PARENT_DOMAIN}*", "-prune",
-                   "-exec", "rm", "-rf", "{}", "+"]
+        command = [
+            "find",
+            "/srv/mail",
+            "-maxdepth",
+            "4",
+            "-name",
+            f"*.{PARENT_DOMAIN}*",
+            "-prune",
+            "-exec",
+            "rm",
+            "-rf",
+            "{}",
+            "+",
+        ]
         # A session that is ending may still write into a mailbox.
         wait_until(lambda: not node.failure_of(*command), 30, f"the mailboxes are removed on {node.name}")
         node.run("rm", "-rf", PROGRAMS)

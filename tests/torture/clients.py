@@ -119,9 +119,15 @@ class Imap(imaplib.IMAP4):
         for entry in entries:
             if isinstance(entry, tuple):
                 uid, flags = re.findall(r"UID (\d+) FLAGS \(([^)]*)\)", entry[0].decode())[0]
-                found.append({"token": messages.token_in(entry[1]), "uid": int(uid), "uidvalidity": uidvalidity,
-                              "flags": messages.stored_flags(flags)}
-                             | ({"intact": messages.is_intact(entry[1])} if bodies else {}))
+                found.append(
+                    {
+                        "token": messages.token_in(entry[1]),
+                        "uid": int(uid),
+                        "uidvalidity": uidvalidity,
+                        "flags": messages.stored_flags(flags),
+                    }
+                    | ({"intact": messages.is_intact(entry[1])} if bodies else {})
+                )
         return found
 
 

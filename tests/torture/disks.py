@@ -51,6 +51,7 @@ def drop_unflushed(node: Node) -> None:
 
 def check(node: Node) -> None:
     """Repair the file systems of a node that is off, as its boot would."""
+
     def attached() -> bool:
         for file in pathlib.Path("/sys/block").glob("loop*/loop/backing_file"):
             with contextlib.suppress(OSError):
@@ -101,20 +102,29 @@ def replace_mail_disk(node: Node) -> None:
 
 def mark_mail_disk(node: Node) -> None:
     """The operator's step for a new mail disk, as in roles/mail_store/tasks/replicated/local.yml."""
-    node.run("sh", "-ec", """[ ! -e /srv/mail/.copy ] || exit 0
+    node.run(
+        "sh",
+        "-ec",
+        """[ ! -e /srv/mail/.copy ] || exit 0
         install -d -o vmail -g vmail -m 0750 /srv/mail
         install -o root -g vmail -m 0640 /proc/sys/kernel/random/uuid /srv/mail/.copy.new
-        sync /srv/mail/.copy.new; mv /srv/mail/.copy.new /srv/mail/.copy; sync /srv/mail""")
+        sync /srv/mail/.copy.new; mv /srv/mail/.copy.new /srv/mail/.copy; sync /srv/mail""",
+    )
 
 
 def fill(node: Node, disk: str) -> None:
     """Leave no free block on a disk."""
     with opened(node, disk):
-        said = node.run("sh", "-c", """for spare in 16 1 0; do
+        said = node.run(
+            "sh",
+            "-c",
+            """for spare in 16 1 0; do
                 fallocate -l $(($(stat -f -c '%a * %S' "$0") - spare * 1048576)) "$0/torture-filler-$spare"
             done
             LC_ALL=C dd if=/dev/zero of="$0/torture-filler-rest" bs=4k count=32768 2>&1""",
-                        MOUNT_POINTS[disk], check=False)
+            MOUNT_POINTS[disk],
+            check=False,
+        )
     # The free blocks prove nothing afterwards, because the node releases a part of its reserve at once.
     if "No space left on device" not in said:
         raise LabError(f"the {disk} disk of {node.name} was not filled; dd says: {said}")

@@ -14,9 +14,18 @@ PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-own
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
 # These leave the replication alone, so they do not degrade the store.
-UNRELATED = frozenset({"database-lag", "account-renamed", "new-owner", *(
-    f"{daemon}-{how}" for daemon in ("haproxy", "etcd", "postgresql", "postfix", "journal")
-    for how in ("killed", "frozen"))})
+UNRELATED = frozenset(
+    {
+        "database-lag",
+        "account-renamed",
+        "new-owner",
+        *(
+            f"{daemon}-{how}"
+            for daemon in ("haproxy", "etcd", "postgresql", "postfix", "journal")
+            for how in ("killed", "frozen")
+        ),
+    }
+)
 DISK_DESTROYED = frozenset({"empty-disk", "rollback"})
 
 
@@ -36,8 +45,11 @@ class Window:
 
     def was_degraded_before(self, position: int) -> bool:
         """Whether the store was found degraded before a fault, or an earlier fault can have degraded it."""
-        return (self.began_degraded or bool(self.faults[position].get("degraded"))
-                or any(fault["kind"] not in UNRELATED for fault in self.faults[:position]))
+        return (
+            self.began_degraded
+            or bool(self.faults[position].get("degraded"))
+            or any(fault["kind"] not in UNRELATED for fault in self.faults[:position])
+        )
 
     @property
     def unplanned(self) -> bool:
@@ -86,27 +98,52 @@ class Exceptions:
 
     def diverged(self, operation: Record) -> Window | None:
         """The window in which this operation may have run on one of two copies that differed."""
-        return next((window for window in self.windows
-                     if window.may_diverge and window.overlaps(operation, window.rolled_back_seconds)), None)
+        return next(
+            (
+                window
+                for window in self.windows
+                if window.may_diverge and window.overlaps(operation, window.rolled_back_seconds)
+            ),
+            None,
+        )
 
     def unreplicated(self, operation: Record) -> Window | None:
         """The window in which an asynchronous change may have stayed behind on a former primary."""
-        return next((window for window in self.windows if window.unplanned
-                     and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)), None)
+        return next(
+            (
+                window
+                for window in self.windows
+                if window.unplanned and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)
+            ),
+            None,
+        )
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""
-        return any(fault["kind"] in DISK_DESTROYED and window.was_degraded_before(position)
-                   and operation["owner"] in fault["owners"] and operation["begin"] <= fault["done"]
-                   for window in self.windows if window.overlaps(operation)
-                   for position, fault in enumerate(window.faults))
+        return any(
+            fault["kind"] in DISK_DESTROYED
+            and window.was_degraded_before(position)
+            and operation["owner"] in fault["owners"]
+            and operation["begin"] <= fault["done"]
+            for window in self.windows
+            if window.overlaps(operation)
+            for position, fault in enumerate(window.faults)
+        )
 
     def trims_deleted_mail(self, deletion: Record) -> bool:
         """Whether a deletion may have freed space on a full mail disk, at the cost of "Recently deleted"."""
-        return any(fault.get("disk") == "mail" and deletion["owner"] in fault["owners"]
-                   for window in self.windows if window.overlaps(deletion, TRIM_SECONDS) for fault in window.faults)
+        return any(
+            fault.get("disk") == "mail" and deletion["owner"] in fault["owners"]
+            for window in self.windows
+            if window.overlaps(deletion, TRIM_SECONDS)
+            for fault in window.faults
+        )
 
     def file_removed(self, operation: Record, token: str) -> bool:
         """Whether a file of this message was removed in the window of this operation."""
-        return any(token in fault.get("tokens", ()) for window in self.windows if window.overlaps(operation)
-                   for fault in window.faults)
+        return any(
+            token in fault.get("tokens", ())
+            for window in self.windows
+            if window.overlaps(operation)
+            for fault in window.faults
+        )

@@ -66,8 +66,11 @@ class PacketFilter(Injector):
         """Drop what matches, if the node is on. Without a match, its public interface is cut too."""
         if node.pid:
             devices = node.interface if match else ", ".join(node.links())
-            chains = "".join(f"chain {hook}_filter {{ type filter hook {hook} devices = {{ {devices} }} priority -400; "
-                             f"{match} drop; }}\n" for hook in hooks)
+            chains = "".join(
+                f"chain {hook}_filter {{ type filter hook {hook} devices = {{ {devices} }} priority -400; "
+                f"{match} drop; }}\n"
+                for hook in hooks
+            )
             node.run("nft", "-f", "-", stdin=f"table netdev torture-{self.fault.kind} {{\n{chains}}}\n")
 
     def heal(self) -> None:
@@ -86,8 +89,10 @@ class LinkCut(PacketFilter):
 
     def prepare(self) -> None:
         self.peer = self.rng.choice([node for node in self.lab.mailservers if node is not self.node])
-        self.mac = {node.name: node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
-                    for node in (self.node, self.peer)}
+        self.mac = {
+            node.name: node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
+            for node in (self.node, self.peer)
+        }
         self.details["text"] = f"to {self.peer.name}"
 
     def inject(self) -> None:
@@ -170,8 +175,18 @@ class FilesRemoved(Injector):
 
     def inject(self) -> None:
         # A file of the last seconds may be part of a command in progress, which the verdict could not attribute.
-        paths = self.node.run("find", f"/srv/mail/{self.accounts.domain}", "-path", "*/mail/mailboxes/*/dbox-Mails/u.*",
-                              "-type", "f", "-cmin", "+0.05", "-print0", check=False).split("\0")[:-1]
+        paths = self.node.run(
+            "find",
+            f"/srv/mail/{self.accounts.domain}",
+            "-path",
+            "*/mail/mailboxes/*/dbox-Mails/u.*",
+            "-type",
+            "f",
+            "-cmin",
+            "+0.05",
+            "-print0",
+            check=False,
+        ).split("\0")[:-1]
         tokens = self.details["tokens"] = []
         for path in self.rng.sample(sorted(paths), min(len(paths), 8)):
             header = self.node.run("sh", "-c", 'head -c 4000 "$0" && rm "$0"', path, check=False)
@@ -236,8 +251,9 @@ class Maintenance(Playbook):
         # The gate is right to refuse `enter` while another fault lasts, so only `exit` has to succeed.
         self.thread.join()
         self.details["text"] = "" if any(self.results) else "(enter had failed or was refused)"
-        if not any(self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="exit"))
-                   for _try in range(4)):
+        if not any(
+            self.succeeds(self.lab.playbook("maintenance", node=self.fault.node, state="exit")) for _try in range(4)
+        ):
             raise LabError(f"{self.fault.node} did not leave maintenance; see {self.lab.output}/playbooks.log")
 
 
@@ -254,8 +270,9 @@ class AccountMoved(Playbook):
 
     def attempt(self) -> bool:
         account = self.account
-        return self.succeeds(self.accounts.change(address=account.address, seat=account.seat,
-                                                  password=account.password))
+        return self.succeeds(
+            self.accounts.change(address=account.address, seat=account.seat, password=account.password)
+        )
 
 
 class AccountRenamed(Playbook):
@@ -270,8 +287,14 @@ class AccountRenamed(Playbook):
         self.details["text"] = f"{self.account.owner} to {self.address}"
 
     def attempt(self) -> bool:
-        return self.succeeds(self.accounts.change(address=self.address, renamed_from=self.account.address,
-                                                  seat=self.account.seat, password=self.account.password))
+        return self.succeeds(
+            self.accounts.change(
+                address=self.address,
+                renamed_from=self.account.address,
+                seat=self.account.seat,
+                password=self.account.password,
+            )
+        )
 
     def heal(self) -> None:
         super().heal()
@@ -293,8 +316,10 @@ class NewOwner(Playbook):
     def attempt(self) -> bool:
         former, heir = self.former, self.heir
         former.removed = former.removed or self.succeeds(self.accounts.change(address=former.address, state="absent"))
-        if not (former.removed and self.succeeds(self.accounts.change(address=heir.address, seat=heir.seat,
-                                                                      password=heir.password))):
+        if not (
+            former.removed
+            and self.succeeds(self.accounts.change(address=heir.address, seat=heir.seat, password=heir.password))
+        ):
             return False
         self.accounts.all.append(heir)
         self.accounts.start_user(heir)
@@ -302,12 +327,25 @@ class NewOwner(Playbook):
 
     def heal(self) -> None:
         super().heal()
-        self.heir.mailbox = sql(database_leader(self.lab),
-                                f"SELECT mailbox FROM mail.accounts WHERE address = '{self.heir.address}'")
+        self.heir.mailbox = sql(
+            database_leader(self.lab), f"SELECT mailbox FROM mail.accounts WHERE address = '{self.heir.address}'"
+        )
 
 
 INJECTORS: dict[str, type[Injector]] = {
-    **dict.fromkeys(DAEMON_KINDS, Daemon), "link-cut": LinkCut, "node-isolated": Isolated, "database-lag": DatabaseLag,
-    "node-frozen": Frozen, "power-cut": PowerCut, "power-cut-all": PowerCut, "empty-disk": EmptyDisk,
-    "rollback": Rollback, "files-removed": FilesRemoved, "disk-full": DiskFull, "maintenance": Maintenance,
-    "account-moved": AccountMoved, "account-renamed": AccountRenamed, "new-owner": NewOwner}
+    **dict.fromkeys(DAEMON_KINDS, Daemon),
+    "link-cut": LinkCut,
+    "node-isolated": Isolated,
+    "database-lag": DatabaseLag,
+    "node-frozen": Frozen,
+    "power-cut": PowerCut,
+    "power-cut-all": PowerCut,
+    "empty-disk": EmptyDisk,
+    "rollback": Rollback,
+    "files-removed": FilesRemoved,
+    "disk-full": DiskFull,
+    "maintenance": Maintenance,
+    "account-moved": AccountMoved,
+    "account-renamed": AccountRenamed,
+    "new-owner": NewOwner,
+}

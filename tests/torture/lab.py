@@ -26,8 +26,17 @@ class LabError(Exception):
 def run(*command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> subprocess.CompletedProcess[str]:
     """Run a command in its own session, so that Ctrl-C does not stop it halfway."""
     try:
-        result = subprocess.run(command, input=stdin, capture_output=True, text=True, errors="replace", timeout=timeout,
-                                check=False, start_new_session=True, env=NODE_ENVIRONMENT)
+        result = subprocess.run(
+            command,
+            input=stdin,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            timeout=timeout,
+            check=False,
+            start_new_session=True,
+            env=NODE_ENVIRONMENT,
+        )
     except subprocess.TimeoutExpired:
         result = subprocess.CompletedProcess(command, 124, "", f"no answer within {timeout} s")
     if check and result.returncode:
@@ -73,8 +82,11 @@ class Node:
 
     def links(self) -> list[str]:
         """All interfaces that lead to other machines, except the one of the management network."""
-        return [link["ifname"] for link in json.loads(self.run("ip", "-json", "link", "show", "type", "veth"))
-                if link["ifname"] != "eth0"]
+        return [
+            link["ifname"]
+            for link in json.loads(self.run("ip", "-json", "link", "show", "type", "veth"))
+            if link["ifname"] != "eth0"
+        ]
 
     def enter(self) -> list[str]:
         """What precedes a command that is to run on this node."""
@@ -84,8 +96,9 @@ class Node:
 
     def run(self, *command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> str:
         """Standard output of a command."""
-        return run(*self.enter(), "timeout", str(timeout), *command, stdin=stdin, timeout=timeout + 5,
-                   check=check).stdout
+        return run(
+            *self.enter(), "timeout", str(timeout), *command, stdin=stdin, timeout=timeout + 5, check=check
+        ).stdout
 
     def failure_of(self, *command: str, timeout: float = 120) -> str:
         """What a command says if it fails; empty if it succeeds."""
@@ -101,16 +114,26 @@ class Node:
         """Copy this package to the node."""
         sources = {file.name: file.read_text(encoding="utf-8") for file in pathlib.Path(__file__).parent.glob("*.py")}
         self.run("mkdir", "-p", f"{PROGRAMS}/torture")
-        self.run("env", "-C", f"{PROGRAMS}/torture", "python3", "-c", "import json, pathlib, sys\n"
-                 "for name, text in json.load(sys.stdin).items(): pathlib.Path(name).write_text(text)",
-                 stdin=json.dumps(sources))
+        self.run(
+            "env",
+            "-C",
+            f"{PROGRAMS}/torture",
+            "python3",
+            "-c",
+            "import json, pathlib, sys\n"
+            "for name, text in json.load(sys.stdin).items(): pathlib.Path(name).write_text(text)",
+            stdin=json.dumps(sources),
+        )
 
     def freeze(self, frozen: bool) -> None:
         """Stop or resume all processes of the node."""
         if self.pid and self.cgroup.name.startswith("libpod-"):
             (self.cgroup / "cgroup.freeze").write_text(str(int(frozen)))
-            wait_until(lambda: f"frozen {int(frozen)}" in (self.cgroup / "cgroup.events").read_text(), 30,
-                       f"{self.name} is {'frozen' if frozen else 'thawed'}")
+            wait_until(
+                lambda: f"frozen {int(frozen)}" in (self.cgroup / "cgroup.events").read_text(),
+                30,
+                f"{self.name} is {'frozen' if frozen else 'thawed'}",
+            )
         elif self.pid:
             raise LabError(f"{self.name} has the control group {self.cgroup}, expected one made by podman")
 
@@ -136,15 +159,17 @@ class Lab:
 
     def __init__(self, output: pathlib.Path) -> None:
         self.name, self.output = os.environ.get("LAB", "lab"), output
-        containers = run("podman", "ps", "--all", "--format", "{{.Names}}", "--filter",
-                         f"label=ha-mail-lab={self.name}").stdout.split()
+        containers = run(
+            "podman", "ps", "--all", "--format", "{{.Names}}", "--filter", f"label=ha-mail-lab={self.name}"
+        ).stdout.split()
         names = sorted(container.removeprefix(f"{self.name}-") for container in containers)
         if "outside" not in names:
             raise LabError(f"found no lab {self.name!r} with a node `outside`; run `make lab` first")
         self.nodes = dict(zip(names, in_parallel(lambda name: Node(self.name, name), names), strict=True))
         self.outside = self.nodes["outside"]
-        self.mailservers = [node for node in self.nodes.values()
-                            if (node.layer / "etc/ha-mail/replicator.json").exists()]
+        self.mailservers = [
+            node for node in self.nodes.values() if (node.layer / "etc/ha-mail/replicator.json").exists()
+        ]
         if len(self.mailservers) < 2:
             raise LabError(f"lab {self.name!r} has no replicated mail store; use one made by plain `make lab`")
         settings = json.loads((self.mailservers[0].layer / "etc/ha-mail/replicator.json").read_text())
@@ -154,8 +179,12 @@ class Lab:
 
     def having(self, unit: str) -> list[Node]:
         """The nodes on which a service is enabled; firewalls and `outside` are no part of the experiment."""
-        return [node for node in self.nodes.values() if (node.layer / "usr/local/lib/ha-mail/maintenance").exists()
-                and (node.layer / f"etc/systemd/system/multi-user.target.wants/{unit}.service").is_symlink()]
+        return [
+            node
+            for node in self.nodes.values()
+            if (node.layer / "usr/local/lib/ha-mail/maintenance").exists()
+            and (node.layer / f"etc/systemd/system/multi-user.target.wants/{unit}.service").is_symlink()
+        ]
 
     def save_log(self, node: Node) -> None:
         """Append the journal of this boot to the run's output; a node keeps it in memory only."""
@@ -167,6 +196,12 @@ class Lab:
         """Start a playbook of the checkout that TORTURE_PLAYBOOKS names, by default this one."""
         checkout = pathlib.Path(os.environ.get("TORTURE_PLAYBOOKS", ROOT))
         with open(self.output / "playbooks.log", "ab") as log:
-            return subprocess.Popen([checkout / "lab/enter", "ansible-playbook", f"playbooks/{name}.yml", "-e",
-                                     json.dumps(variables)], cwd=checkout, env=os.environ | {"FAST": "1"},
-                                    stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+            return subprocess.Popen(
+                [checkout / "lab/enter", "ansible-playbook", f"playbooks/{name}.yml", "-e", json.dumps(variables)],
+                cwd=checkout,
+                env=os.environ | {"FAST": "1"},
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+            )

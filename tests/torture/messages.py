@@ -8,9 +8,24 @@ HEADER = "X-Torture"
 RECENTLY_DELETED = "Recently deleted"
 STANDARD_FOLDERS = ("INBOX", "Archive", "Drafts", "Junk", "Sent", "Trash", RECENTLY_DELETED)
 # Names that have been taken for options, patterns, lock files, line ends or paths. {} is a serial number.
-AWKWARD_NAMES = ("plain{}", "two words {}", "-Old{}", "*Tax{}", "100%{}", "yarn{}.lock", "Entwürfe{}", "受信{}",
-                 "R&D{}", 'say "{}"', "back\\slash{}", "line\u2028end{}", "it's $(x{})", ".hidden{}", "u.{}",
-                 "Projects/p{}")
+AWKWARD_NAMES = (
+    "plain{}",
+    "two words {}",
+    "-Old{}",
+    "*Tax{}",
+    "100%{}",
+    "yarn{}.lock",
+    "Entwürfe{}",
+    "受信{}",
+    "R&D{}",
+    'say "{}"',
+    "back\\slash{}",
+    "line\u2028end{}",
+    "it's $(x{})",
+    ".hidden{}",
+    "u.{}",
+    "Projects/p{}",
+)
 
 
 def owner_of(token: str) -> str:
@@ -45,8 +60,10 @@ def is_intact(raw: bytes) -> bool:
 
 def encode_name(name: str) -> str:
     """A folder name in modified UTF-7 (RFC 3501, 5.1.3), as it is on the wire, on disk and in the history."""
+
     def shifted(match: re.Match[str]) -> str:
         return "&" + base64.b64encode(match[0].encode("utf-16-be"), b"+,").decode().rstrip("=") + "-"
+
     return re.sub(r"[^ -~]+", shifted, name.replace("&", "&-"))
 
 

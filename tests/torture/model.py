@@ -97,8 +97,9 @@ class Model:
         if operation["op"] == "create":
             self._set("folder", operation["folder"], True, certain)
         elif operation["op"] == "delete":
-            self._set("folder", operation["folder"], None,
-                      certain and not self._may_return(operation, operation["folder"]))
+            self._set(
+                "folder", operation["folder"], None, certain and not self._may_return(operation, operation["folder"])
+            )
         for old, new in renamed.items():
             self._set("folder", old, None, certain and not self._may_return(operation, old))
             self._set("folder", new, True, certain)
@@ -107,7 +108,8 @@ class Model:
         """Whether a former primary may bring a folder back, with a message that the user did not see there."""
         unseen_too = operation["op"] == "delete" and self.exceptions.diverged(operation)
         return not self.exceptions.is_calm(operation) and any(
-            instances.most > (0 if unseen_too else instances.least) for instances in self.folder(name).values())
+            instances.most > (0 if unseen_too else instances.least) for instances in self.folder(name).values()
+        )
 
     def _set(self, kind: str, name: str, value: Any, certain: bool) -> None:
         self.settings[kind, name] = {value} if certain else self.settings[kind, name] | {value}

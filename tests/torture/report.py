@@ -19,8 +19,10 @@ def clock(seconds: float) -> str:
 def describe(record: Record) -> str:
     """One line for a record of the history."""
     details = {key: value for key, value in record.items() if key not in ("owner", "op", "begin", "end", "outcome")}
-    return (f"{clock(record['begin'])} +{record['end'] - record['begin']:.2f} s {record['op']} {record['outcome']} "
-            f"{json.dumps(details)}")
+    return (
+        f"{clock(record['begin'])} +{record['end'] - record['begin']:.2f} s {record['op']} {record['outcome']} "
+        f"{json.dumps(details)}"
+    )
 
 
 def render(checks: list[Check], history: list[Record], events: list[Record], command: str) -> str:
@@ -45,9 +47,12 @@ def render(checks: list[Check], history: list[Record], events: list[Record], com
         lines.append("Schedule, as it ran:")
         lines += [f"    {clock(event['time'])} {event['event']} {event.get('text', '')}" for event in events]
         lines.append("Findings: " + ", ".join(f"{len(subjects)} {kind}" for kind, subjects in sorted(by_kind.items())))
-    outcomes = collections.Counter(record["outcome"] for record in history
-                                   if record["op"] not in ("read", "pop3-read", "reconnect"))
+    outcomes = collections.Counter(
+        record["outcome"] for record in history if record["op"] not in ("read", "pop3-read", "reconnect")
+    )
     faults = [event["kind"] for event in events if event["event"] == "fault"]
-    lines.append(f"Changes: {outcomes['ok']} acknowledged, {outcomes['refused']} refused, {outcomes['unknown']} "
-                 f"unanswered. Faults: {' '.join(faults) or 'none'}.")
+    lines.append(
+        f"Changes: {outcomes['ok']} acknowledged, {outcomes['refused']} refused, {outcomes['unknown']} "
+        f"unanswered. Faults: {' '.join(faults) or 'none'}."
+    )
     return "\n".join([*lines, f"To repeat: {command}", f"{len(checks) - len(failed)} passed, {len(failed)} failed"])

@@ -13,8 +13,11 @@ class Results:
         self.directory = directory
 
     def _records(self, pattern: str) -> list[Record]:
-        return [json.loads(line) for file in sorted(self.directory.glob(pattern))
-                for line in file.read_text(encoding="utf-8").splitlines()]
+        return [
+            json.loads(line)
+            for file in sorted(self.directory.glob(pattern))
+            for line in file.read_text(encoding="utf-8").splitlines()
+        ]
 
     def history(self) -> list[Record]:
         """The operations of all users."""

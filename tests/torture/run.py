@@ -20,7 +20,9 @@ VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
 class Run:
     """Writes its events, the histories and the views into the lab's output directory."""
 
-    def __init__(self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float, restore: bool = False) -> None:
+    def __init__(
+        self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float, restore: bool = False
+    ) -> None:
         self.restore = restore
         self.lab, self.seed, self.kinds, self.recovery_seconds = lab, seed, kinds, recovery_seconds
         self.results = Results(lab.output)
@@ -43,8 +45,9 @@ class Run:
 
     def on_mailservers(self, *command: str, timeout: float = 600) -> str:
         """What the mailservers say on which a command fails."""
-        return "; ".join(filter(None, in_parallel(lambda node: node.failure_of(*command, timeout=timeout),
-                                                  self.lab.mailservers)))
+        return "; ".join(
+            filter(None, in_parallel(lambda node: node.failure_of(*command, timeout=timeout), self.lab.mailservers))
+        )
 
     def until_success(self, *command: str) -> None:
         """Repeat a command until it succeeds on all mailservers at once."""
@@ -56,12 +59,14 @@ class Run:
 
     def statuses(self) -> list[Record]:
         """The seats, as each replicator that answers reports them."""
-        answers = in_parallel(lambda node: node.run(REPLICATOR, "status", "--json", check=False, timeout=10),
-                              self.lab.mailservers)
+        answers = in_parallel(
+            lambda node: node.run(REPLICATOR, "status", "--json", check=False, timeout=10), self.lab.mailservers
+        )
         return [json.loads(answer)["seats"] for answer in answers if answer.startswith("{")]
 
     def wait_for_redundancy(self) -> None:
         """Wait until each seat is served once and both of its copies are complete."""
+
         def all_served() -> bool:
             serving = [seat for seats in self.statuses() for seat, state in seats.items() if state["serving"]]
             return sorted(serving) == sorted(self.lab.seats)
@@ -89,25 +94,42 @@ class Run:
         self.wait_for_redundancy()
         self.accounts = Accounts(self.lab, self.seed)
         self.accounts.create()
-        self.note("redundant", ", ".join(f"{account.owner} on {account.seat} ({' '.join(self.lab.seats[account.seat])})"
-                                         for account in self.accounts.all))
+        self.note(
+            "redundant",
+            ", ".join(
+                f"{account.owner} on {account.seat} ({' '.join(self.lab.seats[account.seat])})"
+                for account in self.accounts.all
+            ),
+        )
         for account in self.accounts.all:
             self.accounts.start_user(account)
 
     def inject(self, fault: schedule.Fault, may_be_healthy: bool) -> None:
         """Inject a fault, and record what the verdict has to know about it."""
         injector = self.injectors[fault]
-        degraded = may_be_healthy and any(state.get("degraded") for seats in self.statuses()
-                                          for state in seats.values())
-        owners = [account.owner for account in self.accounts.all
-                  if any(fault.node in self.lab.seats[seat] for seat in (account.seat, *account.former_seats))]
+        degraded = may_be_healthy and any(
+            state.get("degraded") for seats in self.statuses() for state in seats.values()
+        )
+        owners = [
+            account.owner
+            for account in self.accounts.all
+            if any(fault.node in self.lab.seats[seat] for seat in (account.seat, *account.former_seats))
+        ]
         self.needs_scrub |= fault.kind == "files-removed"
         began = time.time()
         try:
             injector.inject()
         finally:
-            self.note("fault", f"{fault} {injector.details.pop('text', '')}", kind=fault.kind, time=began,
-                      done=time.time(), degraded=degraded, owners=owners, **injector.details)
+            self.note(
+                "fault",
+                f"{fault} {injector.details.pop('text', '')}",
+                kind=fault.kind,
+                time=began,
+                done=time.time(),
+                degraded=degraded,
+                owners=owners,
+                **injector.details,
+            )
             injector.details.clear()
 
     def play(self, steps: list[schedule.Step]) -> None:
@@ -144,21 +166,30 @@ class Run:
 
     def read_views(self, account: Account) -> dict[str, Record]:
         """The client's view, and the files and the index of each copy. A removed account has only its files."""
+
         def read(node: Node, program: str, *arguments: str, stdin: str = "") -> Record:
             try:
                 return json.loads(node.run(*node.program(program), *arguments, stdin=stdin))
             except LabError as error:
                 return {"error": str(error).strip().splitlines()[-1]}
 
-        holders = [self.lab.nodes[name] for name in dict.fromkeys(self.lab.seats[account.seat] + self.lab.further)
-                   if name in self.lab.nodes]
+        holders = [
+            self.lab.nodes[name]
+            for name in dict.fromkeys(self.lab.seats[account.seat] + self.lab.further)
+            if name in self.lab.nodes
+        ]
         # Files first: Dovecot may rebuild an index that it finds damaged, and so hide the damage.
-        files = {f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}")
-                 for node in holders}
+        files = {
+            f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}")
+            for node in holders
+        }
         if account.removed:
             return files
-        return {"client": read(self.lab.outside, "read_client", stdin=self.accounts.settings(account)), **files,
-                **{f"index on {node.name}": read(node, "read_copy", "index", account.address) for node in holders}}
+        return {
+            "client": read(self.lab.outside, "read_client", stdin=self.accounts.settings(account)),
+            **files,
+            **{f"index on {node.name}": read(node, "read_copy", "index", account.address) for node in holders},
+        }
 
     def settle_and_read(self) -> None:
         """Stop the users and save the final views. A replay of the queue journal or a failback may still be under way,
@@ -170,8 +201,13 @@ class Run:
             with self.noting_problems():
                 self.accounts.drain_queues(self.recovery_seconds)
                 self.wait_for_redundancy()
-            views = dict(zip([account.owner for account in self.accounts.all],
-                             in_parallel(self.read_views, self.accounts.all), strict=True))
+            views = dict(
+                zip(
+                    [account.owner for account in self.accounts.all],
+                    in_parallel(self.read_views, self.accounts.all),
+                    strict=True,
+                )
+            )
             self.results.save_views(views)
             checks = verdict.judge(self.results.history(), views, self.results.events())
             may_pass = any(check.findings for check in checks if check.name.split(": ")[-1] not in verdict.RUN_CHECKS)
@@ -207,8 +243,11 @@ class Run:
             self.wait_for_redundancy()
             # The tests that follow expect a fully redundant cluster; a series of runs checks that at its end.
             if not keep_disks:
-                wait_until(lambda: self.lab.playbook("check-health").wait() == 0, self.recovery_seconds,
-                           f"check-health.yml passes; see {self.lab.output}/playbooks.log")
+                wait_until(
+                    lambda: self.lab.playbook("check-health").wait() == 0,
+                    self.recovery_seconds,
+                    f"check-health.yml passes; see {self.lab.output}/playbooks.log",
+                )
 
     def execute(self, seconds: float, each_kind: bool, keep_disks: bool) -> None:
         """The whole run."""

@@ -4,9 +4,17 @@ import dataclasses
 import random
 from collections.abc import Iterator, Sequence
 
-UNITS = {"dovecot": "dovecot", "replicator": "ha-mail-replicator", "tunnel": "ha-mail-replicator-tunnel",
-         "journal": "ha-mail-queue-journal", "postfix": "postfix", "keepalived": "keepalived", "postgresql": "patroni",
-         "etcd": "etcd", "haproxy": "haproxy"}
+UNITS = {
+    "dovecot": "dovecot",
+    "replicator": "ha-mail-replicator",
+    "tunnel": "ha-mail-replicator-tunnel",
+    "journal": "ha-mail-queue-journal",
+    "postfix": "postfix",
+    "keepalived": "keepalived",
+    "postgresql": "patroni",
+    "etcd": "etcd",
+    "haproxy": "haproxy",
+}
 DAEMON_KINDS = tuple(f"{daemon}-{how}" for daemon in UNITS for how in ("killed", "frozen"))
 # While one of these lasts, the node runs no command.
 NODE_DOWN = ("node-frozen", "power-cut", "power-cut-all", "empty-disk", "rollback")
@@ -41,6 +49,7 @@ class Step:
 
 def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
     """The steps for one or two faults, in an order in which each step finds its node able to run it."""
+
     def step(action: str, fault: Fault, shortest: float, longest: float) -> Step:
         return Step(round(rng.uniform(shortest, longest), 1), action, fault)
 
@@ -53,12 +62,20 @@ def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
     # The second fault hits while the cluster recovers from the first.
     in_turn = (same_node and first.kind in NODE_DOWN) or rng.random() < 0.2
     if in_turn and first.kind not in PLAYBOOKS:
-        return [step("inject", first, 3, 7), step("heal", first, 3, 10), step("inject", second, 0, 8),
-                step("heal", second, 3, 10)]
+        return [
+            step("inject", first, 3, 7),
+            step("heal", first, 3, 10),
+            step("inject", second, 0, 8),
+            step("heal", second, 3, 10),
+        ]
     healing = rng.sample([first, second], 2)
     healing.sort(key=lambda fault: (fault.kind in PLAYBOOKS, same_node and fault.kind not in NODE_DOWN))
-    return [step("inject", first, 3, 7), step("inject", second, 1, 8), step("heal", healing[0], 3, 10),
-            step("heal", healing[1], 0, 5)]
+    return [
+        step("inject", first, 3, 7),
+        step("inject", second, 1, 8),
+        step("heal", healing[0], 3, 10),
+        step("heal", healing[1], 0, 5),
+    ]
 
 
 def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
@@ -83,8 +100,11 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
                 if kind in STORE_KINDS and set(kinds) >= set(DAEMON_KINDS):
                     deck.insert(rng.randrange(len(deck)), kind)
         faults = [deal(deck[0])]
-        partners = [kind for kind in deck
-                    if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, [kind]))]
+        partners = [
+            kind
+            for kind in deck
+            if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, [kind]))
+        ]
         if partners and rng.random() < 0.65:
             faults.append(deal(partners[0]))
         yield draw_round(rng, faults)

@@ -21,9 +21,16 @@ def _playbook(lab: Lab, name: str, **variables: object) -> None:
 def lose_and_restore(lab: Lab, accounts: Accounts, recovery_seconds: float) -> Iterator[str]:
     """Yields what it is about to do."""
     for node in lab.mailservers:  # an open replay would revive purged mail
-        wait_until(lambda node=node: '"requests": []' in node.run(  # type: ignore[misc]
-            "/usr/local/lib/ha-mail/queue-journal", "status", "--json", check=False),
-            recovery_seconds * 2, f"{node.name} has finished its replays")
+        wait_until(
+            lambda node=node: (
+                '"requests": []'
+                in node.run(  # type: ignore[misc]
+                    "/usr/local/lib/ha-mail/queue-journal", "status", "--json", check=False
+                )
+            ),
+            recovery_seconds * 2,
+            f"{node.name} has finished its replays",
+        )
     time.sleep(REPLAY_MARGIN_SECONDS)
     yield "backup.yml"
     _playbook(lab, "backup")
@@ -33,10 +40,18 @@ def lose_and_restore(lab: Lab, accounts: Accounts, recovery_seconds: float) -> I
     in_parallel(Node.start, lab.mailservers)
     in_parallel(disks.mark_mail_disk, lab.mailservers)
     for node in lab.mailservers:
-        wait_until(lambda node=node: not node.failure_of(  # type: ignore[misc]
-            "sh", "-c", "/usr/local/lib/ha-mail/replicator status && doveadm user '*' && "
-                        "PGSERVICEFILE=/etc/ha-mail/pg_service.conf psql service=mail -c SELECT"),
-            recovery_seconds, f"{node.name} has started")
+        wait_until(
+            lambda node=node: (
+                not node.failure_of(  # type: ignore[misc]
+                    "sh",
+                    "-c",
+                    "/usr/local/lib/ha-mail/replicator status && doveadm user '*' && "
+                    "PGSERVICEFILE=/etc/ha-mail/pg_service.conf psql service=mail -c SELECT",
+                )
+            ),
+            recovery_seconds,
+            f"{node.name} has started",
+        )
     yield "restore.yml -e what=all"
     _playbook(lab, "restore", what="all")
 
@@ -48,8 +63,11 @@ def changes(before: dict[str, dict[str, Record]], after: dict[str, dict[str, Rec
         for part in ours:
             if part == "folders":
                 names = ours[part].keys() | theirs.get(part, {}).keys()
-                yield from (f"{owner}: {name!r} is not as it was at the backup" for name in sorted(names)
-                            if ours[part].get(name) != theirs.get(part, {}).get(name))
+                yield from (
+                    f"{owner}: {name!r} is not as it was at the backup"
+                    for name in sorted(names)
+                    if ours[part].get(name) != theirs.get(part, {}).get(name)
+                )
             elif (
                 sorted(ours[part]) != sorted(theirs.get(part, []))
                 if part == "subscribed"

@@ -117,8 +117,10 @@ class User:
             if folder == "INBOX" and self.selected.get(imap) == RENAMED_INBOX:
                 record["selected_before_rename"] = True
             answer = imap.ok(imap.append(quote(folder), f"({' '.join(flags)})", "", messages.compose(token)))
-            record["assigned"] = [{"token": token, "uidvalidity": int(uidvalidity), "uid": int(uid)}
-                                  for uidvalidity, uid in re.findall(r"APPENDUID (\d+) (\d+)", answer[-1].decode())]
+            record["assigned"] = [
+                {"token": token, "uidvalidity": int(uidvalidity), "uid": int(uid)}
+                for uidvalidity, uid in re.findall(r"APPENDUID (\d+) (\d+)", answer[-1].decode())
+            ]
 
     def transfer(self, imap: Imap, command: str) -> None:
         """COPY or MOVE messages. A copy may go to its own folder, which then has the same message twice."""
@@ -132,8 +134,10 @@ class User:
             uidvalidity, sources, targets = (imap.response("COPYUID")[1][-1] or b"0 0 0").decode().split()
             if expand(sources) != [message["uid"] for message in chosen]:
                 raise Unconfirmed(f"COPYUID names {sources}")
-            record["assigned"] = [{"token": message["token"], "uidvalidity": int(uidvalidity), "uid": uid}
-                                  for message, uid in zip(chosen, expand(targets), strict=True)]
+            record["assigned"] = [
+                {"token": message["token"], "uidvalidity": int(uidvalidity), "uid": uid}
+                for message, uid in zip(chosen, expand(targets), strict=True)
+            ]
 
     def expunge(self, imap: Imap) -> None:
         """Expunge messages; in "Recently deleted" this purges them."""
@@ -190,8 +194,11 @@ class User:
             if inbox:  # after a RENAME, Dovecot has no INBOX to rename until something opens it
                 imap.ok(imap.select("INBOX", readonly=True))
                 imap.ok(imap.unselect())
-                self.selected = {session: RENAMED_INBOX if name == "INBOX" else name
-                                 for session, name in self.selected.items() if session is not imap}
+                self.selected = {
+                    session: RENAMED_INBOX if name == "INBOX" else name
+                    for session, name in self.selected.items()
+                    if session is not imap
+                }
             with self.operation("rename", folder=old, names=names):
                 imap.ok(imap.rename(quote(old), quote(new)))
 
@@ -209,8 +216,10 @@ class User:
             listing = [line.decode().split() for line in pop3.uidl()[1]]
             chosen = self.rng.sample(listing, min(3, len(listing)))
             with self.operation("pop3-read", folder="INBOX") as record:
-                record["messages"] = [{"uidl": uidl, "token": messages.token_in(b"\n".join(pop3.top(number, 5)[1]))}
-                                      for number, uidl in chosen]
+                record["messages"] = [
+                    {"uidl": uidl, "token": messages.token_in(b"\n".join(pop3.top(number, 5)[1]))}
+                    for number, uidl in chosen
+                ]
             if chosen and record["messages"][0]["token"]:
                 pop3.dele(chosen[0][0])
                 with self.operation("pop3-delete", folder="INBOX", messages=record["messages"][:1]):
@@ -244,8 +253,9 @@ class User:
         with contextlib.closing(self.account.smtp(submission)) as smtp:
             if smtp.mail(address if submission else "sender@foreign.test")[0] != 250 or smtp.rcpt(address)[0] != 250:
                 raise Refused("sender or recipient")
-            with self.operation("deliver", to="INBOX", messages=[{"token": token, "flags": []}],
-                                submission=submission) as record:
+            with self.operation(
+                "deliver", to="INBOX", messages=[{"token": token, "flags": []}], submission=submission
+            ) as record:
                 code, text = smtp.data(messages.compose(token))
                 record["answer"] = f"{code} {text.decode()}"
                 # 421 comes from a server that is going down, whatever it has done with the message.
@@ -263,9 +273,18 @@ class User:
     def work(self) -> None:
         """Do random things until the user stops."""
         weights: dict[Callable[[Imap], None], int] = {
-            self.append: 20, self.expunge: 14, self.store: 14, self.create: 7, self.delete: 3, self.rename: 4,
-            self.subscribe: 4, self.pop3: 3, self.sieve: 5,
-            lambda imap: self.transfer(imap, "copy"): 9, lambda imap: self.transfer(imap, "move"): 14}
+            self.append: 20,
+            self.expunge: 14,
+            self.store: 14,
+            self.create: 7,
+            self.delete: 3,
+            self.rename: 4,
+            self.subscribe: 4,
+            self.pop3: 3,
+            self.sieve: 5,
+            lambda imap: self.transfer(imap, "copy"): 9,
+            lambda imap: self.transfer(imap, "move"): 14,
+        }
         while not self.stopping.wait(self.rng.uniform(0, 2 * MEAN_PAUSE_SECONDS)):
             number = self.rng.randrange(IMAP_SESSIONS)
             try:
@@ -274,8 +293,16 @@ class User:
                 self.rng.choices(list(weights), list(weights.values()))[0](self.sessions[number])
             except ERRORS as error:
                 now = time.time()
-                self.write({"owner": self.owner, "op": "reconnect", "begin": now, "end": now, "outcome": "unknown",
-                            "error": repr(error)[:200]})
+                self.write(
+                    {
+                        "owner": self.owner,
+                        "op": "reconnect",
+                        "begin": now,
+                        "end": now,
+                        "outcome": "unknown",
+                        "error": repr(error)[:200],
+                    }
+                )
                 if number in self.sessions:
                     self.selected.pop(self.sessions[number], None)
                     with contextlib.suppress(OSError):

@@ -51,8 +51,11 @@ def compare_folder(model: Model, owner: str, folder: str, found: list[Record], c
         if token and not message.get("intact", True):
             yield Finding("damaged", token, f"{token} in {folder!r} is not what was stored")
         if "flags" in message and instances.most and instances.flags and tuple(message["flags"]) not in instances.flags:
-            yield Finding("flags", token, f"{token} in {folder!r} has {message['flags']}, expected one of "
-                                          f"{sorted(instances.flags)}")
+            yield Finding(
+                "flags",
+                token,
+                f"{token} in {folder!r} has {message['flags']}, expected one of {sorted(instances.flags)}",
+            )
 
 
 def compare_view(model: Model, owner: str, view: Record) -> Iterator[Finding]:
@@ -82,9 +85,12 @@ def compare_view(model: Model, owner: str, view: Record) -> Iterator[Finding]:
 
 def settings_of(view: Record) -> dict[tuple[str, str], object]:
     """A view's folders, subscriptions and scripts, as the model has them. Standard folders are made on demand."""
-    return {**{("folder", name): True for name in view["folders"] if name not in STANDARD_FOLDERS},
-            **{("subscription", name): True for name in view["subscribed"] if name not in STANDARD_FOLDERS},
-            **{("script", name): text for name, text in view["scripts"].items()}, ("active", ""): view["active"]}
+    return {
+        **{("folder", name): True for name in view["folders"] if name not in STANDARD_FOLDERS},
+        **{("subscription", name): True for name in view["subscribed"] if name not in STANDARD_FOLDERS},
+        **{("script", name): text for name, text in view["scripts"].items()},
+        ("active", ""): view["active"],
+    }
 
 
 def compare_views(views: dict[str, Record]) -> Iterator[Finding]:
@@ -92,8 +98,14 @@ def compare_views(views: dict[str, Record]) -> Iterator[Finding]:
     readable = [(name, view) for name, view in views.items() if "error" not in view]
     for name, view in readable[1:]:
         first_name, first = readable[0]
-        ours, theirs = ({(folder, message["uid"], message["token"]): message.get("flags")
-                         for folder, found in each["folders"].items() for message in found} for each in (first, view))
+        ours, theirs = (
+            {
+                (folder, message["uid"], message["token"]): message.get("flags")
+                for folder, found in each["folders"].items()
+                for message in found
+            }
+            for each in (first, view)
+        )
         for key in sorted(ours.keys() | theirs.keys()):
             where = f"{key[2]} (UID {key[1]} of {key[0]!r})"
             if key not in ours or key not in theirs:
@@ -128,15 +140,24 @@ def compare_read(model: Model, operation: Record) -> Iterator[Finding]:
     owner, folder, found = operation["owner"], operation["folder"], operation["messages"]
     if not model.exceptions.is_calm(operation):
         counts, expected = collections.Counter(message["token"] for message in found), model.folder(folder)
-        impossible = [message for message in found if message["token"] and (
-            counts[message["token"]] > expected.get(message["token"], Instances()).ever_added
-            or not message.get("intact", True))]
+        impossible = [
+            message
+            for message in found
+            if message["token"]
+            and (
+                counts[message["token"]] > expected.get(message["token"], Instances()).ever_added
+                or not message.get("intact", True)
+            )
+        ]
         yield from compare_folder(model, owner, folder, impossible, complete=False)
         return
     first_name = model.first_name.get(folder, folder)
     # The model does not know under which name a message is if its folder may have several.
-    other_names = [name for name, first in model.first_name.items() if first == first_name and name != folder
-                   and (name == "INBOX" or True in model.settings["folder", name])]
+    other_names = [
+        name
+        for name, first in model.first_name.items()
+        if first == first_name and name != folder and (name == "INBOX" or True in model.settings["folder", name])
+    ]
     complete = operation["op"] == "read" and not other_names and (folder == "INBOX" or first_name != "INBOX")
     for finding in compare_folder(model, owner, folder, found, complete):
         # Delivered mail may still be in a queue.
@@ -154,17 +175,24 @@ def judge_user(owner: str, history: list[Record], views: dict[str, Record], exce
         findings = []
         if operation["op"] in ("read", "pop3-read") and operation["outcome"] == "ok":
             findings = list(compare_read(model, operation))
-        elif (operation["outcome"] == "refused" and operation["op"] != "deliver" and exceptions.is_faultless(operation)
-              and not operation.get("selected_before_rename")):
+        elif (
+            operation["outcome"] == "refused"
+            and operation["op"] != "deliver"
+            and exceptions.is_faultless(operation)
+            and not operation.get("selected_before_rename")
+        ):
             findings = [Finding("refused", operation.get("folder", ""), f"{operation['op']}: {operation['error']}")]
         for finding in findings:
             timed = dataclasses.replace(finding, text=f"{finding.text} (read at {operation['end']:.3f})")
             seen.setdefault((finding.kind, finding.subject), timed)
     if not model.least_anywhere:
         seen["idle", ""] = Finding("idle", "", "the user stored no message, so the run proves nothing")
-    checks = {READS: list(seen.values()), UIDS: list(reused_uids(history, views.get("client", {}))),
-              **{name: list(compare_view(model, owner, view)) for name, view in views.items()},
-              "copies agree": list(compare_views(views))}
+    checks = {
+        READS: list(seen.values()),
+        UIDS: list(reused_uids(history, views.get("client", {}))),
+        **{name: list(compare_view(model, owner, view)) for name, view in views.items()},
+        "copies agree": list(compare_views(views)),
+    }
     return [Check(f"{owner}: {name}", findings, owner) for name, findings in checks.items()]
 
 
@@ -172,8 +200,10 @@ def judge(history: list[Record], views: dict[str, dict[str, Record]], events: li
     """All checks of a run. `views` has, for each user, the views by name: client, files on NODE, index on NODE."""
     exceptions = Exceptions(events)
     problems = [Finding("recovery", "", event["text"]) for event in events if event["event"] == "problem"]
-    problems += [Finding("recovery", "", f"the mailbox of {owner} was not read")
-                 for owner in sorted({record["owner"] for record in history} - views.keys())]
+    problems += [
+        Finding("recovery", "", f"the mailbox of {owner} was not read")
+        for owner in sorted({record["owner"] for record in history} - views.keys())
+    ]
     checks = [Check(RECOVERY, problems)]
     for owner, user_views in views.items():
         checks += judge_user(owner, [record for record in history if record["owner"] == owner], user_views, exceptions)
@@ -195,8 +225,11 @@ def history_of(subject: str, owner: str, history: list[Record]) -> list[Record]:
             assigned = [message for message in record.get("assigned", []) if message["token"] == subject]
             records.append(record | {"messages": mine, "assigned": assigned})
         elif record["owner"] == owner and record["op"] in ("rename", "create", "delete", "subscribe", "sieve"):
-            renamed_with = any((owner, name) in shown or name == earlier.get("to")
-                               for name in record.get("names", {}) for earlier in records)
+            renamed_with = any(
+                (owner, name) in shown or name == earlier.get("to")
+                for name in record.get("names", {})
+                for earlier in records
+            )
             if renamed_with or needle in json.dumps(record):
                 records.append({key: value for key, value in record.items() if key != "messages"})
     return records

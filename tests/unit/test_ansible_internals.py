@@ -14,10 +14,24 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_in
 
 ROOT = Path(__file__).resolve().parents[2]
 # What Ansible's base classes offer to every plugin, despite the underscore.
-PLUGIN_API = {"_task", "_loader", "_templar", "_display", "_connection", "_connected", "_execute_module",
-              "_low_level_execute_command"}
-NOT_ANSIBLE = {"_asdict", "_replace", "_fields", "_exit",  # the standard library
-               "_output_mode", "_send_command_str"}  # Netmiko
+PLUGIN_API = {
+    "_task",
+    "_loader",
+    "_templar",
+    "_display",
+    "_connection",
+    "_connected",
+    "_execute_module",
+    "_low_level_execute_command",
+}
+NOT_ANSIBLE = {
+    "_asdict",
+    "_replace",
+    "_fields",
+    "_exit",  # the standard library
+    "_output_mode",
+    "_send_command_str",
+}  # Netmiko
 PRIVATE_IMPORT = re.compile(r"ansible\.((.*\.)?_[a-z]|executor|inventory\.manager|vars|.*VaultSecretsContext)")
 
 
@@ -26,8 +40,13 @@ def private_uses(source):
     nodes = list(ast.walk(ast.parse(source)))
     functions = [node for node in nodes if isinstance(node, ast.FunctionDef)]
     own = {node.name for node in functions} | {node.id for node in nodes if isinstance(node, ast.Name)}
-    own |= {node.attr for function in functions if function.name in ("__init__", "__post_init__")
-            for node in ast.walk(function) if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
+    own |= {
+        node.attr
+        for function in functions
+        if function.name in ("__init__", "__post_init__")
+        for node in ast.walk(function)
+        if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)
+    }
     found = []
     for node in nodes:
         if isinstance(node, ast.Import | ast.ImportFrom):
@@ -51,16 +70,26 @@ def test_only_one_module_uses_private_apis():
     assert not uses, "use a public API, or move these into ansible_internals.py"
 
 
-@pytest.mark.parametrize("source", [
-    "play._loader", "self._loader._vault", "self._play = play", "import ansible._internal",
-    "def _task_start(self): super()._task_start()", "from ansible.module_utils import _internal",
-    "from ansible.vars.hostvars import HostVars"])
+@pytest.mark.parametrize(
+    "source",
+    [
+        "play._loader",
+        "self._loader._vault",
+        "self._play = play",
+        "import ansible._internal",
+        "def _task_start(self): super()._task_start()",
+        "from ansible.module_utils import _internal",
+        "from ansible.vars.hostvars import HostVars",
+    ],
+)
 def test_each_kind_of_use_is_found(source):
     assert len(private_uses(source)) == 1
 
 
-@pytest.mark.parametrize(("version", "tested"), [
-    ("2.18.9", False), ("2.19.0", True), ("2.19.14", True), ("2.20.0", False), ("2.190.0", False), ("3.0.0", False)])
+@pytest.mark.parametrize(
+    ("version", "tested"),
+    [("2.18.9", False), ("2.19.0", True), ("2.19.14", True), ("2.20.0", False), ("2.190.0", False), ("3.0.0", False)],
+)
 def test_the_declared_versions_are_the_accepted_ones(monkeypatch, version, tested):
     declared = SpecifierSet(yaml.safe_load((ROOT / "meta/runtime.yml").read_bytes())["requires_ansible"])
     monkeypatch.setattr(release, "__version__", version)
@@ -73,8 +102,16 @@ def test_a_plugin_in_another_playbook_names_the_version(monkeypatch):
         ansible_internals.vault_passwords()
 
 
-@pytest.mark.parametrize(("playbook", "name"), [
-    ("mail.ha.check_health", "check-health"), ("mail.ha.check_health.yml", "check-health"), ("mail.ha.site", "site"),
-    ("/a/check_health.yml", "check-health"), ("check-health.yml", "check-health"), ("check_mine.yml", "check_mine")])
+@pytest.mark.parametrize(
+    ("playbook", "name"),
+    [
+        ("mail.ha.check_health", "check-health"),
+        ("mail.ha.check_health.yml", "check-health"),
+        ("mail.ha.site", "site"),
+        ("/a/check_health.yml", "check-health"),
+        ("check-health.yml", "check-health"),
+        ("check_mine.yml", "check_mine"),
+    ],
+)
 def test_playbook_names(playbook, name):
     assert installation.playbook_name(playbook) == name

@@ -23,9 +23,16 @@ def load(path):
 ROLES = sorted(path for path in (ROOT / "roles").iterdir() if path.is_dir())
 SPECS = {role.name: load(role / "meta/argument_specs.yml")["argument_specs"] for role in ROLES}
 DEFAULTS = {name: value for role in ROLES for name, value in load(role / "defaults/main.yml").items()}
-OF_SITES = {name: option for entry in ("site", "node") for name, option in SPECS["validate_inventory"][entry]["options"].items()}
-OPTIONS = {name: option for role, entries in SPECS.items() for entry, spec in entries.items()
-           if role != "validate_inventory" or entry not in ("site", "node", "lab") for name, option in (spec.get("options") or {}).items()}
+OF_SITES = {
+    name: option for entry in ("site", "node") for name, option in SPECS["validate_inventory"][entry]["options"].items()
+}
+OPTIONS = {
+    name: option
+    for role, entries in SPECS.items()
+    for entry, spec in entries.items()
+    if role != "validate_inventory" or entry not in ("site", "node", "lab")
+    for name, option in (spec.get("options") or {}).items()
+}
 
 
 def site(**changes):
@@ -48,41 +55,81 @@ ONE_RUN = "given with -e, for one run"
 RULE = {"name": "agent", "protocol": "tcp", "ports": ["9100"], "sources4": ["198.51.100.7"]}
 # For each assert what breaks it, with a part of what the check says then; or why the inventory's check is not the one to ask.
 ASSERTS = {
-    ("certificates", "Check that the CA key can be read"): "we make that file, and the check reads it; another text in its place is left to the role",
+    (
+        "certificates",
+        "Check that the CA key can be read",
+    ): "we make that file, and the check reads it; another text in its place is left to the role",
     ("cluster_gate", "Check the name of the node that this is about"): ONE_RUN,
     ("drill", "Check that the ledger has mailboxes to send to"): "a drill asks for it",
     ("drill", "Check that the site allows drills"): "a drill asks for it",
     ("drill", "Check the number of runs"): [({"drill_runs": 0}, "drill_runs: found 0, expected 1 runs, or more")],
     ("drill", "Check that no time is negative"): [({"drill_hold": -1}, "drill_hold: found -1, expected 0 s, or more")],
-    ("drill", "Check the type of the ledger's settings"): [({"drill_ledger": "rate=1"}, "drill_ledger: found 'rate=1', expected a mapping")],
+    ("drill", "Check the type of the ledger's settings"): [
+        ({"drill_ledger": "rate=1"}, "drill_ledger: found 'rate=1', expected a mapping")
+    ],
     ("drill", "Check that the host that watches from outside exists"): ONE_RUN,
-    ("etcd", "Check the list of members"): [({"groups": {"databases": ["mail1", "mail2"]}}, "2 members of etcd (mail1 and mail2), expected an odd number")],
+    ("etcd", "Check the list of members"): [
+        ({"groups": {"databases": ["mail1", "mail2"]}}, "2 members of etcd (mail1 and mail2), expected an odd number")
+    ],
     ("host_firewall", "Refuse rules that do not say what they open"): [
         ({"host_firewall_extra_rules": [RULE | {"name": "agent;"}]}, "[0].name: found 'agent;', expected letters"),
         ({"host_firewall_extra_rules": [RULE | {"ports": []}]}, "[0].ports: found [], expected numbers or ranges"),
-        ({"host_firewall_extra_rules": [RULE | {"ports": ["http"]}]}, "[0].ports: found ['http'], expected numbers or ranges"),
-        ({"host_firewall_extra_rules": [RULE | {"protocol": "vrrp"}]}, "[0].ports: found ['9100'], expected numbers or ranges"),
-        ({"host_firewall_extra_rules": [RULE | {"sources4": ["ops1"]}]}, "[0].sources4: found ['ops1'], expected IPv4 addresses"),
-        ({"host_firewall_extra_rules": [RULE | {"sources6": ["192.0.2.1"]}]}, "[0].sources6: found ['192.0.2.1'], expected IPv6 addresses")],
+        (
+            {"host_firewall_extra_rules": [RULE | {"ports": ["http"]}]},
+            "[0].ports: found ['http'], expected numbers or ranges",
+        ),
+        (
+            {"host_firewall_extra_rules": [RULE | {"protocol": "vrrp"}]},
+            "[0].ports: found ['9100'], expected numbers or ranges",
+        ),
+        (
+            {"host_firewall_extra_rules": [RULE | {"sources4": ["ops1"]}]},
+            "[0].sources4: found ['ops1'], expected IPv4 addresses",
+        ),
+        (
+            {"host_firewall_extra_rules": [RULE | {"sources6": ["192.0.2.1"]}]},
+            "[0].sources6: found ['192.0.2.1'], expected IPv6 addresses",
+        ),
+    ],
     ("mail_store", "Check that there are enough members to keep mail safe"): [
-        ({"groups": TWO}, "group mailservers: 2 for the mail store's engine glusterfs, expected 3 or more")],
+        ({"groups": TWO}, "group mailservers: 2 for the mail store's engine glusterfs, expected 3 or more")
+    ],
     ("dovecot", "Check the size limits of deleted mail"): [
         ({"dovecot_deleted_limit_mb": -1}, "dovecot_deleted_limit_mb: found -1, expected 0 MB, or more"),
-        ({"dovecot_deleted_fallback_limit_mb": 0}, "dovecot_deleted_fallback_limit_mb: found 0, expected 1 MB, or more")],
+        (
+            {"dovecot_deleted_fallback_limit_mb": 0},
+            "dovecot_deleted_fallback_limit_mb: found 0, expected 1 MB, or more",
+        ),
+    ],
     ("mail_store", "Check the limits of the mail disk"): [
         ({"mail_store_reserve_mb": 4}, "mail_store_reserve_mb: found 4, expected 8 MB, or more"),
-        ({"mail_store_min_free_percent": 100}, "mail_store_min_free_percent: found 100, expected 99 %, or less")],
+        ({"mail_store_min_free_percent": 100}, "mail_store_min_free_percent: found 100, expected 99 %, or less"),
+    ],
     ("mail_store", "Check the times of the automatic client restart"): [
         ({"mail_store_remedy_after": 5}, "mail_store_remedy_after: found 5, expected 6 s, or more"),
-        ({"mail_store_remedy_after": 301}, "mail_store_remedy_after: 301 s, and mail_store_remedy_pause is 300 s, expected no more than that")],
+        (
+            {"mail_store_remedy_after": 301},
+            "mail_store_remedy_after: 301 s, and mail_store_remedy_pause is 300 s, expected no more than that",
+        ),
+    ],
     ("postfix", "Check the role's variables"): [
         ({"postfix_message_size_limit": 50}, "postfix_message_size_limit: found 50, expected 1048576 bytes"),
         ({"postfix_directory_timeout": 1}, "postfix_directory_timeout: found 1, expected 2 s, or more"),
         ({"postfix_retry_first": 2}, "postfix_retry_first: found 2, expected 3 s, or more"),
-        ({"postfix_retry_longest": 4}, "postfix_retry_first: 5 s, and postfix_retry_longest is 4 s, expected no more than that"),
-        ({"postfix_queue_lifetime": "4"}, "postfix_queue_lifetime: found '4', expected a number with one of s, m, h, d and w, as in 4d"),
-        ({"groups": {"databases": None}}, "group databases: it does not exist")],
-    ("postgresql", "Check the variables that depend on each other"): "all of it follows from other variables (wiring, objectives)",
+        (
+            {"postfix_retry_longest": 4},
+            "postfix_retry_first: 5 s, and postfix_retry_longest is 4 s, expected no more than that",
+        ),
+        (
+            {"postfix_queue_lifetime": "4"},
+            "postfix_queue_lifetime: found '4', expected a number with one of s, m, h, d and w, as in 4d",
+        ),
+        ({"groups": {"databases": None}}, "group databases: it does not exist"),
+    ],
+    (
+        "postgresql",
+        "Check the variables that depend on each other",
+    ): "all of it follows from other variables (wiring, objectives)",
 }
 
 
@@ -113,7 +160,9 @@ def about_variables():
         own = load(role / "vars/main.yml")
         for path in sorted((role / "tasks").rglob("*.yml")):
             for task, variables in tasks(load(path), own):
-                test = next((task[name] for name in ("ansible.builtin.assert", "ansible.builtin.fail") if name in task), None)
+                test = next(
+                    (task[name] for name in ("ansible.builtin.assert", "ansible.builtin.fail") if name in task), None
+                )
                 if test is None or ("that" not in test and "when" not in task):  # a rescue ends with the reason
                     continue
                 used = names([test.get("that", []), task.get("when", [])]) | texts(task.get("loop"))
@@ -134,12 +183,18 @@ def texts(value):
 
 def test_every_assert_about_variables_is_known():
     found = set(about_variables())
-    assert not found - set(ASSERTS), "teach them to plugin_utils/_inventory/roles.py, and add what breaks them to ASSERTS"
+    assert not found - set(ASSERTS), (
+        "teach them to plugin_utils/_inventory/roles.py, and add what breaks them to ASSERTS"
+    )
     assert not set(ASSERTS) - found, "no role has them any more; remove them from ASSERTS"
 
 
-SPOILT = [pytest.param(changes, words, id=f"{role}: {words[:40]}") for (role, _task), broken in ASSERTS.items() if isinstance(broken, list)
-          for changes, words in broken]
+SPOILT = [
+    pytest.param(changes, words, id=f"{role}: {words[:40]}")
+    for (role, _task), broken in ASSERTS.items()
+    if isinstance(broken, list)
+    for changes, words in broken
+]
 
 
 @pytest.mark.parametrize("changes, words", SPOILT)
@@ -147,15 +202,47 @@ def test_the_check_says_it_first(changes, words):
     assert words in said(**changes)
 
 
-VALUES = [None, True, False, 0, 5, 1.5, "", "x", "5", "5.5", "yes", "a b", [], [1], ["x"], [{}], {}, {"a": 1}, {"b": None}, [{"a": 1}], [{"a": "x"}]]
-KINDS = [{"type": "str", "choices": ["a", "off"]}, {"type": "list", "elements": "int"}, {"type": "list", "elements": "str", "choices": ["x", "y"]},
-         {"type": "dict", "options": {"a": {"type": "int", "required": True}}}, {"type": "list", "elements": "dict", "options": {"a": {"type": "int"}}},
-         *({"type": kind, "default": value} for kind, value in {"int": 1, "float": 1.0, "bool": True, "list": ["x"], "dict": {"a": 1}, "path": "/x"}.items())]
+VALUES = [
+    None,
+    True,
+    False,
+    0,
+    5,
+    1.5,
+    "",
+    "x",
+    "5",
+    "5.5",
+    "yes",
+    "a b",
+    [],
+    [1],
+    ["x"],
+    [{}],
+    {},
+    {"a": 1},
+    {"b": None},
+    [{"a": 1}],
+    [{"a": "x"}],
+]
+KINDS = [
+    {"type": "str", "choices": ["a", "off"]},
+    {"type": "list", "elements": "int"},
+    {"type": "list", "elements": "str", "choices": ["x", "y"]},
+    {"type": "dict", "options": {"a": {"type": "int", "required": True}}},
+    {"type": "list", "elements": "dict", "options": {"a": {"type": "int"}}},
+    *(
+        {"type": kind, "default": value}
+        for kind, value in {"int": 1, "float": 1.0, "bool": True, "list": ["x"], "dict": {"a": 1}, "path": "/x"}.items()
+    ),
+]
 
 
 def ansible_refuses(option, value):
     try:
-        return bool(ArgumentSpecValidator({"x": copy.deepcopy(option)}).validate({"x": copy.deepcopy(value)}).error_messages)
+        return bool(
+            ArgumentSpecValidator({"x": copy.deepcopy(option)}).validate({"x": copy.deepcopy(value)}).error_messages
+        )
     except TypeError:  # a number where a mapping with keys is wanted
         return True
 
@@ -165,11 +252,17 @@ def test_what_ansible_refuses_for_a_role_is_refused_here(option):
     for value in VALUES:
         data = site(postfix_x=value)
         data["role_options"] = {"postfix_x": option}
-        assert not ansible_refuses(option, value) or any(item["variable"].startswith("postfix_x") for item in check_inventory(data)), value
+        assert not ansible_refuses(option, value) or any(
+            item["variable"].startswith("postfix_x") for item in check_inventory(data)
+        ), value
 
 
 def test_what_is_right_is_left_alone():
-    right = {"host_firewall_extra_rules": [RULE, {"name": "vrrp", "protocol": "vrrp"}], "postfix_queue_lifetime": "4d", "mail_store_remedy_after": 60}
+    right = {
+        "host_firewall_extra_rules": [RULE, {"name": "vrrp", "protocol": "vrrp"}],
+        "postfix_queue_lifetime": "4d",
+        "mail_store_remedy_after": 60,
+    }
     assert said(**right) == ""
     assert said(groups=TWO, mail_store_engine="mounted") == ""
     assert said(groups=TWO, mail_store_strategy="replicated") == ""
@@ -177,10 +270,14 @@ def test_what_is_right_is_left_alone():
 
 def test_two_copies_need_two_mailservers_and_a_word_for_all_hosts():
     assert "group mailservers: 1 where mail_store_strategy is replicated, expected 2 or more" in said(
-        groups={"mailservers": ["mail1"]}, mail_store_strategy="replicated")
+        groups={"mailservers": ["mail1"]}, mail_store_strategy="replicated"
+    )
     data = site()
     data["role_values"] = [{"variable": "mail_store_strategy", "host": "mail1", "value": "replicated"}]
-    assert any("mail_store_strategy" in item["message"] and "expected once for all" in item["message"] for item in check_inventory(data))
+    assert any(
+        "mail_store_strategy" in item["message"] and "expected once for all" in item["message"]
+        for item in check_inventory(data)
+    )
 
 
 def test_what_was_stored_a_moment_ago_needs_copies_of_accepted_mail():
@@ -188,6 +285,7 @@ def test_what_was_stored_a_moment_ago_needs_copies_of_accepted_mail():
         data = site(mail_store_strategy="replicated")
         data["values"] = data["values"] | {"mail_objectives": {"rpo": objectives}}
         return [item["message"] for item in check_inventory(data) if "rpo.mailbox" in item["message"]]
+
     assert "set mail_objectives.rpo.queue to 0, or this to 1" in "".join(warned())
     assert warned(queue=0) == warned(mailbox=1) == []
 
@@ -195,26 +293,42 @@ def test_what_was_stored_a_moment_ago_needs_copies_of_accepted_mail():
 def test_mailboxes_move_from_a_shared_store_to_another_directory():
     assert said(mail_store_next_path="/srv/mailboxes") == ""
     assert said(mail_store_next_path="/srv/mailboxes", groups=TWO, mail_store_engine="mounted") == ""
-    assert "expected a strategy shared, from which the mailboxes move" in said(mail_store_next_path="/srv/mailboxes", mail_store_strategy="replicated")
+    assert "expected a strategy shared, from which the mailboxes move" in said(
+        mail_store_next_path="/srv/mailboxes", mail_store_strategy="replicated"
+    )
     for wrong in ("/srv/mail", "/srv/mail/new", "/srv", "/srv/mail/", "mailboxes"):
-        assert "expected a directory on the mailservers' own disks, outside of /srv/mail" in said(mail_store_next_path=wrong), wrong
+        assert "expected a directory on the mailservers' own disks, outside of /srv/mail" in said(
+            mail_store_next_path=wrong
+        ), wrong
     assert "outside of /mnt/mail" in said(mail_store_next_path="/mnt/mail/x", mail_store_path="/mnt/mail")
 
 
 def test_defaults_that_are_compared_are_those_of_the_roles():
     for lesser, low, greater, high in inventory_roles.ORDER:
         assert (low, high) == (DEFAULTS[lesser], DEFAULTS[greater])
-    assert {*inventory_roles.LEAST, *inventory_roles.MEASURES, *inventory_roles.POSTFIX_TIMES, inventory_roles.ENGINE, inventory_roles.RULES} <= OPTIONS.keys()
+    assert {
+        *inventory_roles.LEAST,
+        *inventory_roles.MEASURES,
+        *inventory_roles.POSTFIX_TIMES,
+        inventory_roles.ENGINE,
+        inventory_roles.RULES,
+    } <= OPTIONS.keys()
     assert DEFAULTS[inventory_roles.ENGINE] == inventory_roles.USUAL_ENGINE
     assert DEFAULTS[inventory_roles.PLACE] == inventory_roles.USUAL_PLACE
 
 
 def test_every_size_and_time_is_known():
     """So that a number without a unit is told: a default that has one says how it is written."""
-    measures = {name for name in OPTIONS for value in [DEFAULTS.get(name, OPTIONS[name].get("default"))]
-                if isinstance(value, str) and inventory_roles._MEASURE.fullmatch(value)}
+    measures = {
+        name
+        for name in OPTIONS
+        for value in [DEFAULTS.get(name, OPTIONS[name].get("default"))]
+        if isinstance(value, str) and inventory_roles._MEASURE.fullmatch(value)
+    }
     assert len(measures) > 10
-    assert {name for name in measures if not inventory_roles.measure(name, OPTIONS[name])} - set(inventory_roles.POSTFIX_TIMES) == set()
+    assert {name for name in measures if not inventory_roles.measure(name, OPTIONS[name])} - set(
+        inventory_roles.POSTFIX_TIMES
+    ) == set()
 
 
 @pytest.mark.parametrize("value", [64, "64"])

@@ -27,8 +27,14 @@ def fixture_checkout(tmp_path):
 
 def bootstrap(checkout, *before, **environment):
     """Run lab/bootstrap under a command that changes the machine; it has to fail with one line on stderr."""
-    run = subprocess.run([*before, checkout / "lab/bootstrap"], capture_output=True, text=True, timeout=600, check=False,
-                         env={**os.environ, **environment})
+    run = subprocess.run(
+        [*before, checkout / "lab/bootstrap"],
+        capture_output=True,
+        text=True,
+        timeout=600,
+        check=False,
+        env={**os.environ, **environment},
+    )
     assert run.returncode == 1, run.stdout + run.stderr
     assert not (checkout / ".venv/requirements.sha256").exists()
     return run.stderr
@@ -49,20 +55,28 @@ def test_not_root():
         (readable / "lab").mkdir()
         shutil.copy(ROOT / "lab/bootstrap", readable / "lab/bootstrap")
         text = bootstrap(readable, "setpriv", "--reuid=65534", "--clear-groups")
-    assert text == "ha-mail: the lab starts privileged containers and needs root: run it as root (found: user nobody).\n"
+    assert (
+        text == "ha-mail: the lab starts privileged containers and needs root: run it as root (found: user nobody).\n"
+    )
 
 
 def test_another_system(checkout, tmp_path):
-    text = bootstrap(checkout, *with_file("/etc/os-release", 'ID=fedora\nVERSION_ID=43\nPRETTY_NAME="Fedora Linux 43"\n', tmp_path))
+    text = bootstrap(
+        checkout, *with_file("/etc/os-release", 'ID=fedora\nVERSION_ID=43\nPRETTY_NAME="Fedora Linux 43"\n', tmp_path)
+    )
     assert text == "ha-mail: the lab runs on Debian 12 or 13 (found: Fedora Linux 43).\n"
 
 
 def test_too_little_memory(checkout, tmp_path):
-    text = bootstrap(checkout, *with_file("/proc/meminfo", "MemTotal: 4000000 kB\nMemAvailable: 2048000 kB\n", tmp_path))
+    text = bootstrap(
+        checkout, *with_file("/proc/meminfo", "MemTotal: 4000000 kB\nMemAvailable: 2048000 kB\n", tmp_path)
+    )
     assert text == "ha-mail: the lab needs 7000 MB of free memory (found: 2000 MB).\n"
 
 
 def test_no_package_index(checkout):
     text = bootstrap(checkout, "unshare", "--net", PIP_RETRIES="0")
-    assert text.splitlines()[-1] == \
-        "ha-mail: the Python packages of requirements.txt could not be installed: is a package index reachable?"
+    assert (
+        text.splitlines()[-1]
+        == "ha-mail: the Python packages of requirements.txt could not be installed: is a package index reachable?"
+    )

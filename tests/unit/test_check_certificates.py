@@ -13,14 +13,54 @@ def openssl(*arguments):
 
 
 def authority(place, name, subject):
-    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", 9, "-subj", f"/CN={subject}",
-            "-keyout", place / f"{name}.key", "-out", place / f"{name}.crt")
+    openssl(
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:prime256v1",
+        "-nodes",
+        "-days",
+        9,
+        "-subj",
+        f"/CN={subject}",
+        "-keyout",
+        place / f"{name}.key",
+        "-out",
+        place / f"{name}.crt",
+    )
 
 
 def issue(place, name, by, days=9):
-    openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", f"/CN={name}", "-keyout", place / f"{name}.key",
-            "-out", place / "request")
-    openssl("x509", "-req", "-in", place / "request", "-CA", place / f"{by}.crt", "-CAkey", place / f"{by}.key", "-days", days, "-out", place / f"{name}.crt")
+    openssl(
+        "req",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:prime256v1",
+        "-nodes",
+        "-subj",
+        f"/CN={name}",
+        "-keyout",
+        place / f"{name}.key",
+        "-out",
+        place / "request",
+    )
+    openssl(
+        "x509",
+        "-req",
+        "-in",
+        place / "request",
+        "-CA",
+        place / f"{by}.crt",
+        "-CAkey",
+        place / f"{by}.key",
+        "-days",
+        days,
+        "-out",
+        place / f"{name}.crt",
+    )
 
 
 @pytest.fixture(name="node")

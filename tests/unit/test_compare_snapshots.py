@@ -13,16 +13,19 @@ def fixture_compare(load):
     return load("tests/e2e/compare_snapshots.py").compare
 
 
-@pytest.mark.parametrize(("path", "value"), [
-    (["folders", "INBOX", "uidvalidity"], 8),
-    (["folders", "INBOX", "messages", "1"], None),
-    (["folders", "INBOX", "messages", "2"], MESSAGE),
-    (["folders", "INBOX", "messages", "1", "flags"], []),
-    (["folders", "INBOX", "messages", "1", "sha256"], "bb"),
-    (["folders", "Other"], {"uidvalidity": 1, "messages": {}}),
-    (["folders", "Recently deleted"], {"uidvalidity": 1, "messages": {"1": MESSAGE}}),
-    (["subscribed"], []),
-])
+@pytest.mark.parametrize(
+    ("path", "value"),
+    [
+        (["folders", "INBOX", "uidvalidity"], 8),
+        (["folders", "INBOX", "messages", "1"], None),
+        (["folders", "INBOX", "messages", "2"], MESSAGE),
+        (["folders", "INBOX", "messages", "1", "flags"], []),
+        (["folders", "INBOX", "messages", "1", "sha256"], "bb"),
+        (["folders", "Other"], {"uidvalidity": 1, "messages": {}}),
+        (["folders", "Recently deleted"], {"uidvalidity": 1, "messages": {"1": MESSAGE}}),
+        (["subscribed"], []),
+    ],
+)
 def test_a_change_is_reported_with_its_place(compare, path, value):
     after = copy.deepcopy(BEFORE)
     parent = after["anna"]

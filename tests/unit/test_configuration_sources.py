@@ -10,13 +10,18 @@ from ansible_collections.mail.ha.plugins.plugin_utils._operations import configu
 from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import load, role_name
 
 ROOT = Path(__file__).resolve().parents[2]
-ROLES = [ROOT / "roles" / role_name(entry) for play in load(ROOT / "playbooks/site.yml")
-         for entry in play.get("roles", [])]
+ROLES = [
+    ROOT / "roles" / role_name(entry) for play in load(ROOT / "playbooks/site.yml") for entry in play.get("roles", [])
+]
 
 
 def checksums(root, ca_key=b"key", **values):
-    node = configuration.Node(["loadbalancers"], lambda names: {name: values.get(name, "") for name in names},
-                              lambda when: when == "true", lambda path: ca_key if path.endswith("ca.key") else b"")
+    node = configuration.Node(
+        ["loadbalancers"],
+        lambda names: {name: values.get(name, "") for name in names},
+        lambda when: when == "true",
+        lambda path: ca_key if path.endswith("ca.key") else b"",
+    )
     return configuration.checksums(root, node).items()
 
 
@@ -30,8 +35,12 @@ def fixture_changed_by(tmp_path_factory, original):
     """Appends to files of a copy that, like an installation, has other modes and times and no tests."""
     root = tmp_path_factory.mktemp("collection")
     for name in ("roles", "playbooks", "plugins", "node"):
-        shutil.copytree(ROOT / name, root / name, copy_function=shutil.copyfile,
-                        ignore=shutil.ignore_patterns("tests", "__pycache__", "pyproject.toml"))
+        shutil.copytree(
+            ROOT / name,
+            root / name,
+            copy_function=shutil.copyfile,
+            ignore=shutil.ignore_patterns("tests", "__pycache__", "pyproject.toml"),
+        )
 
     def changed_by(additions):
         for name, text in additions.items():
@@ -40,27 +49,40 @@ def fixture_changed_by(tmp_path_factory, original):
         for name in additions:
             shutil.copyfile(ROOT / name, root / name)
         return changed
+
     return changed_by
 
 
 def test_comments_documentation_and_the_code_of_other_nodes_change_nothing(changed_by):
-    assert changed_by({
-        "roles/haproxy/README.md": "Text", "roles/haproxy/tasks/main.yml": "# comment",
-        "roles/haproxy/templates/haproxy.cfg.j2": "{# comment #}", "roles/haproxy/meta/argument_specs.yml": "text: 1",
-        "plugins/filter/haproxy.py": '\n# comment\n"""Text."""\nEXAMPLES = "text"',
-        "roles/postfix/templates/main.cf.j2": "a = 1", "roles/overlay/tasks/main.yml": "- ping:",
-        "plugins/modules/gluster_volume.py": "A = 1", "playbooks/site.yml": "- {hosts: mailservers, tasks: []}",
-    }) == set()
+    assert (
+        changed_by(
+            {
+                "roles/haproxy/README.md": "Text",
+                "roles/haproxy/tasks/main.yml": "# comment",
+                "roles/haproxy/templates/haproxy.cfg.j2": "{# comment #}",
+                "roles/haproxy/meta/argument_specs.yml": "text: 1",
+                "plugins/filter/haproxy.py": '\n# comment\n"""Text."""\nEXAMPLES = "text"',
+                "roles/postfix/templates/main.cf.j2": "a = 1",
+                "roles/overlay/tasks/main.yml": "- ping:",
+                "plugins/modules/gluster_volume.py": "A = 1",
+                "playbooks/site.yml": "- {hosts: mailservers, tasks: []}",
+            }
+        )
+        == set()
+    )
 
 
-@pytest.mark.parametrize("name, text, role", [
-    ("roles/haproxy/tasks/configure.yml", "- ping:", "haproxy"),
-    ("roles/haproxy/templates/haproxy.cfg.j2", "# written to the node", "haproxy"),
-    ("plugins/plugin_utils/_objectives/haproxy_limits.py", "A = '# no comment'", "haproxy"),
-    ("plugins/module_utils/_operations/release.py", "FORMAT += 1", "site.yml"),
-    ("playbooks/tasks/check-former-load-balancers.yml", "- ping:", "site.yml"),
-    ("node/bin/vrrp-fence", "# copied to the node", "keepalived"),
-])
+@pytest.mark.parametrize(
+    "name, text, role",
+    [
+        ("roles/haproxy/tasks/configure.yml", "- ping:", "haproxy"),
+        ("roles/haproxy/templates/haproxy.cfg.j2", "# written to the node", "haproxy"),
+        ("plugins/plugin_utils/_objectives/haproxy_limits.py", "A = '# no comment'", "haproxy"),
+        ("plugins/module_utils/_operations/release.py", "FORMAT += 1", "site.yml"),
+        ("playbooks/tasks/check-former-load-balancers.yml", "- ping:", "site.yml"),
+        ("node/bin/vrrp-fence", "# copied to the node", "keepalived"),
+    ],
+)
 def test_code_that_configures_the_node_changes_its_checksum(changed_by, name, text, role):
     assert role in changed_by({name: text})
 
@@ -91,5 +113,6 @@ def test_roles_read_only_variables_that_their_argument_spec_lists():
 def test_ignored_inputs_exist_and_reach_no_template():
     def words(pattern):
         return {word for role in ROLES for path in role.glob(pattern) for word in re.findall(r"\w+", path.read_text())}
+
     assert words("meta/argument_specs.yml") >= configuration.IGNORED_INPUTS
     assert words("templates/**/*.j2") & configuration.IGNORED_INPUTS == set()

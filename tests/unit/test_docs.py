@@ -8,11 +8,19 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-FILES = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT,
-                                text=True).splitlines()
+FILES = subprocess.check_output(
+    ["git", "ls-files", "--cached", "--others", "--exclude-standard"], cwd=ROOT, text=True
+).splitlines()
 PAGES = [name for name in FILES if name.endswith(".md")]
 FOLDERS = {name.split("/")[0] for name in FILES if "/" in name} | {
-    "module_utils", "plugin_utils", "defaults", "files", "tasks", "templates", "vars"}
+    "module_utils",
+    "plugin_utils",
+    "defaults",
+    "files",
+    "tasks",
+    "templates",
+    "vars",
+}
 SOURCE_PATH = re.compile(rf"(?<![\w/.-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w./*<{{-]*")
 PLACEHOLDER = re.compile(r"NAME|ROLE|mysite|[*<{]")
 
@@ -45,15 +53,23 @@ def links(page):
 @functools.cache
 def collection_names():
     """What can follow ``mail.ha.``; filters and tests are found by their documentation files."""
-    return {path.stem for pattern in ("playbooks/*.yml", "roles/*", "plugins/*/*.yml") for path in ROOT.glob(pattern)
-            if "-" not in path.stem} | {path.stem for path in ROOT.glob("plugins/*/*.py")
-                                        if path.parent.name not in ("filter", "test", "plugin_utils")}
+    return {
+        path.stem
+        for pattern in ("playbooks/*.yml", "roles/*", "plugins/*/*.yml")
+        for path in ROOT.glob(pattern)
+        if "-" not in path.stem
+    } | {
+        path.stem for path in ROOT.glob("plugins/*/*.py") if path.parent.name not in ("filter", "test", "plugin_utils")
+    }
 
 
 @pages
 def test_links_and_anchors_resolve(page):
-    assert [f"{target}#{anchor}" for target, anchor in links(page)
-            if not target.exists() or (anchor and anchor not in anchors(target))] == []
+    assert [
+        f"{target}#{anchor}"
+        for target, anchor in links(page)
+        if not target.exists() or (anchor and anchor not in anchors(target))
+    ] == []
 
 
 @pages
@@ -81,8 +97,11 @@ def test_every_page_is_in_an_index(index, pattern):
 
 
 def test_messages_and_comments_name_existing_pages_and_headings():
-    found = subprocess.check_output(["git", "grep", "-hoE", r'("[^"]+" in )?(docs|roles)/[a-zA-Z_/-]+\.md', "--",
-                                     ":!tests", ":!*.md"], cwd=ROOT, text=True)
+    found = subprocess.check_output(
+        ["git", "grep", "-hoE", r'("[^"]+" in )?(docs|roles)/[a-zA-Z_/-]+\.md', "--", ":!tests", ":!*.md"],
+        cwd=ROOT,
+        text=True,
+    )
     for reference in set(found.splitlines()):
         heading, _, page = reference.rpartition(" in ")
         assert page in PAGES

@@ -24,8 +24,10 @@ PUBLIC = {
 
 
 def filter_names():
-    modules = (importlib.import_module(f"ansible_collections.mail.ha.plugins.filter.{path.stem}")
-               for path in FILTERS.glob("[!_]*.py"))
+    modules = (
+        importlib.import_module(f"ansible_collections.mail.ha.plugins.filter.{path.stem}")
+        for path in FILTERS.glob("[!_]*.py")
+    )
     return {name for module in modules for name in module.FilterModule().filters()}
 
 

@@ -44,8 +44,12 @@ class Watch:
     def __init__(self, folder, period=100, silent_after=400):
         self.folder, self.count = folder, 100
         text = WATCH.read_text(encoding="utf-8")
-        for old, new in (("/run/ha-mail-firewall", f"{folder}/run"), ("/etc/ha-mail-firewall/running", str(folder)), ("=5000", "=1000"),
-                         ("sleep 1;", "sleep 0.1;")):
+        for old, new in (
+            ("/run/ha-mail-firewall", f"{folder}/run"),
+            ("/etc/ha-mail-firewall/running", str(folder)),
+            ("=5000", "=1000"),
+            ("sleep 1;", "sleep 0.1;"),
+        ):
             assert old in text
             text = text.replace(old, new)
         (folder / "watch").write_text(text, encoding="utf-8")
@@ -59,7 +63,11 @@ class Watch:
         self.answer("127.0.0.2", "127.0.0.4")
         self.receive()
         self.process = subprocess.Popen(  # pylint: disable=consider-using-with
-            ["bash", folder / "watch"], cwd=folder, env={**os.environ, "PATH": f"{folder}/bin:{os.environ['PATH']}"}, start_new_session=True)
+            ["bash", folder / "watch"],
+            cwd=folder,
+            env={**os.environ, "PATH": f"{folder}/bin:{os.environ['PATH']}"},
+            start_new_session=True,
+        )
 
     def peer_says(self, line):
         """What comes from the peer, again and again."""

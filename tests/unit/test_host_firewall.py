@@ -11,21 +11,29 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 def fixture_node(stand_ins, tmp_path):
     """The program, with the rules "old" confirmed and in force, and "new" wanted."""
     kernel = tmp_path / "kernel"
-    stand_ins.put("nft", f"""case "$*" in
+    stand_ins.put(
+        "nft",
+        f"""case "$*" in
 "-f "*) grep -q broken "$2" && exit 1; cp "$2" {kernel} ;;
 *list*) cat {kernel} ;;
 *destroy*) rm {kernel} ;;
-esac""")
+esac""",
+    )
     stand_ins.put("systemctl")
     stand_ins.put("systemd-run")
     (tmp_path / "etc").mkdir()
     for name, value in {"count": 300, "max": 8192, "buckets": 8192}.items():
         (tmp_path / f"nf_conntrack_{name}").write_text(f"{value}\n")
-    program = stand_ins.program("roles/host_firewall/files/host-firewall", ("/etc/ha-mail/host-firewall", tmp_path / "etc"), ("=/run/", f"={tmp_path}/"),
-                                ("/proc/sys/net/netfilter", tmp_path))
+    program = stand_ins.program(
+        "roles/host_firewall/files/host-firewall",
+        ("/etc/ha-mail/host-firewall", tmp_path / "etc"),
+        ("=/run/", f"={tmp_path}/"),
+        ("/proc/sys/net/netfilter", tmp_path),
+    )
 
     class Node:
         """Its files and its answers."""
+
         wanted, active, rules = tmp_path / "etc/wanted.nft", tmp_path / "etc/active.nft", kernel
         connections = tmp_path / "etc/connections"
 
@@ -43,6 +51,7 @@ esac""")
         def armed():
             """The services that were started to take rules back."""
             return [line for line in stand_ins.asked() if line.startswith("systemd-run")]
+
     Node.active.write_text("old\n")
     Node.wanted.write_text("old\n")
     assert Node.run("load") == (0, "") and Node.run("status") == (0, "active\n")
@@ -107,7 +116,9 @@ def test_a_container_says_that_the_number_is_its_hosts(node):
     node.tracking("buckets").unlink()
     node.tracking("buckets").mkdir()  # nobody can write that, root neither
     code, said = node.run("room")
-    assert code == 0 and said.startswith("300 of 8192 connections are tracked\nexpected room for 64000, but the kernel keeps its number: in a container ")
+    assert code == 0 and said.startswith(
+        "300 of 8192 connections are tracked\nexpected room for 64000, but the kernel keeps its number: in a container "
+    )
     assert node.run("load") == (0, ""), "rules are loaded all the same"
 
 
@@ -117,8 +128,13 @@ def test_a_table_that_is_nearly_full_is_told(node):
     assert node.run("status") == (0, "active\n")
     node.tracking("count").write_text("6600\n")
     code, said = node.run("status")
-    assert code == 0 and said.startswith("nearly full: 6600 of 8192 connections are tracked, and beyond that new ones are dropped; look who ")
+    assert code == 0 and said.startswith(
+        "nearly full: 6600 of 8192 connections are tracked, and beyond that new ones are dropped; look who "
+    )
 
 
 def test_another_word_is_refused(node):
-    assert node.run("stop") == (2, f"usage: {node.wanted.parents[1]}/bin/program-host-firewall status | arm SECONDS | confirm | rollback | load | room\n")
+    assert node.run("stop") == (
+        2,
+        f"usage: {node.wanted.parents[1]}/bin/program-host-firewall status | arm SECONDS | confirm | rollback | load | room\n",
+    )

@@ -9,11 +9,17 @@ import time
 import pytest
 
 
-@pytest.mark.parametrize("words, question, answer, healthy", [
-    (["http", "/alive"], b"GET /alive HTTP/1.0\r\n\r\n", b"HTTP/1.0 200 OK\r\n\r\n", True),
-    (["http", "/alive"], b"GET /alive HTTP/1.0\r\n\r\n", b"HTTP/1.0 503 no\r\n\r\n", False),
-    (["ping"], b"PING\n", b"PONG\n", True), (["ping"], b"PING\n", b"directory lookups fail\n", False), (["ping"], b"PING\n", b"", False),
-], ids=str)
+@pytest.mark.parametrize(
+    "words, question, answer, healthy",
+    [
+        (["http", "/alive"], b"GET /alive HTTP/1.0\r\n\r\n", b"HTTP/1.0 200 OK\r\n\r\n", True),
+        (["http", "/alive"], b"GET /alive HTTP/1.0\r\n\r\n", b"HTTP/1.0 503 no\r\n\r\n", False),
+        (["ping"], b"PING\n", b"PONG\n", True),
+        (["ping"], b"PING\n", b"directory lookups fail\n", False),
+        (["ping"], b"PING\n", b"", False),
+    ],
+    ids=str,
+)
 def test_a_service_is_healthy_when_it_says_so(stand_ins, words, question, answer, healthy):
     heard = []
 
@@ -22,6 +28,7 @@ def test_a_service_is_healthy_when_it_says_so(stand_ins, words, question, answer
             while len(b"".join(heard)) < len(question):
                 heard.append(peer.recv(100))
             peer.sendall(answer)
+
     program = stand_ins.program("roles/keepalived/files/vrrp-check")
     with socket.create_server(("127.0.0.1", 0)) as server:
         words = [words[0], "127.0.0.1", str(server.getsockname()[1]), *words[1:]]
@@ -49,14 +56,20 @@ def test_the_last_transition_of_each_instance_is_kept(stand_ins, tmp_path):
     with subprocess.Popen([program, tmp_path / "fifo"], env={"PATH": stand_ins.path}) as process:
         try:
             with open(tmp_path / "fifo", "w", encoding="ascii") as fifo:
+
                 def tell(text):
                     fifo.write(text)
                     fifo.flush()
-                tell('INSTANCE "seat1" BACKUP 204\nINSTANCE "seat2" MASTER 254\nGROUP "all" MASTER 0\nINSTANCE "../x" MASTER 1\n')
+
+                tell(
+                    'INSTANCE "seat1" BACKUP 204\nINSTANCE "seat2" MASTER 254\nGROUP "all" MASTER 0\nINSTANCE "../x" MASTER 1\n'
+                )
                 until({"seat1": ["BACKUP", "204"], "seat2": ["MASTER", "254"]})
                 since = (kept / "seat1").read_text().split()[2]
                 # A reload repeats the state; what is news of a master is no state.
-                tell('INSTANCE "seat1" BACKUP 154\nINSTANCE "seat1" MASTER_RX_LOWER_PRI 154\nINSTANCE "seat2" DELETED 0\n')
+                tell(
+                    'INSTANCE "seat1" BACKUP 154\nINSTANCE "seat1" MASTER_RX_LOWER_PRI 154\nINSTANCE "seat2" DELETED 0\n'
+                )
                 until({"seat1": ["BACKUP", "154"]})
                 assert (kept / "seat1").read_text().split()[2] == since
         finally:

@@ -49,7 +49,12 @@ def test_a_line_that_was_cut_off_is_counted_and_spoils_no_other(tmp_path):
 def test_a_killed_writer_leaves_all_that_it_was_sure_of(tmp_path):
     path = tmp_path / "ledger.jsonl"
     root = pathlib.Path(__file__).resolve().parents[2]
-    with subprocess.Popen([sys.executable, "-c", WRITER, str(path)], stdout=subprocess.PIPE, cwd=root, env=os.environ | {"PYTHONPATH": str(root)}) as writer:
+    with subprocess.Popen(
+        [sys.executable, "-c", WRITER, str(path)],
+        stdout=subprocess.PIPE,
+        cwd=root,
+        env=os.environ | {"PYTHONPATH": str(root)},
+    ) as writer:
         for _line in range(20):
             sure = int(writer.stdout.readline())
         writer.send_signal(signal.SIGKILL)

@@ -4,7 +4,13 @@ from ledger import figures
 
 
 def test_percentiles_by_nearest_rank():
-    assert figures.percentiles([0.1 * number for number in range(1, 101)]) == {"count": 100, "p50": 5.0, "p90": 9.0, "p99": 9.9, "max": 10.0}
+    assert figures.percentiles([0.1 * number for number in range(1, 101)]) == {
+        "count": 100,
+        "p50": 5.0,
+        "p90": 9.0,
+        "p99": 9.9,
+        "max": 10.0,
+    }
     assert figures.percentiles([3]) == {"count": 1, "p50": 3, "p90": 3, "p99": 3, "max": 3}
     assert figures.percentiles([]) == {"count": 0, "p50": None, "p90": None, "p99": None, "max": None}
 

@@ -9,9 +9,32 @@ LATE, END = 60, 1000.0
 
 def attempt(number, count=1, outcome="accepted", time=10.0, to="anna@alpha.test"):
     """Records of one attempt; without an outcome the prober died in the middle."""
-    records = [{"e": "try", "t": time, "n": number, "a": count, "vip": "192.0.2.1", "p": "smtp", "port": 25, "to": to, "size": 2000}]
+    records = [
+        {
+            "e": "try",
+            "t": time,
+            "n": number,
+            "a": count,
+            "vip": "192.0.2.1",
+            "p": "smtp",
+            "port": 25,
+            "to": to,
+            "size": 2000,
+        }
+    ]
     if outcome:
-        records.append({"e": "end", "t": time + .1, "n": number, "a": count, "outcome": outcome, "kind": "", "reply": "", "s": .1})
+        records.append(
+            {
+                "e": "end",
+                "t": time + 0.1,
+                "n": number,
+                "a": count,
+                "outcome": outcome,
+                "kind": "",
+                "reply": "",
+                "s": 0.1,
+            }
+        )
     return records
 
 
@@ -26,39 +49,42 @@ def state(records, *mailbox, ben=()):
     return result[0]["state"]
 
 
-@pytest.mark.parametrize("records, mailbox, expected", [
-    (attempt(0) + seen(0), [0], "once"),
-    (attempt(0) + seen(0, 71), [0], "late"),
-    # never seen by a watcher until the end, found at last: at least END - accepted late
-    (attempt(0), [0], "late"),
-    # seen at the first look after a restart: when it came, nobody knows
-    (attempt(0) + seen(0, 900, first=True), [0], "once"),
-    (attempt(0), [], "lost"),
-    (attempt(0) + seen(0), [0, 0], "duplicated"),
-    # a 4xx, or a connection lost before the end of the data, is no excuse for a second copy
-    (attempt(0, 1, "deferred") + attempt(0, 2) + seen(0), [0, 0], "duplicated"),
-    (attempt(0, 1, "failed") + attempt(0, 2) + seen(0), [0, 0], "duplicated"),
-    # a lost answer excuses one more copy, and only one
-    (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0], "once"),
-    (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0, 0], "uncertain_duplicate"),
-    (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0, 0, 0], "duplicated"),
-    (attempt(0, 1, "uncertain"), [0], "uncertain_delivered"),
-    (attempt(0, 1, "uncertain"), [0, 0], "duplicated"),
-    (attempt(0, 1, "uncertain"), [], "not_accepted"),
-    # so does an attempt in whose middle the prober died
-    (attempt(0, 1, None) + attempt(0, 2) + seen(0), [0, 0], "uncertain_duplicate"),
-    (attempt(0, 1, "deferred"), [], "not_accepted"),
-    (attempt(0, 1, "failed"), [], "not_accepted"),
-    # 5xx for a valid message is a broken promise, unless a later attempt succeeds
-    (attempt(0, 1, "refused"), [], "wrongly_refused"),
-    (attempt(0, 1, "denied"), [], "wrongly_refused"),
-    (attempt(0, 1, "denied") + attempt(0, 2, "deferred"), [], "wrongly_refused"),
-    (attempt(0, 1, "denied") + attempt(0, 2) + seen(0), [0], "once"),
-    (attempt(0, 1, "denied") + attempt(0, 2), [], "lost"),
-    (attempt(0, 1, "denied"), [0], "unexplained"),
-    (attempt(0, 1, "uncertain") + attempt(0, 2, "refused"), [0], "uncertain_delivered"),
-    (attempt(0, 1, "refused"), [0], "unexplained"),
-])
+@pytest.mark.parametrize(
+    "records, mailbox, expected",
+    [
+        (attempt(0) + seen(0), [0], "once"),
+        (attempt(0) + seen(0, 71), [0], "late"),
+        # never seen by a watcher until the end, found at last: at least END - accepted late
+        (attempt(0), [0], "late"),
+        # seen at the first look after a restart: when it came, nobody knows
+        (attempt(0) + seen(0, 900, first=True), [0], "once"),
+        (attempt(0), [], "lost"),
+        (attempt(0) + seen(0), [0, 0], "duplicated"),
+        # a 4xx, or a connection lost before the end of the data, is no excuse for a second copy
+        (attempt(0, 1, "deferred") + attempt(0, 2) + seen(0), [0, 0], "duplicated"),
+        (attempt(0, 1, "failed") + attempt(0, 2) + seen(0), [0, 0], "duplicated"),
+        # a lost answer excuses one more copy, and only one
+        (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0], "once"),
+        (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0, 0], "uncertain_duplicate"),
+        (attempt(0, 1, "uncertain") + attempt(0, 2) + seen(0), [0, 0, 0], "duplicated"),
+        (attempt(0, 1, "uncertain"), [0], "uncertain_delivered"),
+        (attempt(0, 1, "uncertain"), [0, 0], "duplicated"),
+        (attempt(0, 1, "uncertain"), [], "not_accepted"),
+        # so does an attempt in whose middle the prober died
+        (attempt(0, 1, None) + attempt(0, 2) + seen(0), [0, 0], "uncertain_duplicate"),
+        (attempt(0, 1, "deferred"), [], "not_accepted"),
+        (attempt(0, 1, "failed"), [], "not_accepted"),
+        # 5xx for a valid message is a broken promise, unless a later attempt succeeds
+        (attempt(0, 1, "refused"), [], "wrongly_refused"),
+        (attempt(0, 1, "denied"), [], "wrongly_refused"),
+        (attempt(0, 1, "denied") + attempt(0, 2, "deferred"), [], "wrongly_refused"),
+        (attempt(0, 1, "denied") + attempt(0, 2) + seen(0), [0], "once"),
+        (attempt(0, 1, "denied") + attempt(0, 2), [], "lost"),
+        (attempt(0, 1, "denied"), [0], "unexplained"),
+        (attempt(0, 1, "uncertain") + attempt(0, 2, "refused"), [0], "uncertain_delivered"),
+        (attempt(0, 1, "refused"), [0], "unexplained"),
+    ],
+)
 def test_state(records, mailbox, expected):
     assert state(records, *mailbox) == expected
 

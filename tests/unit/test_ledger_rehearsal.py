@@ -8,8 +8,14 @@ from unittest import mock
 
 import pytest
 
-SITE = {"name": "drill-7", "vips": ["192.0.2.1"], "service_name": "mail.example.org", "ca_file": None, "sender": "ledger@example.org",
-        "accounts": {"anna@example.org": "Secret-3141"}}
+SITE = {
+    "name": "drill-7",
+    "vips": ["192.0.2.1"],
+    "service_name": "mail.example.org",
+    "ca_file": None,
+    "sender": "ledger@example.org",
+    "accounts": {"anna@example.org": "Secret-3141"},
+}
 
 
 @pytest.fixture(name="program")
@@ -26,6 +32,7 @@ def fixture_program(monkeypatch):
 @pytest.fixture(name="systemd")
 def fixture_systemd(program, monkeypatch):
     """What systemd is asked for, and what it answers: ``active`` units, and the end of one that is waited for."""
+
     class Systemd:
         asked, active, code, said = [], False, 0, ""
 
@@ -51,16 +58,25 @@ def fixture_place(program, tmp_path):
 
 def test_a_prober_that_meets_the_service(program, systemd, place):
     program.rehearse(place, None)
-    command, = systemd.started()
-    assert command[-3:] == ["meet", "--dir", str(place.path)] and "--wait" in command and "--unit=ha-mail-ledger" in command
+    (command,) = systemd.started()
+    assert (
+        command[-3:] == ["meet", "--dir", str(place.path)]
+        and "--wait" in command
+        and "--unit=ha-mail-ledger" in command
+    )
     assert not place.ledger.exists(), "a ledger was begun"
 
 
-@pytest.mark.parametrize("said, sentence", [
-    ("Traceback\nthe service does not answer before the first message: imap at 192.0.2.1: timeout\n",
-     "The prober could not begin: the service does not answer before the first message: imap at 192.0.2.1: timeout"),
-    ("", "The prober could not begin: it has not met the service within 30 s"),
-])
+@pytest.mark.parametrize(
+    "said, sentence",
+    [
+        (
+            "Traceback\nthe service does not answer before the first message: imap at 192.0.2.1: timeout\n",
+            "The prober could not begin: the service does not answer before the first message: imap at 192.0.2.1: timeout",
+        ),
+        ("", "The prober could not begin: it has not met the service within 30 s"),
+    ],
+)
 def test_one_that_could_not_begin(program, systemd, place, said, sentence):
     systemd.code, systemd.said = 1, said
     with pytest.raises(program.Refusal) as refusal:
@@ -78,5 +94,7 @@ def test_while_one_is_running_nothing_is_started(program, systemd, place):
 
 def test_a_unit_that_does_not_start(program, systemd, place):
     systemd.code, systemd.said = 1, "Failed to start transient service unit: no bus\n"
-    with pytest.raises(program.Refusal, match="Unit ha-mail-ledger does not start: Failed to start transient service unit: no bus"):
+    with pytest.raises(
+        program.Refusal, match="Unit ha-mail-ledger does not start: Failed to start transient service unit: no bus"
+    ):
         program.start(place, None)

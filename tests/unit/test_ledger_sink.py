@@ -7,8 +7,16 @@ import pytest
 from ledger import plan, settings, sink
 
 RUN = "0a1b2c3d"
-GIVEN = {"name": "test", "vips": ["192.0.2.1"], "service_name": "mail.example.org", "ca_file": None, "sender": "ledger@example.net",
-         "accounts": {"anna@example.org": "secret"}, "foreign_domain": "example.com", "poll_interval": 0.01}
+GIVEN = {
+    "name": "test",
+    "vips": ["192.0.2.1"],
+    "service_name": "mail.example.org",
+    "ca_file": None,
+    "sender": "ledger@example.net",
+    "accounts": {"anna@example.org": "secret"},
+    "foreign_domain": "example.com",
+    "poll_interval": 0.01,
+}
 
 
 def put(maildir, part, name, message_id):
@@ -17,7 +25,8 @@ def put(maildir, part, name, message_id):
     folder.mkdir(parents=True, exist_ok=True)
     folder.joinpath(name).write_bytes(
         b"Return-Path: <anna@example.org>\nReceived: from mail1.example.org (mail1.example.org [192.0.2.21])\n\tby mx.example.com (Postfix)\n"
-        + f"message-id: {message_id}\nSubject: ledger\n\nMessage-ID: <{RUN}.99@ledger.invalid>\n".encode())
+        + f"message-id: {message_id}\nSubject: ledger\n\nMessage-ID: <{RUN}.99@ledger.invalid>\n".encode()
+    )
 
 
 @pytest.fixture(name="maildir")
@@ -79,5 +88,10 @@ def test_each_message_is_seen_once_and_what_was_there_after_a_restart_is_marked(
         return watcher.seen
 
     assert asyncio.run(watch()) == {3, 7, 11}
-    assert [(record["n"], record["first"]) for record in book] == [(3, resumed), (7, resumed), (7, resumed), (11, False)]
+    assert [(record["n"], record["first"]) for record in book] == [
+        (3, resumed),
+        (7, resumed),
+        (7, resumed),
+        (11, False),
+    ]
     assert book[0] == {"e": "seen", "t": 12.5, "n": 3, "to": "ledger-sink@example.com", "first": resumed}

@@ -17,7 +17,9 @@ CHARACTER, ASCENT, DESCENT = 7.0, 8.5, 2.5
 
 def nodes_events(shift=0.0):
     """What two real nodes logged while a mailserver's Dovecot was stopped for a moment."""
-    events = drill.journal_events("".join(path.read_text(encoding="utf-8") for path in sorted(JOURNALS.glob("journal-*"))))
+    events = drill.journal_events(
+        "".join(path.read_text(encoding="utf-8") for path in sorted(JOURNALS.glob("journal-*")))
+    )
     return [dict(event, time=event["time"] + shift) for event in events]
 
 
@@ -27,9 +29,11 @@ def a_drill():
     begin = summary["begin"]
     faults = []
     for start in (4, 18):
-        faults += [{"time": begin + start, "kind": "fault", "text": "dovecot-killed on mail2"},
-                   *nodes_events(begin + start + 0.5 - nodes_events()[0]["time"]),
-                   {"time": begin + start + 6, "kind": "heal", "text": "repaired"}]
+        faults += [
+            {"time": begin + start, "kind": "fault", "text": "dovecot-killed on mail2"},
+            *nodes_events(begin + start + 0.5 - nodes_events()[0]["time"]),
+            {"time": begin + start + 6, "kind": "heal", "text": "repaired"},
+        ]
     return summary | {"faults": [*faults, {"time": begin + 33.9, "kind": "recovery", "text": "at full strength again"}]}
 
 
@@ -42,15 +46,21 @@ def boxes(svg):
         left = {"end": x - width, "middle": x - width / 2}.get(text.get("text-anchor"), x)
         found.append((text.text, left, y - ASCENT, left + width, y + DESCENT))
     width, height = map(float, root.get("viewBox").split()[2:])
-    assert all(left >= -1 and top >= 0 and right <= width + 1 and bottom <= height for _text, left, top, right, bottom in found), found
+    assert all(
+        left >= -1 and top >= 0 and right <= width + 1 and bottom <= height for _text, left, top, right, bottom in found
+    ), found
     return found
 
 
 def overlapping(svg):
     """Pairs of texts that lie on each other."""
     found = boxes(svg)
-    return [(one[0], other[0]) for index, one in enumerate(found) for other in found[index + 1:]
-            if one[1] < other[3] and other[1] < one[3] and one[2] < other[4] and other[2] < one[4]]
+    return [
+        (one[0], other[0])
+        for index, one in enumerate(found)
+        for other in found[index + 1 :]
+        if one[1] < other[3] and other[1] < one[3] and one[2] < other[4] and other[2] < one[4]
+    ]
 
 
 def test_no_text_lies_on_another():
@@ -63,13 +73,20 @@ def test_nor_does_it_in_any_other_run(seed):
     """Long ones and short ones, thousands of messages and gaps anywhere."""
     draw, summary = random.Random(seed), a_drill()
     seconds = draw.choice([1, 34, 600, 20000])
-    series = {name: [draw.choice([0, 1, 12345.678]) for _second in range(seconds)] for name in ("accepted", "failed", "delay")}
+    series = {
+        name: [draw.choice([0, 1, 12345.678]) for _second in range(seconds)] for name in ("accepted", "failed", "delay")
+    }
     probes = {}
     for protocol, row in summary["probes"].items():
         begin = draw.uniform(0, seconds)
         end = draw.uniform(begin, seconds)
-        probes[protocol] = row | {"longest_gap": {"seconds": end - begin, "begin": summary["begin"] + begin, "end": summary["begin"] + end}}
-    events = [{"time": summary["begin"] + draw.uniform(-5, seconds + 5), "kind": "fault", "text": "x"} for _event in range(draw.randint(0, 40))]
+        probes[protocol] = row | {
+            "longest_gap": {"seconds": end - begin, "begin": summary["begin"] + begin, "end": summary["begin"] + end}
+        }
+    events = [
+        {"time": summary["begin"] + draw.uniform(-5, seconds + 5), "kind": "fault", "text": "x"}
+        for _event in range(draw.randint(0, 40))
+    ]
     summary |= {"timeline": summary["timeline"] | series, "probes": probes}
     assert overlapping(timeline.render(summary, happened.rows(sorted(events, key=lambda event: event["time"])))) == []
 
@@ -83,10 +100,18 @@ def test_addresses_that_change_hands_are_one_row():
 
 
 def test_one_change_and_changes_far_apart_are_told_as_they_are():
-    events = [{"time": time, "kind": "takeover", "text": text} for time, text in (
-        (10.0, "lb2: vip1 MASTER"), (20.0, "db2: promoted self to leader by acquiring session lock"), (20.5, "mail1: seat01 MASTER"))]
+    events = [
+        {"time": time, "kind": "takeover", "text": text}
+        for time, text in (
+            (10.0, "lb2: vip1 MASTER"),
+            (20.0, "db2: promoted self to leader by acquiring session lock"),
+            (20.5, "mail1: seat01 MASTER"),
+        )
+    ]
     assert [row["text"] for row in happened.rows(events)] == [
-        "lb2: vip1 MASTER", "db2: promoted self to leader by acquiring session lock; mail1: seat01 MASTER"]
+        "lb2: vip1 MASTER",
+        "db2: promoted self to leader by acquiring session lock; mail1: seat01 MASTER",
+    ]
 
 
 def test_the_page_shows_all_of_them_on_demand():

@@ -16,21 +16,34 @@ def fixture_remedy(stand_ins, tmp_path):
     """A function that starts the program with a configuration; it returns what was said and asked in so many of its turns."""
     for name in ("systemctl", "gluster", "pkill", "pgrep"):
         stand_ins.put(name)
-    program = stand_ins.program("roles/mail_store/files/mail-store-remedy", ("/etc/ha-mail/", f"{tmp_path}/"), ("=/run/", f"={tmp_path}/"),
-                                ("/usr/local/lib/ha-mail/mail-store-probe", f"{stand_ins.folder}/probe"),
-                                ("/usr/local/lib/ha-mail/mail-store-locks", "true"), ("/var/log/glusterfs/bricks/", f"{tmp_path}/"))
+    program = stand_ins.program(
+        "roles/mail_store/files/mail-store-remedy",
+        ("/etc/ha-mail/", f"{tmp_path}/"),
+        ("=/run/", f"={tmp_path}/"),
+        ("/usr/local/lib/ha-mail/mail-store-probe", f"{stand_ins.folder}/probe"),
+        ("/usr/local/lib/ha-mail/mail-store-locks", "true"),
+        ("/var/log/glusterfs/bricks/", f"{tmp_path}/"),
+    )
     (tmp_path / "brick.log").touch()
 
     def run(pause, turns, brick=""):
-        (tmp_path / "mail-store.conf").write_text(f"path={tmp_path}\nremedy_after=1\nremedy_pause={pause}\nvolume=mail\nbrick={brick}\n")
+        (tmp_path / "mail-store.conf").write_text(
+            f"path={tmp_path}\nremedy_after=1\nremedy_pause={pause}\nvolume=mail\nbrick={brick}\n"
+        )
         stand_ins.asked()
-        with subprocess.Popen([program], env={"PATH": stand_ins.path}, stdout=subprocess.PIPE, text=True, start_new_session=True) as process:
+        with subprocess.Popen(
+            [program], env={"PATH": stand_ins.path}, stdout=subprocess.PIPE, text=True, start_new_session=True
+        ) as process:
             end = time.monotonic() + 120
-            while not stand_ins.notes.exists() or stand_ins.notes.read_text(encoding="utf-8").count("is-active mail-store.service") <= turns:
+            while (
+                not stand_ins.notes.exists()
+                or stand_ins.notes.read_text(encoding="utf-8").count("is-active mail-store.service") <= turns
+            ):
                 assert time.monotonic() < end
                 time.sleep(0.05)
             os.killpg(process.pid, signal.SIGKILL)  # with the stand-ins that it has started
             return process.stdout.read().splitlines(), stand_ins.asked()
+
     return run
 
 
@@ -66,7 +79,10 @@ def test_a_full_copy_is_stopped_while_the_others_are_there(remedy, stand_ins, tm
     stand_ins.put("stat", "case $* in *%f*) echo 1;; *%b*) echo 1000;; esac")
     stand_ins.put("gluster", f"echo '{''.join(BRICK.format(brick) for _ in range(copies))}'")
     said, asked = remedy(1, 2, brick)
-    assert any(line.startswith("pkill") for line in asked) is stopped and any("is full (1 of 1000 blocks free)" in line for line in said) is stopped
+    assert (
+        any(line.startswith("pkill") for line in asked) is stopped
+        and any("is full (1 of 1000 blocks free)" in line for line in said) is stopped
+    )
     assert (tmp_path / "mail-store-brick-full").exists() is stopped
     if stopped:
         stand_ins.put("stat", "case $* in *%f*) echo 100;; *%b*) echo 1000;; esac")
@@ -84,5 +100,9 @@ def test_nothing_is_mounted_over_what_somebody_has(stand_ins, tmp_path):
     place.chmod(0o755)
     (place / "letter").touch()
     code, said = stand_ins.run(guard, place)
-    assert code == 1 and "is not empty, and mounting the mail store would hide what is in it" in said and place.stat().st_mode & 0o777 == 0o755
+    assert (
+        code == 1
+        and "is not empty, and mounting the mail store would hide what is in it" in said
+        and place.stat().st_mode & 0o777 == 0o755
+    )
     shutil.rmtree(place)

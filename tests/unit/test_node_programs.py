@@ -17,19 +17,26 @@ SHEBANG = f"#!{os.path.realpath(sys.executable)}"
 
 
 def version(number):
-    return {name: text.encode() for name, text in {
-        "bin/daemon": f"{SHEBANG} -SE\nimport sys\nprint({number > 0:d}, flush=True)\nsys.stdin.read()\n"
-                      "from ha_mail_replicator import VALUE\nprint(VALUE)\n",
-        "bin/check": f'{SHEBANG} -IS\n"""usage"""\nprint(__name__, __doc__)\n',
-        "ha_mail/__init__.py": f"VALUE = {number}\n",
-        f"ha_mail/only_in_{number}.py": "",
-        "ha_mail_replicator/__init__.py": "from ha_mail import VALUE\n",
-    }.items()}
+    return {
+        name: text.encode()
+        for name, text in {
+            "bin/daemon": f"{SHEBANG} -SE\nimport sys\nprint({number > 0:d}, flush=True)\nsys.stdin.read()\n"
+            "from ha_mail_replicator import VALUE\nprint(VALUE)\n",
+            "bin/check": f'{SHEBANG} -IS\n"""usage"""\nprint(__name__, __doc__)\n',
+            "ha_mail/__init__.py": f"VALUE = {number}\n",
+            f"ha_mail/only_in_{number}.py": "",
+            "ha_mail_replicator/__init__.py": "from ha_mail import VALUE\n",
+        }.items()
+    }
 
 
 def install(root, files, programs=("check", "daemon"), check_mode=False):
-    params = {"archive": project.pack(files), "version": project.checksum(files), "programs": list(programs),
-              "previewed": False}
+    params = {
+        "archive": project.pack(files),
+        "version": project.checksum(files),
+        "programs": list(programs),
+        "previewed": False,
+    }
     return node_programs.install(root, params, check_mode)
 
 
@@ -114,16 +121,19 @@ def test_a_running_daemon_keeps_its_version_until_it_ends(tmp_path):
     assert len(os.listdir(tmp_path / "releases")) == 2
 
 
-@pytest.mark.parametrize(("command", "updated"), [
-    ("echo VALUE=7 >ha_mail/__init__.py", ["daemon"]),
-    ("touch ha_mail/stray.py", ["daemon"]),
-    ("chmod 666 ha_mail/__init__.py", []),
-    ("echo | tee ha_mail/__pycache__/*", []),
-    ("rm current/.seal", []),
-    ("rm -r releases", ["check", "daemon"]),
-    ("echo >daemon", ["daemon"]),
-    ("chmod 644 daemon", ["daemon"]),
-])
+@pytest.mark.parametrize(
+    ("command", "updated"),
+    [
+        ("echo VALUE=7 >ha_mail/__init__.py", ["daemon"]),
+        ("touch ha_mail/stray.py", ["daemon"]),
+        ("chmod 666 ha_mail/__init__.py", []),
+        ("echo | tee ha_mail/__pycache__/*", []),
+        ("rm current/.seal", []),
+        ("rm -r releases", ["check", "daemon"]),
+        ("echo >daemon", ["daemon"]),
+        ("chmod 644 daemon", ["daemon"]),
+    ],
+)
 def test_local_changes_are_repaired(tmp_path, command, updated):
     install(tmp_path, version(1))
     subprocess.run(["sh", "-c", command], cwd=tmp_path, check=True)
@@ -146,8 +156,9 @@ def test_a_legacy_program_keeps_its_packages_until_its_role_replaces_it(tmp_path
     assert (tmp_path / "ha_mail/only_in_1.py").exists()
 
 
-@pytest.mark.parametrize("prepare", [
-    install_legacy, install_and_modify, install_and_roll_back, lambda root: install(root, version(0))])
+@pytest.mark.parametrize(
+    "prepare", [install_legacy, install_and_modify, install_and_roll_back, lambda root: install(root, version(0))]
+)
 def test_every_interruption_leaves_a_working_program_and_loses_no_restart(tmp_path, monkeypatch, prepare):
     replace = pathlib.Path.replace
     for step in range(10):

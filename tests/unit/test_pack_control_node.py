@@ -11,16 +11,26 @@ import pytest
 
 @pytest.fixture(name="site")
 def fixture_site(tmp_path):
-    for name, text in {"site/hosts.yml": "all: {}", "site/secrets/directory_reader": "geheim", "site/.git/x": "", "site/__pycache__/x": "",
-                       ".cache/firewalls/fw1.txt": "policy"}.items():
+    for name, text in {
+        "site/hosts.yml": "all: {}",
+        "site/secrets/directory_reader": "geheim",
+        "site/.git/x": "",
+        "site/__pycache__/x": "",
+        ".cache/firewalls/fw1.txt": "policy",
+    }.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text, encoding="utf-8")
     return tmp_path
 
 
 def pack(site, keys, *folders):
-    done = subprocess.run([sys.executable, "roles/backup/files/pack-control-node", site / "packed.age", keys, *folders], capture_output=True, text=True,
-                          timeout=60, check=False)
+    done = subprocess.run(
+        [sys.executable, "roles/backup/files/pack-control-node", site / "packed.age", keys, *folders],
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
     return done.returncode, (done.stdout + done.stderr).strip()
 
 
@@ -33,8 +43,15 @@ def test_it_is_packed_once_and_opened_by_its_recipients(site):
     assert b"geheim" not in packed and (site / "packed.age").stat().st_mode & 0o077 == 0
     for identity in (anna, ben):
         with tarfile.open(fileobj=io.BytesIO(pyrage.decrypt(packed, [identity]))) as archive:
-            assert sorted(name.rpartition("/")[2] for name in archive.getnames()) == ["directory_reader", "fw1.txt", "hosts.yml"]
-            assert archive.extractfile(next(name for name in archive.getnames() if name.endswith("reader"))).read() == b"geheim"
+            assert sorted(name.rpartition("/")[2] for name in archive.getnames()) == [
+                "directory_reader",
+                "fw1.txt",
+                "hosts.yml",
+            ]
+            assert (
+                archive.extractfile(next(name for name in archive.getnames() if name.endswith("reader"))).read()
+                == b"geheim"
+            )
     with pytest.raises(pyrage.DecryptError):
         pyrage.decrypt(packed, [pyrage.x25519.Identity.generate()])
     (site / "site/secrets/directory_reader").write_text("new", encoding="utf-8")
@@ -44,5 +61,7 @@ def test_it_is_packed_once_and_opened_by_its_recipients(site):
 
 def test_what_is_no_key(site):
     code, said = pack(site, "ssh-ed25519 AAAA anna", site / "site")
-    assert code == 1 and said.startswith("mail_backups.recipients: found 'ssh-ed25519 AAAA anna...', expected a public key")
+    assert code == 1 and said.startswith(
+        "mail_backups.recipients: found 'ssh-ed25519 AAAA anna...', expected a public key"
+    )
     assert not (site / "packed.age").exists()

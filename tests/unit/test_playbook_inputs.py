@@ -30,7 +30,10 @@ def code_of(name):
     """The playbook, its roles, and the variables that reach them."""
     playbook = text_of(ROOT / f"playbooks/{name}.yml")
     roles = {word for word in re.findall(r"(?:name|role): (\w+)", playbook) if word in ROLES}
-    files = [*(ROOT / "playbooks/group_vars").rglob("*.yml"), *(path for role in roles for path in (ROOT / "roles" / role / "tasks").rglob("*.yml"))]
+    files = [
+        *(ROOT / "playbooks/group_vars").rglob("*.yml"),
+        *(path for role in roles for path in (ROOT / "roles" / role / "tasks").rglob("*.yml")),
+    ]
     return re.sub(r"(?m)^ *#.*$", "", "\n".join([playbook, *map(text_of, files)]))
 
 
@@ -56,16 +59,25 @@ def test_what_is_described_is_what_the_playbook_does(name):
 
 
 def test_inputs_of_a_role_are_described_as_there():
-    options = {name: option for role in ROLES for spec in yaml.safe_load(text_of(ROOT / f"roles/{role}/meta/argument_specs.yml"))["argument_specs"].values()
-               for name, option in (spec.get("options") or {}).items()}
+    options = {
+        name: option
+        for role in ROLES
+        for spec in yaml.safe_load(text_of(ROOT / f"roles/{role}/meta/argument_specs.yml"))["argument_specs"].values()
+        for name, option in (spec.get("options") or {}).items()
+    }
     both = {name: option for spec in SPECS.values() for name, option in spec["options"].items() if name in options}
     assert both
     for name, option in both.items():
-        assert (option["type"], option.get("default", "")) == (options[name]["type"], options[name].get("default", "")), name
+        assert (option["type"], option.get("default", "")) == (
+            options[name]["type"],
+            options[name].get("default", ""),
+        ), name
 
 
 def test_every_fault_can_be_chosen():
-    assert SPECS["drill"]["options"]["drill_fault"]["choices"] == sorted(path.stem for path in (ROOT / "roles/drill/vars/faults").glob("*.yml"))
+    assert SPECS["drill"]["options"]["drill_fault"]["choices"] == sorted(
+        path.stem for path in (ROOT / "roles/drill/vars/faults").glob("*.yml")
+    )
 
 
 def entries(value):
@@ -78,9 +90,17 @@ def entries(value):
 
 def test_nobody_is_asked_at_a_terminal():
     """Or a job that runs by itself would wait for ever."""
-    for path in [*(ROOT / "playbooks").glob("*.yml"), *(ROOT / "roles").glob("*/tasks/**/*.yml"), *(ROOT / "roles").glob("*/handlers/*.yml")]:
+    for path in [
+        *(ROOT / "playbooks").glob("*.yml"),
+        *(ROOT / "roles").glob("*/tasks/**/*.yml"),
+        *(ROOT / "roles").glob("*/handlers/*.yml"),
+    ]:
         for entry in entries(yaml.safe_load(text_of(path))):
             assert "vars_prompt" not in entry, path
             # Modules have options of this name too.
-            for name in [name for name in ("pause", "ansible.builtin.pause") if not isinstance(entry.get(name, ""), str)]:
-                assert {"seconds", "minutes"} & (entry[name] or {}).keys(), f"{path}: a pause without a time asks for a key"
+            for name in [
+                name for name in ("pause", "ansible.builtin.pause") if not isinstance(entry.get(name, ""), str)
+            ]:
+                assert {"seconds", "minutes"} & (entry[name] or {}).keys(), (
+                    f"{path}: a pause without a time asks for a key"
+                )

@@ -58,18 +58,25 @@ def test_a_site_gets_the_ansible_settings_of_the_checkout():
     def settings(text):
         parser = configparser.RawConfigParser()
         parser.read_string(text)
-        return {(section, key): value for section in parser for key, value in parser[section].items()
-                if key not in ("inventory", "roles_path", "collections_path", "vars_plugins")}
+        return {
+            (section, key): value
+            for section in parser
+            for key, value in parser[section].items()
+            if key not in ("inventory", "roles_path", "collections_path", "vars_plugins")
+        }
 
     assert settings(inventory.read_template("three", "ansible.cfg")) == settings((ROOT / "ansible.cfg").read_text())
 
 
-@pytest.mark.parametrize(("source", "expected"), [
-    ("", ["mail-ha-1.2.3.tar.gz", "file", "1.2.3"]),
-    ("https://ha.test/a.tar.gz", ["https://ha.test/a.tar.gz", "url", "1.2.3"]),
-    ("git+ssh://git@ha.test:22/a.git,0123456", ["git+ssh://git@ha.test:22/a.git", "git", "0123456"]),
-    ("git@ha.test:a.git,v1", ["git@ha.test:a.git", "git", "v1"]),
-])
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [
+        ("", ["mail-ha-1.2.3.tar.gz", "file", "1.2.3"]),
+        ("https://ha.test/a.tar.gz", ["https://ha.test/a.tar.gz", "url", "1.2.3"]),
+        ("git+ssh://git@ha.test:22/a.git,0123456", ["git+ssh://git@ha.test:22/a.git", "git", "0123456"]),
+        ("git@ha.test:a.git,v1", ["git@ha.test:a.git", "git", "v1"]),
+    ],
+)
 def test_the_source_is_pinned(source, expected):
     assert list(repository.requirement(source, "1.2.3").values()) == expected
 

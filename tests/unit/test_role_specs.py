@@ -60,8 +60,11 @@ def test_spec_describes_main(role):
 
 @roles
 def test_every_entry_point_has_a_task_file(role):
-    missing = [entry for entry in entry_points(role)
-               if (role.name, entry) not in OF_INVENTORIES and not (role / f"tasks/{entry}.yml").exists()]
+    missing = [
+        entry
+        for entry in entry_points(role)
+        if (role.name, entry) not in OF_INVENTORIES and not (role / f"tasks/{entry}.yml").exists()
+    ]
     assert missing == []
 
 
@@ -72,7 +75,9 @@ def test_defaults_and_spec_have_the_same_names(role):
     defaults = load(path) if path.exists() else {}
     required = {name for name, option in options.items() if option.get("required")}
     assert set(defaults) - set(options) == set(), "in defaults/main.yml, but not in the spec"
-    assert set(options) - set(defaults) - required == set(), "in the spec without required: true, but not in defaults/main.yml"
+    assert set(options) - set(defaults) - required == set(), (
+        "in the spec without required: true, but not in defaults/main.yml"
+    )
     assert required & set(defaults) == set(), "required: true, but defaults/main.yml has a value"
 
 
@@ -80,8 +85,11 @@ def test_defaults_and_spec_have_the_same_names(role):
 def test_defaults_in_the_spec_are_the_real_ones(role):
     path = role / "defaults/main.yml"
     defaults = load(path) if path.exists() else {}
-    wrong = {name: (option["default"], defaults.get(name)) for name, option in own_options(role).items()
-             if "default" in option and defaults.get(name) != option["default"]}
+    wrong = {
+        name: (option["default"], defaults.get(name))
+        for name, option in own_options(role).items()
+        if "default" in option and defaults.get(name) != option["default"]
+    }
     assert wrong == {}, "spec and defaults/main.yml say different things"
 
 
@@ -106,7 +114,11 @@ def test_every_option_has_type_and_description(role):
 
 @roles
 def test_role_has_its_parts(role):
-    missing = [name for name in ("README.md", "meta/main.yml", "meta/argument_specs.yml", "tasks/main.yml") if not (role / name).exists()]
+    missing = [
+        name
+        for name in ("README.md", "meta/main.yml", "meta/argument_specs.yml", "tasks/main.yml")
+        if not (role / name).exists()
+    ]
     assert missing == []
     info = load(role / "meta/main.yml")["galaxy_info"]
     assert info["role_name"] == role.name
@@ -143,12 +155,22 @@ def test_generator_renders_tables():
     generate = generator()
     text = "# x\n\n<!-- variables -->\nold\n<!-- /variables -->\n\n<!-- variables site -->\n<!-- /variables -->\nend\n"
     specs = {
-        "main": {"options": {
-            "x_size": {"type": "int", "default": 5, "description": ["Size in <bytes>.", "See C(x_other)."]},
-            "x_name": {"type": "str", "required": True, "description": "A | B.", "choices": ["a", "b"]},
-        }},
-        "site": {"options": {"mail_seats": {"type": "list", "elements": "dict", "description": "Seats.", "options": {
-            "vrid": {"type": "int", "description": "Number."}}}}},
+        "main": {
+            "options": {
+                "x_size": {"type": "int", "default": 5, "description": ["Size in <bytes>.", "See C(x_other)."]},
+                "x_name": {"type": "str", "required": True, "description": "A | B.", "choices": ["a", "b"]},
+            }
+        },
+        "site": {
+            "options": {
+                "mail_seats": {
+                    "type": "list",
+                    "elements": "dict",
+                    "description": "Seats.",
+                    "options": {"vrid": {"type": "int", "description": "Number."}},
+                }
+            }
+        },
     }
     fresh = generate.render_readme(text, specs, {"x_size": 7})
     assert fresh == (
@@ -156,7 +178,8 @@ def test_generator_renders_tables():
         "| `x_size` | int | `7` | Size in &lt;bytes>. See `x_other`. |\n"
         "| `x_name` | str | required | A \\| B. One of `a`, `b`. |\n\n<!-- /variables -->\n\n"
         "<!-- variables site -->\n\n| Variable | Type | Default | Meaning |\n|---|---|---|---|\n"
-        "| `mail_seats` | list of dict |  | Seats. |\n| `mail_seats[].vrid` | int |  | Number. |\n\n<!-- /variables -->\nend\n")
+        "| `mail_seats` | list of dict |  | Seats. |\n| `mail_seats[].vrid` | int |  | Number. |\n\n<!-- /variables -->\nend\n"
+    )
     assert generate.render_readme(fresh, specs, {"x_size": 7}) == fresh
 
 
@@ -174,4 +197,6 @@ def test_no_condition_gets_at_the_handlers_of_a_role():
         for play in load(path) if isinstance(load(path), list) else ():
             for part in ("pre_tasks", "tasks", "post_tasks"):
                 for task in tasks_of(play.get(part)):
-                    assert not ("when" in task and "ansible.builtin.import_role" in task), f"{path.name}: {task['name']}"
+                    assert not ("when" in task and "ansible.builtin.import_role" in task), (
+                        f"{path.name}: {task['name']}"
+                    )

@@ -10,6 +10,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 def asserts():
     """(file, arguments) of every assert that bears a skipped task."""
+
     def within(value):
         if isinstance(value, dict):
             if "ansible.builtin.assert" in value:

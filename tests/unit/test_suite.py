@@ -30,20 +30,29 @@ def test_every_pattern_means_a_file():
     """A path that has moved would leave its part green for ever."""
     patterns = {pattern for part in SUITE.parts for pattern in part.covers + part.reads}.union(SUITE.common)
     dead = {pattern for pattern in patterns if not any(changes.matches(name, (pattern,)) for name in FILES)}
-    assert {pattern for pattern in dead if not pattern.startswith(("molecule/", "playbooks/group_vars/all/wiring/"))} == set()
+    assert {
+        pattern for pattern in dead if not pattern.startswith(("molecule/", "playbooks/group_vars/all/wiring/"))
+    } == set()
 
 
 def test_no_two_files_that_make_unit_collects_have_one_name():
     """pytest would leave the second one out, with an error."""
-    names = [path.name for folder in ("tests/unit", "tests/playbooks")
-             for path in (ROOT / folder).rglob("test_*.py")]
+    names = [path.name for folder in ("tests/unit", "tests/playbooks") for path in (ROOT / folder).rglob("test_*.py")]
     assert sorted(names) == sorted(set(names))
 
 
 def test_a_role_is_tested_by_what_covers_it_and_nothing_else():
     found = runs_after("roles/haproxy/templates/haproxy.cfg.j2")
     assert {"role-haproxy", "render-loadbalancer", "lose-loadbalancers", "service", "lab", "again"} <= found
-    assert not found & {"check-mode", "role-postfix", "firewall-pair", "firewalls-simulated", "ledger", "layout-split", "drift"}
+    assert not found & {
+        "check-mode",
+        "role-postfix",
+        "firewall-pair",
+        "firewalls-simulated",
+        "ledger",
+        "layout-split",
+        "drift",
+    }
 
 
 def test_check_mode_is_tried_when_tasks_change():
@@ -58,15 +67,21 @@ def test_every_tracked_file_is_assigned():
     assert changes.unassigned(SUITE, tracked) == [], "add these to a part's `covers` or to an area in tests/parts.yml"
 
 
-@pytest.mark.parametrize("name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py",
-                                  "a/new/place"])
+@pytest.mark.parametrize(
+    "name",
+    ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py", "a/new/place"],
+)
 def test_common_and_unassigned_files_count_for_all(name):
     assert runs_after(name) == {part.name for part in SUITE.parts}
 
 
 def test_documentation_invalidates_only_the_parts_that_read_it():
-    readers = {"docs/operations.md": {"operations-manual"}, "roles/upgrade/README.md": {"upgrade-goes-wrong"},
-               "roles/firewall_pair/README.md": {"firewalls-simulated"}, "docs/first-site.md": {"playbooks"}}
+    readers = {
+        "docs/operations.md": {"operations-manual"},
+        "roles/upgrade/README.md": {"upgrade-goes-wrong"},
+        "roles/firewall_pair/README.md": {"firewalls-simulated"},
+        "docs/first-site.md": {"playbooks"},
+    }
     for name in FILES:
         if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):
             sanity = {"sanity"} if name.startswith(PLUGINS) else set()
@@ -76,17 +91,24 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
 
 def test_content_command_and_environment_are_in_the_checksum():
     part = SUITE.parts[0]
-    assert len({changes.fingerprint(SUITE, part, FILES),
+    assert (
+        len(
+            {
+                changes.fingerprint(SUITE, part, FILES),
                 changes.fingerprint(SUITE, part, {**FILES, "Makefile": "another"}),
                 changes.fingerprint(SUITE, dataclasses.replace(part, run="true"), FILES),
-                changes.fingerprint(dataclasses.replace(SUITE, environment={}), part, FILES)}) == 4
+                changes.fingerprint(dataclasses.replace(SUITE, environment={}), part, FILES),
+            }
+        )
+        == 4
+    )
 
 
 def test_parts_that_run_together_are_neighbours_on_one_lab():
     for part in SUITE.parts:
         group = SUITE.group(part)
         first = SUITE.parts.index(group[0])
-        assert list(SUITE.parts[first:first + len(group)]) == group
+        assert list(SUITE.parts[first : first + len(group)]) == group
         assert {(member.lab, member.idle) for member in group} == {(part.lab, part.idle)}
 
 
@@ -100,14 +122,32 @@ class Checkout:
         self.base, self.root, self.trace = base, base / "checkout", base / "trace"
         shutil.copytree(ROOT / "tests/suite", self.root / "tests/suite", ignore=shutil.ignore_patterns("__pycache__"))
         definitions = {"core": {"core": True}, **definitions}
-        self.write("tests/parts.yml", yaml.safe_dump({
-            "labs": {name: {"environment": {"LAB": name}, "make": 'echo "+$LAB" >>"$TRACE"; test -z "${NO_LAB:-}"'}
-                     for name in ("cluster", "other")},
-            "documentation": ["*.md"], "without_tests": ["tests/*"], "common": ["shared"], "deployed": ["src/*"],
-            "environment": {}, "areas": {},
-            "parts": {name: {"covers": [f"src/{name}"], **fields,
-                             "run": f'echo {name} >>"$TRACE"; {fields.get("run", "")}'}
-                      for name, fields in definitions.items()}}, sort_keys=False))
+        self.write(
+            "tests/parts.yml",
+            yaml.safe_dump(
+                {
+                    "labs": {
+                        name: {"environment": {"LAB": name}, "make": 'echo "+$LAB" >>"$TRACE"; test -z "${NO_LAB:-}"'}
+                        for name in ("cluster", "other")
+                    },
+                    "documentation": ["*.md"],
+                    "without_tests": ["tests/*"],
+                    "common": ["shared"],
+                    "deployed": ["src/*"],
+                    "environment": {},
+                    "areas": {},
+                    "parts": {
+                        name: {
+                            "covers": [f"src/{name}"],
+                            **fields,
+                            "run": f'echo {name} >>"$TRACE"; {fields.get("run", "")}',
+                        }
+                        for name, fields in definitions.items()
+                    },
+                },
+                sort_keys=False,
+            ),
+        )
         for name in definitions:
             self.write(f"src/{name}", "1")
         self.write(".gitignore", "/.cache/\n__pycache__/\n")
@@ -123,8 +163,12 @@ class Checkout:
         return path
 
     def git(self, *arguments):
-        subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=self.root,
-                       check=True, capture_output=True)
+        subprocess.run(
+            ["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments],
+            cwd=self.root,
+            check=True,
+            capture_output=True,
+        )
 
     def commit(self):
         self.git("add", "-A")
@@ -140,11 +184,19 @@ class Checkout:
     def run(self, *arguments, code=0, **environment):
         """Run the suite and check its exit code; returns what ran, with +LAB for a build and -LAB for a removal."""
         self.trace.write_text("")
-        program = ("import pathlib, sys; from tests.suite import labs, __main__ as program; "
-                   f"labs.MARKS = pathlib.Path({str(self.base / 'marks')!r}); sys.exit(program.main())")
-        done = subprocess.run([sys.executable, "-c", program, *arguments], cwd=self.root, check=False, text=True,
-                              env={"PATH": os.environ["PATH"], "TRACE": str(self.trace), **environment},
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        program = (
+            "import pathlib, sys; from tests.suite import labs, __main__ as program; "
+            f"labs.MARKS = pathlib.Path({str(self.base / 'marks')!r}); sys.exit(program.main())"
+        )
+        done = subprocess.run(
+            [sys.executable, "-c", program, *arguments],
+            cwd=self.root,
+            check=False,
+            text=True,
+            env={"PATH": os.environ["PATH"], "TRACE": str(self.trace), **environment},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
         self.output = done.stdout
         assert done.returncode == code and "Traceback" not in self.output, self.output
         self.last_line = self.output.splitlines()[-1]
@@ -190,8 +242,9 @@ def test_a_kill_keeps_the_passes_so_far(tmp_path, signal, code):
 
 
 def test_a_part_whose_tests_all_skip_has_not_passed(tmp_path):
-    checkout = Checkout(tmp_path, a={"run": "echo '2 skipped, 1 deselected in 0.1s'"},
-                        b={"run": "echo '1 passed, 2 skipped in 0.1s'"})
+    checkout = Checkout(
+        tmp_path, a={"run": "echo '2 skipped, 1 deselected in 0.1s'"}, b={"run": "echo '1 passed, 2 skipped in 0.1s'"}
+    )
     checkout.run()
     assert checkout.last_line == "2 passed, 0 failed, 1 skipped"
     assert set(checkout.record()) == {"core", "b"}
@@ -286,8 +339,12 @@ def test_parts_that_belong_together_run_together_or_not_at_all(tmp_path):
 
 
 def test_a_half_built_lab_is_finished_by_the_part_that_makes_it(tmp_path):
-    checkout = Checkout(tmp_path, half={**ON_LAB, "bare": True, "together": ["make"]},
-                        make={**ON_LAB, "makes": True, "core": True}, a=ON_LAB)
+    checkout = Checkout(
+        tmp_path,
+        half={**ON_LAB, "bare": True, "together": ["make"]},
+        make={**ON_LAB, "makes": True, "core": True},
+        a=ON_LAB,
+    )
     assert checkout.run() == "core -cluster make -cluster half make a -cluster"
     assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
 
@@ -311,10 +368,13 @@ def test_a_whole_run_saves_its_lab_and_later_runs_start_from_that(tmp_path):
     definition["labs"]["cluster"]["snapshots"] = True
     checkout.write("tests/parts.yml", yaml.safe_dump(definition, sort_keys=False))
     mark, saved = tmp_path / "marks/cluster", checkout.root / ".cache/snapshots/cluster/mark"
-    checkout.write("lab/snapshot", f"""#!/bin/sh
+    checkout.write(
+        "lab/snapshot",
+        f"""#!/bin/sh
         echo $1 >>"$TRACE"
         [ $1 = restore ] || {{ mkdir -p {saved.parent}; exec cp -p {mark} {saved}; }}
-        [ -z "$DAMAGED" ] && cp -p {saved} {mark}""").chmod(0o755)
+        [ -z "$DAMAGED" ] && cp -p {saved} {mark}""",
+    ).chmod(0o755)
 
     def outdated(*arguments, **environment):
         checkout.amend_record(b={"checksum": "outdated"})
@@ -361,8 +421,12 @@ def test_the_list_says_when_each_part_passed(tmp_path):
     checkout.write("shared", "2")
     checkout.run("core")
     assert checkout.run("--list") == ""
-    for line in (r"core .* up to date", r"a .* undated at 4985bf8 .* recorded commit 4985bf8 is not in this repository",
-                 r"b .* 2020-01-02 00:00 at \w+ .* shared changed", r"c .* never passed"):
+    for line in (
+        r"core .* up to date",
+        r"a .* undated at 4985bf8 .* recorded commit 4985bf8 is not in this repository",
+        r"b .* 2020-01-02 00:00 at \w+ .* shared changed",
+        r"c .* never passed",
+    ):
         assert re.search(f"(?m)^{line}$", checkout.output), checkout.output
     assert checkout.last_line == "4 parts: 1 up to date, 2 outdated or failed, 1 never passed"
 
@@ -374,13 +438,16 @@ def test_a_part_that_hangs_is_ended_with_all_it_started(tmp_path):
     assert subprocess.run(["pgrep", "-f", "^sleep 7[12]$"], check=False).returncode == 1
 
 
-@pytest.mark.parametrize("fields, message", [
-    ({"covers": ["wep"]}, "covers wep, which is no role, no area and no path"),
-    ({"lab": "moon"}, "wants the lab moon, expected one of cluster"),
-    ({"instead": ["wbe"]}, "may give way to wbe, which is no part"),
-    ({"together": ["wbe"]}, "runs together with wbe, which is no part"),
-    ({"coer": True}, "has coer, which is no field of a part"),
-])
+@pytest.mark.parametrize(
+    "fields, message",
+    [
+        ({"covers": ["wep"]}, "covers wep, which is no role, no area and no path"),
+        ({"lab": "moon"}, "wants the lab moon, expected one of cluster"),
+        ({"instead": ["wbe"]}, "may give way to wbe, which is no part"),
+        ({"together": ["wbe"]}, "runs together with wbe, which is no part"),
+        ({"coer": True}, "has coer, which is no field of a part"),
+    ],
+)
 def test_mistakes_in_the_list_of_parts_are_named(tmp_path, fields, message):
     checkout = Checkout(tmp_path, a=fields)
     assert checkout.run(code=2) == "" and message in checkout.output
@@ -397,7 +464,9 @@ def test_bad_arguments_and_damaged_files_are_refused(tmp_path):
     assert checkout.run(code=2) == "" and "tests/parts.yml:" in checkout.output
 
 
-@pytest.mark.parametrize("command", ['ps -p "$speaker"\n' * 40, ["python3", "-c", 'print(["a"][0])\n' * 40]], ids=["shell", "argv"])
+@pytest.mark.parametrize(
+    "command", ['ps -p "$speaker"\n' * 40, ["python3", "-c", 'print(["a"][0])\n' * 40]], ids=["shell", "argv"]
+)
 def test_the_cause_of_a_failure_is_what_the_command_printed(tmp_path, command):
     result = json.dumps({"cmd": command, "delta": "0:00:02", "rc": 0, "stdout": "RR 10"})
     (tmp_path / "log").write_text(f"ok: [mail2]\nfatal: [mail1]: FAILED! => {result}\n", encoding="utf-8")

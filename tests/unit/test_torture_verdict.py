@@ -13,22 +13,50 @@ def message(token, uid=1, flags=()):
 
 
 def op(name, at, *tokens, outcome="ok", **details):
-    return {"owner": "anna", "op": name, "begin": at, "end": at + 0.1, "outcome": outcome, "error": "NO",
-            "messages": [message(token, int(token[-1])) for token in tokens], **details}
+    return {
+        "owner": "anna",
+        "op": name,
+        "begin": at,
+        "end": at + 0.1,
+        "outcome": outcome,
+        "error": "NO",
+        "messages": [message(token, int(token[-1])) for token in tokens],
+        **details,
+    }
 
 
 def view(folders, **settings):
-    return {"folders": {name: [message(token, int(token[-1] if token else 9)) for token in tokens]
-                        for name, tokens in folders.items()},
-            "subscribed": [], "scripts": {}, "active": None, **settings}
+    return {
+        "folders": {
+            name: [message(token, int(token[-1] if token else 9)) for token in tokens]
+            for name, tokens in folders.items()
+        },
+        "subscribed": [],
+        "scripts": {},
+        "active": None,
+        **settings,
+    }
 
 
 def window(*kinds, degraded=False, tokens=(), disk=None):
     """Faults at 100, 110; fully redundant at 200."""
-    return [{"event": "redundant", "time": 50},
-            *({"event": "fault", "kind": kind, "time": 100 + 10 * number, "done": 101 + 10 * number, "owners": ["anna"],
-               "degraded": degraded, "tokens": tokens, "disk": disk} for number, kind in enumerate(kinds)),
-            {"event": "redundant", "time": 200}]
+    return [
+        {"event": "redundant", "time": 50},
+        *(
+            {
+                "event": "fault",
+                "kind": kind,
+                "time": 100 + 10 * number,
+                "done": 101 + 10 * number,
+                "owners": ["anna"],
+                "degraded": degraded,
+                "tokens": tokens,
+                "disk": disk,
+            }
+            for number, kind in enumerate(kinds)
+        ),
+        {"event": "redundant", "time": 200},
+    ]
 
 
 def kinds(history, client, events=(), **copies):
@@ -40,37 +68,46 @@ STORED = op("append", 1, M, to="INBOX")
 EXPUNGED = op("expunge", 2, M, folder="INBOX")
 
 
-@pytest.mark.parametrize(("history", "folders", "expected"), [
-    ([STORED], {"INBOX": [M]}, set()),
-    ([STORED], {"INBOX": []}, {"lost"}),
-    ([STORED], {"INBOX": [M, M]}, {"doubled"}),
-    ([STORED], {"INBOX": [M, "ben-2"]}, {"foreign"}),
-    ([STORED], {"INBOX": [M, ""]}, {"foreign"}),
-    ([STORED], {"Junk": [M]}, {"lost", "unexpected"}),
-    ([STORED, EXPUNGED], {DELETED: [M]}, set()),
-    ([STORED, EXPUNGED], {}, {"lost"}),
-    ([STORED, EXPUNGED], {"INBOX": [M], DELETED: [M]}, {"revived"}),
-    ([STORED, EXPUNGED, op("expunge", 3, M, folder=DELETED)], {DELETED: [M]}, {"revived"}),
-    ([STORED, op("copy", 1.5, M, folder="INBOX", to="Sent"), EXPUNGED], {"Sent": [M]}, set()),
-    ([STORED, op("deliver", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M, N]}, {"unexpected"}),
-    ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M, N]}, set()),
-    ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M]}, set()),
-    ([STORED, op("store", 2, M, folder="INBOX", flags=["\\Seen"])], {"INBOX": [M]}, {"flags"}),
-    ([STORED, op("create", 2, folder="a"), op("delete", 3, folder="a")], {"INBOX": [M], "a": []}, {"folder"}),
-    ([STORED, op("rename", 2, names={"INBOX": "old"})], {"INBOX": [], "old": [M]}, set()),
-    ([STORED, op("subscribe", 2, folder="a", value=True)], {"INBOX": [M]}, {"subscription"}),
-    ([STORED, op("sieve", 2, scripts={"a": "keep;"}, active="a")], {"INBOX": [M]}, {"script", "active"}),
-    ([STORED, op("create", 2, folder="a", outcome="refused")], {"INBOX": [M]}, {"refused"}),
-    ([STORED, op("append", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M]}, {"refused"}),
-    ([STORED, op("append", 2, N, to="INBOX", outcome="refused", selected_before_rename=True)], {"INBOX": [M]}, set()),
-    ([], {}, {"idle"}),
-])
+@pytest.mark.parametrize(
+    ("history", "folders", "expected"),
+    [
+        ([STORED], {"INBOX": [M]}, set()),
+        ([STORED], {"INBOX": []}, {"lost"}),
+        ([STORED], {"INBOX": [M, M]}, {"doubled"}),
+        ([STORED], {"INBOX": [M, "ben-2"]}, {"foreign"}),
+        ([STORED], {"INBOX": [M, ""]}, {"foreign"}),
+        ([STORED], {"Junk": [M]}, {"lost", "unexpected"}),
+        ([STORED, EXPUNGED], {DELETED: [M]}, set()),
+        ([STORED, EXPUNGED], {}, {"lost"}),
+        ([STORED, EXPUNGED], {"INBOX": [M], DELETED: [M]}, {"revived"}),
+        ([STORED, EXPUNGED, op("expunge", 3, M, folder=DELETED)], {DELETED: [M]}, {"revived"}),
+        ([STORED, op("copy", 1.5, M, folder="INBOX", to="Sent"), EXPUNGED], {"Sent": [M]}, set()),
+        ([STORED, op("deliver", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M, N]}, {"unexpected"}),
+        ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M, N]}, set()),
+        ([STORED, op("deliver", 2, N, to="INBOX", outcome="unknown")], {"INBOX": [M]}, set()),
+        ([STORED, op("store", 2, M, folder="INBOX", flags=["\\Seen"])], {"INBOX": [M]}, {"flags"}),
+        ([STORED, op("create", 2, folder="a"), op("delete", 3, folder="a")], {"INBOX": [M], "a": []}, {"folder"}),
+        ([STORED, op("rename", 2, names={"INBOX": "old"})], {"INBOX": [], "old": [M]}, set()),
+        ([STORED, op("subscribe", 2, folder="a", value=True)], {"INBOX": [M]}, {"subscription"}),
+        ([STORED, op("sieve", 2, scripts={"a": "keep;"}, active="a")], {"INBOX": [M]}, {"script", "active"}),
+        ([STORED, op("create", 2, folder="a", outcome="refused")], {"INBOX": [M]}, {"refused"}),
+        ([STORED, op("append", 2, N, to="INBOX", outcome="refused")], {"INBOX": [M]}, {"refused"}),
+        (
+            [STORED, op("append", 2, N, to="INBOX", outcome="refused", selected_before_rename=True)],
+            {"INBOX": [M]},
+            set(),
+        ),
+        ([], {}, {"idle"}),
+    ],
+)
 def test_without_faults(history, folders, expected):
     assert kinds(history, view(folders)) == expected
 
 
-@pytest.mark.parametrize(("folders", "expected"), [
-    ({"INBOX": [M]}, set()), ({"Sent": [M]}, set()), ({"INBOX": [M], "Sent": [M]}, set()), ({}, {"lost"})])
+@pytest.mark.parametrize(
+    ("folders", "expected"),
+    [({"INBOX": [M]}, set()), ({"Sent": [M]}, set()), ({"INBOX": [M], "Sent": [M]}, set()), ({}, {"lost"})],
+)
 def test_an_unanswered_move_leaves_the_message_in_either_folder_or_both(folders, expected):
     assert kinds([STORED, op("move", 2, M, folder="INBOX", to="Sent", outcome="unknown")], view(folders)) == expected
 
@@ -94,33 +131,43 @@ def test_no_fault_excuses_a_reused_uid(uidvalidity, expected):
     assert kinds([STORED, second], view({"INBOX": [M, N]}), window("link-cut", "empty-disk")) == expected
 
 
-@pytest.mark.parametrize(("name", "at", "events", "expected"), [
-    ("append", 105, window("link-cut", "empty-disk"), set()),
-    ("append", 105, window("link-cut", "rollback"), set()),
-    ("append", 99, window("empty-disk", degraded=True), set()),
-    ("append", 99, window("link-cut", "empty-disk"), {"lost"}),
-    ("append", 120, window("link-cut", "empty-disk"), {"lost"}),
-    ("append", 100.5, window("empty-disk"), {"lost"}),
-    ("append", 105, window("link-cut", "power-cut"), {"lost"}),
-    ("deliver", 105, window("link-cut", "empty-disk"), {"lost"}),
-    ("append", 105, window("link-cut", "files-removed", tokens=[N]), set()),
-    ("append", 105, window("link-cut", "files-removed", tokens=[M]), {"lost"}),
-    ("append", 90, window("files-removed", tokens=[N]), {"lost"}),
-])
+@pytest.mark.parametrize(
+    ("name", "at", "events", "expected"),
+    [
+        ("append", 105, window("link-cut", "empty-disk"), set()),
+        ("append", 105, window("link-cut", "rollback"), set()),
+        ("append", 99, window("empty-disk", degraded=True), set()),
+        ("append", 99, window("link-cut", "empty-disk"), {"lost"}),
+        ("append", 120, window("link-cut", "empty-disk"), {"lost"}),
+        ("append", 100.5, window("empty-disk"), {"lost"}),
+        ("append", 105, window("link-cut", "power-cut"), {"lost"}),
+        ("deliver", 105, window("link-cut", "empty-disk"), {"lost"}),
+        ("append", 105, window("link-cut", "files-removed", tokens=[N]), set()),
+        ("append", 105, window("link-cut", "files-removed", tokens=[M]), {"lost"}),
+        ("append", 90, window("files-removed", tokens=[N]), {"lost"}),
+    ],
+)
 def test_a_message_may_be_lost_only_with_its_only_disk(name, at, events, expected):
     assert kinds([STORED, op(name, at, N, to="INBOX")], view({"INBOX": [M]}), events) == expected
 
 
-@pytest.mark.parametrize(("at", "fault", "expected"), [
-    (99, "power-cut", set()), (80, "power-cut", {"flags"}), (210, "power-cut", {"flags"}),
-    (105, "maintenance", {"flags"})])
+@pytest.mark.parametrize(
+    ("at", "fault", "expected"),
+    [
+        (99, "power-cut", set()),
+        (80, "power-cut", {"flags"}),
+        (210, "power-cut", {"flags"}),
+        (105, "maintenance", {"flags"}),
+    ],
+)
 def test_flags_may_be_lost_only_around_an_unplanned_failover(at, fault, expected):
     history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
     assert kinds(history, view({"INBOX": [M]}), window(fault)) == expected
 
 
-@pytest.mark.parametrize(("at", "tokens", "expected"), [
-    (105, [], set()), (210, [], {"lost"}), (105, [M, "ben-2"], {"foreign"})])
+@pytest.mark.parametrize(
+    ("at", "tokens", "expected"), [(105, [], set()), (210, [], {"lost"}), (105, [M, "ben-2"], {"foreign"})]
+)
 def test_a_read_may_be_stale_only_under_a_fault(at, tokens, expected):
     history = [STORED, op("read", at, *tokens, folder="INBOX")]
     assert kinds(history, view({"INBOX": [M]}), window("link-cut")) == expected
@@ -150,8 +197,14 @@ def test_a_damaged_body_is_noticed():
     assert not messages.is_intact(raw[:-8])
 
 
-@pytest.mark.parametrize(("faults", "at", "expected"), [
-    (("rollback", "power-cut"), 70, set()), (("rollback", "power-cut"), 20, {"flags"}), (("rollback",), 70, {"flags"})])
+@pytest.mark.parametrize(
+    ("faults", "at", "expected"),
+    [
+        (("rollback", "power-cut"), 70, set()),
+        (("rollback", "power-cut"), 20, {"flags"}),
+        (("rollback",), 70, {"flags"}),
+    ],
+)
 def test_flags_since_a_snapshot_may_be_lost_only_if_it_may_have_served(faults, at, expected):
     events = window(*faults)
     events[1]["snapshot"] = 60
@@ -166,9 +219,11 @@ def test_a_deleted_folder_may_return_after_a_power_cut_only_with_an_unanswered_m
     assert kinds(history, view({"INBOX": [M], "a": [N]}), window("power-cut")) == set()
 
 
-CHANGES = {"folder": {"name": "create", "folder": "a"},
-           "subscription": {"name": "subscribe", "folder": "a", "value": True},
-           "script": {"name": "sieve", "scripts": {"a": "keep;"}}}
+CHANGES = {
+    "folder": {"name": "create", "folder": "a"},
+    "subscription": {"name": "subscribe", "folder": "a", "value": True},
+    "script": {"name": "sieve", "scripts": {"a": "keep;"}},
+}
 
 
 @pytest.mark.parametrize("kind", CHANGES)
@@ -185,8 +240,12 @@ def test_a_setting_is_replicated_before_it_is_acknowledged(kind):
 
 @pytest.mark.parametrize("winner", ["b", "c"])
 def test_either_of_two_conflicting_renames_may_win(winner):
-    history = [STORED, op("create", 2, folder="a"), op("rename", 105, names={"a": "b"}),
-               op("rename", 120, names={"a": "c"})]
+    history = [
+        STORED,
+        op("create", 2, folder="a"),
+        op("rename", 105, names={"a": "b"}),
+        op("rename", 120, names={"a": "c"}),
+    ]
     assert kinds(history, view({"INBOX": [M], winner: []}), window("link-cut", "power-cut")) == set()
     assert kinds(history[:3], view({"INBOX": [M], "a": []}), window("link-cut", "power-cut")) == {"folder"}
 
@@ -212,9 +271,15 @@ def test_a_run_without_views_fails():
     assert verdict.judge([STORED], {}, [])[0].findings
 
 
-@pytest.mark.parametrize(("disk", "deleted_at", "inbox", "expected"), [
-    ("mail", 105, ["anna-3"], set()), ("mail", 105, [], {"lost"}), ("mail", 50, ["anna-3"], {"lost"}),
-    ("queue", 105, ["anna-3"], {"lost"})])
+@pytest.mark.parametrize(
+    ("disk", "deleted_at", "inbox", "expected"),
+    [
+        ("mail", 105, ["anna-3"], set()),
+        ("mail", 105, [], {"lost"}),
+        ("mail", 50, ["anna-3"], {"lost"}),
+        ("queue", 105, ["anna-3"], {"lost"}),
+    ],
+)
 def test_only_a_deletion_on_a_full_mail_disk_may_trim_recently_deleted(disk, deleted_at, inbox, expected):
     history = [op("append", 1, M, N, "anna-3", to="INBOX"), EXPUNGED, op("expunge", deleted_at, N, folder="INBOX")]
     assert kinds(history, view({"INBOX": inbox, DELETED: [N]}), window("disk-full", disk=disk)) == expected

@@ -9,8 +9,16 @@ import yaml
 from ansible_collections.mail.ha.plugins.plugin_utils._health import registers
 
 ROOT = Path(__file__).resolve().parents[2]
-WIRING = {path.stem: yaml.safe_load(path.read_text(encoding="utf-8")) or {} for path in (ROOT / "playbooks/group_vars/all/wiring").glob("*.yml")}
-REGISTERS = {name: value for variables in WIRING.values() for name, value in variables.items() if name.endswith("_registers") and name != "__registers"}
+WIRING = {
+    path.stem: yaml.safe_load(path.read_text(encoding="utf-8")) or {}
+    for path in (ROOT / "playbooks/group_vars/all/wiring").glob("*.yml")
+}
+REGISTERS = {
+    name: value
+    for variables in WIRING.values()
+    for name, value in variables.items()
+    if name.endswith("_registers") and name != "__registers"
+}
 
 
 def test_nothing_is_wrong_with_what_roles_register():

@@ -28,6 +28,7 @@ def usual_mailbox(address: str) -> str:
 
 # ---- renaming ------------------------------------------------------------------------------------------------------------
 
+
 def rename(state: State, coming: Iterable[Mapping[str, Any]]) -> tuple[dict[str, str], list[str]]:
     """Give accounts of the state their new addresses. One that has it already is left alone, so that a list can keep ``renamed_from``.
 
@@ -49,12 +50,16 @@ def rename(state: State, coming: Iterable[Mapping[str, Any]]) -> tuple[dict[str,
         if new in accounts:
             own = (accounts[new].get('mailbox') or usual_mailbox(new)).partition('+')[0] == usual_mailbox(new)
             if old in accounts and own and old not in listed:
-                errors.append(f'account {new}: it exists, and so does {old}, whose new address it is to be; remove one of the two, or take renamed_from out')
+                errors.append(
+                    f'account {new}: it exists, and so does {old}, whose new address it is to be; remove one of the two, or take renamed_from out'
+                )
         elif old in accounts:
             accounts[new] = _with_new_address(old, accounts.pop(old))
             renamed[old] = new
         elif not fresh:
-            errors.append(f'account {new}: there is no account {old} that could be renamed; correct renamed_from, or take it out to get a new account')
+            errors.append(
+                f'account {new}: there is no account {old} that could be renamed; correct renamed_from, or take it out to get a new account'
+            )
 
     for address in [] if errors else sorted(wanted):
         if address not in done:
@@ -69,7 +74,9 @@ def _circles(wanted: Mapping[str, str]) -> list[str]:
         while wanted.get(path[-1]) and wanted[path[-1]] not in path:
             path.append(wanted[path[-1]])
         if wanted.get(path[-1]) == start:
-            return [f"accounts {', '.join(path)} are to swap addresses by renamed_from; give one of them another address first"]
+            return [
+                f"accounts {', '.join(path)} are to swap addresses by renamed_from; give one of them another address first"
+            ]
     return []
 
 
@@ -96,6 +103,7 @@ def redirect(state: State, renamed: Mapping[str, str], coming: Iterable[Mapping[
 
 # ---- mailboxes -----------------------------------------------------------------------------------------------------------
 
+
 def choose_mailbox(state: State, entry: Mapping[str, Any], old: Mapping[str, Any] | None) -> str | None:
     """The mailbox that an account gets; it is not there for others any more.
 
@@ -108,12 +116,20 @@ def choose_mailbox(state: State, entry: Mapping[str, Any], old: Mapping[str, Any
     boxes: dict[str, Any] = state.get('mailboxes', {})
     if wanted is None or wanted == present or (wanted == addresses.PREVIOUS and present in boxes):
         return present
-    kept = [name for name, box in boxes.items() if box['kept'] and (name == wanted or (wanted == addresses.PREVIOUS and box['address'] == address))]
+    kept = [
+        name
+        for name, box in boxes.items()
+        if box['kept'] and (name == wanted or (wanted == addresses.PREVIOUS and box['address'] == address))
+    ]
     if not kept:
         others = [name for name, box in boxes.items() if box['kept'] and box['address'] == address]
-        what = 'no earlier mailbox of this address' if wanted == addresses.PREVIOUS else f'no removed mailbox {wanted!r}'
-        raise ValueError(f"there is {what} to be given back{'; there is ' + ', '.join(others) if others else ''}. "
-                         'See mail.removed_mailboxes, or take `mailbox` out')
+        what = (
+            'no earlier mailbox of this address' if wanted == addresses.PREVIOUS else f'no removed mailbox {wanted!r}'
+        )
+        raise ValueError(
+            f"there is {what} to be given back{'; there is ' + ', '.join(others) if others else ''}. "
+            'See mail.removed_mailboxes, or take `mailbox` out'
+        )
     boxes[kept[0]]['kept'] = False
     return kept[0]
 
@@ -125,12 +141,15 @@ def misplaced(state: State, changes: Iterable[Mapping[str, Any]]) -> list[str]:
         if change['kind'] == 'account' and change['before'] is None and (account := change['after']):
             seat = state.get('mailboxes', {}).get(account.get('mailbox'), {}).get('seat')
             if seat in state['seats'] and seat != account['seat']:
-                errors.append(f"account {change['name']}: found seat {account['seat']}, expected {seat}, which has the "
-                              f"mailbox {account['mailbox']}. Create the account without `seat`, then change its seat")
+                errors.append(
+                    f"account {change['name']}: found seat {account['seat']}, expected {seat}, which has the "
+                    f"mailbox {account['mailbox']}. Create the account without `seat`, then change its seat"
+                )
     return errors
 
 
 # ---- whose sessions end --------------------------------------------------------------------------------------------------
+
 
 def _apply(state: State, changes: Iterable[Mapping[str, Any]]) -> tuple[State, dict[str, str]]:
     """The state after the changes of directory.plan, as far as :func:`disturbed` looks at it; and ``{old address: new one}``."""
@@ -170,8 +189,12 @@ def disturbed(state: State, changes: Iterable[Mapping[str, Any]]) -> list[dict[s
         account, new = state['accounts'][address], renamed.get(address, address)
         later = after['accounts'].get(new) or {'seat': None}
         mailbox = account.get('mailbox') or usual_mailbox(address)
-        if (new != address or later['seat'] != account['seat'] or (later.get('mailbox') or mailbox) != mailbox
-                or (_seat(state, address) and not _seat(after, new))):
+        if (
+            new != address
+            or later['seat'] != account['seat']
+            or (later.get('mailbox') or mailbox) != mailbox
+            or (_seat(state, address) and not _seat(after, new))
+        ):
             found.append({'address': address, 'mailbox': mailbox, 'new_address': new, 'seat': _seat(after, new)})
             if (later.get('mailbox') or mailbox) != mailbox:
                 found[-1]['new_mailbox'] = later['mailbox']

@@ -63,15 +63,21 @@ def plan(root: Path, requested: list[str], old: project.Files, new: project.File
     managed = {name for name, content in present.items() if launchers.MARKER.encode() in content}
     code = {name: project.code_of(name, new) for name in sorted((managed & available).union(requested))}
     invalidate = [name for name in code if name in managed and old != new and project.code_of(name, old) != code[name]]
-    write = [name for name in code if name in invalidate or present.get(name) != launchers.render(root, name, new)
-             or not releases.has_mode(root / name, 0o755)]
+    write = [
+        name
+        for name in code
+        if name in invalidate
+        or present.get(name) != launchers.render(root, name, new)
+        or not releases.has_mode(root / name, 0o755)
+    ]
 
     # An old program keeps its old packages until its own role replaces it. The conversion from the dsync replicator
     # also relies on that: it recognises the replicator by a module.
     legacy = (present.keys() & available) - managed
     kept = _imported_packages(present[name] for name in legacy - code.keys())
-    linked = {name for name in LINKED_PACKAGES
-              if (root / name).is_symlink() and os.readlink(root / name) == f'current/{name}'}
+    linked = {
+        name for name in LINKED_PACKAGES if (root / name).is_symlink() and os.readlink(root / name) == f'current/{name}'
+    }
     # A rollback to such a release has written its modules through the links, into the current version.
     pin = linked & _imported_packages(present[name] for name in legacy) if old and old != new else set()
     used = {'ha_mail'} | {path.partition('/')[0] for files in code.values() for path in files}
@@ -111,12 +117,24 @@ def diff(root: Path, changes: Plan, old: project.Files, new: project.Files) -> l
         elif old == new:
             entries.append(('current', b'modified bytecode, owner or permissions\n', b'reinstalled\n'))
         else:
-            entries += [(f'current/{name}', old.get(name, b''), new.get(name, b''))
-                        for name in sorted(old | new) if old.get(name) != new.get(name)]
+            entries += [
+                (f'current/{name}', old.get(name, b''), new.get(name, b''))
+                for name in sorted(old | new)
+                if old.get(name) != new.get(name)
+            ]
     present = read_programs(root)
     entries += [(name, present.get(name, b''), launchers.render(root, name, new)) for name in changes.write]
     entries += [(name, present[name], b'') for name in changes.remove]
-    entries += [(name, b'directory\n' if (root / name).is_dir() else b'', f'link to current/{name}\n'.encode())
-                for name in changes.link]
-    return [{'before_header': str(root / name), 'before': before.decode(errors='replace'),
-             'after_header': str(root / name), 'after': after.decode()} for name, before, after in entries]
+    entries += [
+        (name, b'directory\n' if (root / name).is_dir() else b'', f'link to current/{name}\n'.encode())
+        for name in changes.link
+    ]
+    return [
+        {
+            'before_header': str(root / name),
+            'before': before.decode(errors='replace'),
+            'after_header': str(root / name),
+            'after': after.decode(),
+        }
+        for name, before, after in entries
+    ]

@@ -29,8 +29,12 @@ exec(type(__loader__)('__main__', sys.path[0] + '/bin/{program}').get_code('__ma
 def render(root: Path, program: str, files: project.Files, pending: bool = False) -> bytes:
     """Return a launcher. A pending one works too, but lacks the checksum, so it is certain to be written again."""
     return TEMPLATE.format(
-        shebang=files[f'bin/{program}'].partition(b'\n')[0].decode(), marker=MARKER, root=str(root), program=program,
-        seal=releases.SEAL, checksum='pending' if pending else project.checksum(project.code_of(program, files)),
+        shebang=files[f'bin/{program}'].partition(b'\n')[0].decode(),
+        marker=MARKER,
+        root=str(root),
+        program=program,
+        seal=releases.SEAL,
+        checksum='pending' if pending else project.checksum(project.code_of(program, files)),
     ).encode()
 
 

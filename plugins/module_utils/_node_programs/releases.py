@@ -56,8 +56,11 @@ def link(path: Path, target: str) -> None:
 
 
 def _contents(release: Path, bytecode: bool) -> project.Files:
-    return {path.relative_to(release).as_posix(): path.read_bytes() for path in release.rglob('*')
-            if (path.parent.name == '__pycache__') == bytecode and path.name != SEAL and path.is_file()}
+    return {
+        path.relative_to(release).as_posix(): path.read_bytes()
+        for path in release.rglob('*')
+        if (path.parent.name == '__pycache__') == bytecode and path.name != SEAL and path.is_file()
+    }
 
 
 def read_current(root: Path) -> tuple[project.Files, bool]:
@@ -66,8 +69,10 @@ def read_current(root: Path) -> tuple[project.Files, bool]:
     intact = (
         (release / SEAL).is_file()
         and (release / SEAL).read_bytes() == project.checksum(_contents(release, bytecode=True)).encode()
-        and all(has_mode(path, 0o755 if path.is_dir() else 0o644)
-                for path in [root.resolve(), release.parent, release, *release.rglob('*')])
+        and all(
+            has_mode(path, 0o755 if path.is_dir() else 0o644)
+            for path in [root.resolve(), release.parent, release, *release.rglob('*')]
+        )
     )
     return _contents(release, bytecode=False), intact
 
@@ -81,8 +86,9 @@ def stage(root: Path, files: project.Files) -> Path:
         for name, content in files.items():
             (release / name).parent.mkdir(parents=True, exist_ok=True)
             (release / name).write_bytes(content)
-        compiler = subprocess.run([PYTHON, '-ISc', COMPILE, *(release / name for name in files)],
-                                  capture_output=True, text=True, check=False)
+        compiler = subprocess.run(
+            [PYTHON, '-ISc', COMPILE, *(release / name for name in files)], capture_output=True, text=True, check=False
+        )
         if compiler.returncode:
             raise InstallError(f'the new version does not compile, so it was not installed: {compiler.stderr.strip()}')
         (release / SEAL).write_text(project.checksum(_contents(release, bytecode=True)), encoding='ascii')

@@ -43,8 +43,9 @@ def apply(lease: Record | None, request: Record, now: Clock) -> tuple[Record | N
         # Even after its expiry: another run would have replaced it.
         return lease | stamp, {'status': 'held'}
     left = seconds_left(lease, now) if lease else 0
-    if request['state'] == 'acquired' and (not lease or not left or request['force']
-                                           or lease['id'] == request['replaces']):
+    if request['state'] == 'acquired' and (
+        not lease or not left or request['force'] or lease['id'] == request['replaces']
+    ):
         return {key: request[key] for key in ('id', 'owner', 'seconds')} | stamp, {'status': 'held'}
     if lease and left:
         return lease, {'status': 'refused', 'holder': {**lease['owner'], 'id': lease['id'], 'seconds_left': left}}
@@ -53,12 +54,17 @@ def apply(lease: Record | None, request: Record, now: Clock) -> tuple[Record | N
 
 def verdict(answers: list[Record], nodes: list[str], held: Record, needs_majority: bool = True) -> Record:
     """Whether a run may continue; see the filter lock_verdict."""
-    by_status = {status: [answer for answer in answers if answer.get('status') == status]
-                 for status in ('held', 'refused', 'free', 'unavailable')}
+    by_status = {
+        status: [answer for answer in answers if answer.get('status') == status]
+        for status in ('held', 'refused', 'free', 'unavailable')
+    }
     granted = [answer['node'] for answer in by_status['held']]
     majority = len(nodes) // 2 + 1
-    lock = held or {'id': answers[0]['id'] if answers else '', 'nodes': granted,
-                    'needed': majority if needs_majority or len(granted) >= majority else 0}
+    lock = held or {
+        'id': answers[0]['id'] if answers else '',
+        'nodes': granted,
+        'needed': majority if needs_majority or len(granted) >= majority else 0,
+    }
     errors = ''.join(f" {answer['node']}: {answer['msg'].rstrip('.')}." for answer in by_status['unavailable'])
     count = f"{len(granted)} of {', '.join(nodes)}, expected at least {lock['needed'] or majority}.{errors}"
     lost = 'This run has lost the cluster lock, and stops here. ' if held else ''
@@ -68,14 +74,18 @@ def verdict(answers: list[Record], nodes: list[str], held: Record, needs_majorit
     elif held and (len(granted) < lock['needed'] or (not lock['needed'] and by_status['free'])):
         error = f'{lost}It was confirmed by {count} Run mail.ha.check_health, then the same command again.'
     elif len(granted) < lock['needed']:
-        error = (f'The cluster lock was granted by {count} Nothing was changed. Repair these nodes, or make sure that '
-                 f'no other run is active and add {_FORCE}.')
+        error = (
+            f'The cluster lock was granted by {count} Nothing was changed. Repair these nodes, or make sure that '
+            f'no other run is active and add {_FORCE}.'
+        )
     elif not held and not lock['needed']:
         warning = f'The cluster lock was granted by {count} This run continues, and other runs may not notice it.'
     return {'lock': lock, 'error': error, 'warning': warning}
 
 
 def _refusal(holder: Record) -> str:
-    return (f"The cluster is locked by {holder['user']} ({holder['location']}) for {holder['operation']} since "
-            f"{holder['since']}. The lock expires in {holder['seconds_left']} s unless that run renews it. Wait for "
-            f'its end, or make sure that it has stopped and add {_FORCE}.')
+    return (
+        f"The cluster is locked by {holder['user']} ({holder['location']}) for {holder['operation']} since "
+        f"{holder['since']}. The lock expires in {holder['seconds_left']} s unless that run renews it. Wait for "
+        f'its end, or make sure that it has stopped and add {_FORCE}.'
+    )

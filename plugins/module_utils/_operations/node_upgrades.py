@@ -33,8 +33,15 @@ def packages(text: str, security: bool = False) -> tuple[list[dict[str, t.Any]],
     :param security: only what comes from an archive of security updates
     :returns: ([package], [name])
     """
-    found = [{'name': match['name'], 'old': match['old'], 'new': match['new'], 'security': bool(SECURITY.search(match['origins']))}
-             for match in INSTALLED.finditer(text)]
+    found = [
+        {
+            'name': match['name'],
+            'old': match['old'],
+            'new': match['new'],
+            'security': bool(SECURITY.search(match['origins'])),
+        }
+        for match in INSTALLED.finditer(text)
+    ]
     kept = KEPT_BACK.search(text)
     return [package for package in found if package['security'] or not security], kept.group(1).split() if kept else []
 

@@ -28,13 +28,17 @@ def inspect(path: pathlib.Path, version: str) -> tuple[dict[str, Any], str]:
     if not isinstance(record.get('version'), str) or not isinstance(number, int) or isinstance(number, bool):
         return {}, _unreadable(path, 'no valid version and format', version)
     if number > FORMAT:
-        return record, (f'configured by ha-mail {record["version"]} (format {number}), expected format {FORMAT} or '
-                        f'lower, because this is ha-mail {version}. Install {record["version"]} or a later release on '
-                        'the control node and run the playbook again.')
+        return record, (
+            f'configured by ha-mail {record["version"]} (format {number}), expected format {FORMAT} or '
+            f'lower, because this is ha-mail {version}. Install {record["version"]} or a later release on '
+            'the control node and run the playbook again.'
+        )
     return record, ''
 
 
 def _unreadable(path: pathlib.Path, reason: str, version: str) -> str:
-    return (f'cannot read {path} ({reason}), expected the version and format of the release that configured the node. '
-            'Copy the file from another node, or delete it if you are sure that no release later than this one '
-            f'(ha-mail {version}, format {FORMAT}) has run there.')
+    return (
+        f'cannot read {path} ({reason}), expected the version and format of the release that configured the node. '
+        'Copy the file from another node, or delete it if you are sure that no release later than this one '
+        f'(ha-mail {version}, format {FORMAT}) has run there.'
+    )

@@ -55,7 +55,11 @@ def client(volume: str, brick: str) -> str:
 
 def expected_mount(path: str, fstab: str) -> str:
     """Where the file system of a directory should be mounted according to fstab(5); empty where it is that of the root."""
-    places = [line.split()[1].rstrip('/') for line in fstab.splitlines() if len(line.split()) > 1 and not line.lstrip().startswith('#')]
+    places = [
+        line.split()[1].rstrip('/')
+        for line in fstab.splitlines()
+        if len(line.split()) > 1 and not line.lstrip().startswith('#')
+    ]
     return max((place for place in places if place and (path + '/').startswith(place + '/')), key=len, default='')
 
 
@@ -69,7 +73,11 @@ def obstacle(path: str, needed: int) -> str:
         return f'According to /etc/fstab a file system belongs at {place}, and none is mounted there. Mount it, it may hold the copy'
     if not os.path.isdir(path):
         return f'{path} is no directory'
-    there = sorted(name for name in os.listdir(path) if name != 'lost+found' and not (name == OWN and not os.listdir(os.path.join(path, OWN))))
+    there = sorted(
+        name
+        for name in os.listdir(path)
+        if name != 'lost+found' and not (name == OWN and not os.listdir(os.path.join(path, OWN)))
+    )
     if there:
         return f"{path} is not empty: it holds {', '.join(there[:3] + ['and more'] * bool(there[3:]))}. Move that away if it is no mail"
     space = os.statvfs(path)
@@ -89,7 +97,9 @@ def prepare(path: str) -> None:
         os.setxattr(path, DIRTY, ENTRIES_DIRTY)
         os.makedirs(os.path.join(path, OWN), 0o600, exist_ok=True)
     except OSError as error:
-        raise GlusterError(f'The file system of {path} takes no attributes of GlusterFS ({error.strerror}). Use XFS or ext4') from error
+        raise GlusterError(
+            f'The file system of {path} takes no attributes of GlusterFS ({error.strerror}). Use XFS or ext4'
+        ) from error
 
 
 def announce(name: str, volume: str, server: str, run: Run) -> None:
@@ -103,15 +113,26 @@ def announce(name: str, volume: str, server: str, run: Run) -> None:
     log = f'/var/log/glusterfs/{volume}-renewal.log'
     place = tempfile.mkdtemp(prefix='ha-mail-')
     try:
-        code, out, err = run(['glusterfs', f'--volfile-server={server}', f'--volfile-id={volume}', f'--client-pid={PURPOSE}', f'--log-file={log}', *family,
-                              place])
+        code, out, err = run(
+            [
+                'glusterfs',
+                f'--volfile-server={server}',
+                f'--volfile-id={volume}',
+                f'--client-pid={PURPOSE}',
+                f'--log-file={log}',
+                *family,
+                place,
+            ]
+        )
         # On a directory that is not mounted, the attribute could be set as well, and nobody would hear of it.
         if code or not os.path.ismount(place):
             raise GlusterError(f'the volume could not be mounted: {(err or out).strip() or "see " + log}')
         try:
             os.setxattr(place, EMPTY, name.encode() + b'\0')
         except OSError as error:
-            raise GlusterError(f'the other copies could not be told that this one is empty: {error.strerror}') from error
+            raise GlusterError(
+                f'the other copies could not be told that this one is empty: {error.strerror}'
+            ) from error
         finally:
             run(['umount', '--lazy', place])
     finally:

@@ -18,28 +18,45 @@ def problems(state: State) -> list[str]:
     told = ['no other node answers this one: it is partitioned.'] if state['cut_off'] else []
     for name, peer in state['peers'].items():
         if not peer['there']:
-            told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes have changes that are on this node only.')
+            told.append(
+                f'{name} does not answer, and {peer["waiting"]} mailboxes have changes that are on this node only.'
+            )
         elif peer['oldest'] > LATE:
-            told.append(f'{peer["waiting"]} mailboxes have changes that are on this node only, the oldest for {peer["oldest"]:.0f} s, '
-                        f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".')
+            told.append(
+                f'{peer["waiting"]} mailboxes have changes that are on this node only, the oldest for {peer["oldest"]:.0f} s, '
+                f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".'
+            )
     seats = state['seats']
-    told += [f'{name} is not served here: {seat["refused"]}; see promote-seat.yml.' for name, seat in seats.items() if seat.get('refused')]
+    told += [
+        f'{name} is not served here: {seat["refused"]}; see promote-seat.yml.'
+        for name, seat in seats.items()
+        if seat.get('refused')
+    ]
     if behind := [name for name, seat in seats.items() if seat['copy'] != SAME]:
         told.append(f'its copies of {", ".join(behind)} are behind or new.')
     if degraded := [name for name, seat in seats.items() if seat.get('degraded')]:
         done, of = (sum(seats[name][key] for name in degraded) for key in ('done', 'of'))
-        told.append(f'degraded: it serves {", ".join(degraded)} without a replica that is in sync; {done} of {of} mailboxes are compared so far.')
-    told += [f'{mailbox} is not replicated ({"; ".join(reasons)}); see roles/replicator/README.md.' for mailbox, reasons in state['different'].items()]
+        told.append(
+            f'degraded: it serves {", ".join(degraded)} without a replica that is in sync; {done} of {of} mailboxes are compared so far.'
+        )
+    told += [
+        f'{mailbox} is not replicated ({"; ".join(reasons)}); see roles/replicator/README.md.'
+        for mailbox, reasons in state['different'].items()
+    ]
     # A node that waits for its upgrade says nothing of them.
     for name, peer in state.get('further', {}).items():
         if peer['last']:
-            told.append(f'the additional replica of {", ".join(peer["last"])} on {name} has mail that both primary and replica have lost; '
-                        'bring it back as roles/replicator/README.md says.')
+            told.append(
+                f'the additional replica of {", ".join(peer["last"])} on {name} has mail that both primary and replica have lost; '
+                'bring it back as roles/replicator/README.md says.'
+            )
         elif not peer['there']:
             told.append(f'{name} does not answer, and {peer["waiting"]} mailboxes wait for their additional replica.')
         elif peer['oldest'] > LATE:
-            told.append(f'{peer["waiting"]} mailboxes wait for their additional replica on {name}, the oldest for {peer["oldest"]:.0f} s, '
-                        f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".')
+            told.append(
+                f'{peer["waiting"]} mailboxes wait for their additional replica on {name}, the oldest for {peer["oldest"]:.0f} s, '
+                f'expected less than {LATE}; look at "journalctl -u ha-mail-replicator".'
+            )
     return told
 
 
@@ -54,11 +71,20 @@ def only_here(host: str, reports: Mapping[str, State]) -> list[str]:
         waiting = sum(peer['waiting'] for peer in own['peers'].values() if peer['oldest'] > 1)
         if waiting:
             told.append(f'{waiting} mailboxes have changes that are on this node only.')
-    alone = sorted({name for other, state in reports.items() if other != host for name, seat in state['seats'].items()
-                    if seat['peer'] == host and seat['copy'] != SAME})
+    alone = sorted(
+        {
+            name
+            for other, state in reports.items()
+            if other != host
+            for name, seat in state['seats'].items()
+            if seat['peer'] == host and seat['copy'] != SAME
+        }
+    )
     if alone:
         told.append(f'the other copies of {", ".join(alone)} are behind or new.')
-    degraded = [name for name, seat in (own or {}).get('seats', {}).items() if seat.get('degraded') and name not in alone]
+    degraded = [
+        name for name, seat in (own or {}).get('seats', {}).items() if seat.get('degraded') and name not in alone
+    ]
     if degraded:
         told.append(f'the replicas of {", ".join(degraded)} are not in sync.')
     return told

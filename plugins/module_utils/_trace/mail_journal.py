@@ -48,8 +48,15 @@ class MailJournal:
         argv = [*self._command, *arguments, *OF_MAIL]
         # A file for the standard error: a pipe that nobody reads yet would stop the command once it is full.
         with tempfile.TemporaryFile('w+', encoding='utf-8', errors='replace') as stderr:
-            with subprocess.Popen(bounded(argv, left), env=dict(os.environ, TZ='UTC', LC_ALL='C.UTF-8', SYSTEMD_COLORS='0'), stdin=subprocess.DEVNULL,
-                                  stdout=subprocess.PIPE, stderr=stderr, encoding='utf-8', errors='replace') as process:
+            with subprocess.Popen(
+                bounded(argv, left),
+                env=dict(os.environ, TZ='UTC', LC_ALL='C.UTF-8', SYSTEMD_COLORS='0'),
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=stderr,
+                encoding='utf-8',
+                errors='replace',
+            ) as process:
                 try:
                     yield from process.stdout or ()
                 except GeneratorExit:  # whoever has read enough does not wait for the rest

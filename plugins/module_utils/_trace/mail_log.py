@@ -33,44 +33,62 @@ class Event(t.NamedTuple):
 
 _LINE = re.compile(r'(?P<time>\d{1,10}\.\d+) (?P<program>[^\s:\[]+)(?:\[\d+\])?: (?P<text>.*)', re.S)
 # Long queue ids have no vowels, short ones are hexadecimal (mail_queue.h).
-_OF_A_MESSAGE = re.compile(r'(?:warning: |error: )?(?P<queue_id>NOQUEUE|[0-9A-F]{6,}|[0-9B-DF-HJ-NP-TV-Zb-df-hj-np-tv-z]{11,}): (?P<text>.*)', re.S)
+_OF_A_MESSAGE = re.compile(
+    r'(?:warning: |error: )?(?P<queue_id>NOQUEUE|[0-9A-F]{6,}|[0-9B-DF-HJ-NP-TV-Zb-df-hj-np-tv-z]{11,}): (?P<text>.*)',
+    re.S,
+)
 _ACTION = re.compile(r'(?P<action>(?:milter-)?(?:reject|discard|hold)|info|warning): (?P<text>.*)', re.S)
 # Who sent what to whom, at the end of whatever was done to a message; smtpd, cleanup and postscreen differ in commas.
-_TAIL = re.compile(r'(?P<before>.*?);(?: from=<(?P<sender>.*?)>,?)?(?: to=<(?P<recipient>.*?)>,?)? proto=\S+'
-                   r'(?: helo=<.*?>(?: sasl_\S+)*(?:: (?P<after>.*))?)?', re.S)
+_TAIL = re.compile(
+    r'(?P<before>.*?);(?: from=<(?P<sender>.*?)>,?)?(?: to=<(?P<recipient>.*?)>,?)? proto=\S+'
+    r'(?: helo=<.*?>(?: sasl_\S+)*(?:: (?P<after>.*))?)?',
+    re.S,
+)
 _FROM_CLIENT = re.compile(r'(?P<where>\S+) from (?P<client>\S+)(?:: (?P<answer>.*))?', re.S)
 _HEADER = re.compile(r'header (?P<name>[^:\s]+): ?(?P<value>.*) from (?P<client>\S+)', re.S)
 
 # (kind, form) of the text behind the queue id, in this order.
-_POSTFIX = [(kind, re.compile(form, re.S)) for kind, form in (
-    ('attempt', r'to=<(?P<recipient>.*?)>, (?:orig_to=<(?P<original>.*?)>, )?relay=(?P<relay>.*?), (?:conn_use=\d+, )?delay=.*?, dsn=[\d.]+, '
-                r'status=(?P<status>[\w-]+) \((?P<answer>.*)\)'),
-    ('queued', r'from=<(?P<sender>.*)>, size=(?P<size>\d+), nrcpt=\d+.*'),
-    ('expired', r'from=<(?P<sender>.*)>, status=(?:force-)?expired, returned to sender'),
-    ('named', r'message-id=(?P<message_id>.*)'),
-    ('arrived', r'client=(?P<client>[^,]+)(?:, sasl_method=[^,]*)?(?:, sasl_username=(?P<login>[^,]*))?.*'),
-    ('submitted', r'uid=\d+ from=<(?P<sender>.*?)>(?: orig_id=(?P<origin>\w+))?'),
-    ('notified', r'(?P<what>sender [\w -]+ notification): (?P<child>\w+)'),
-    ('removed', r'removed.*'),
-    ('held', r'placed on hold'),
-    ('released', r'released from hold'),
-    ('broken', r'(?P<text>(?:lost connection|timeout|too many errors) after .*)'),
-)]
+_POSTFIX = [
+    (kind, re.compile(form, re.S))
+    for kind, form in (
+        (
+            'attempt',
+            r'to=<(?P<recipient>.*?)>, (?:orig_to=<(?P<original>.*?)>, )?relay=(?P<relay>.*?), (?:conn_use=\d+, )?delay=.*?, dsn=[\d.]+, '
+            r'status=(?P<status>[\w-]+) \((?P<answer>.*)\)',
+        ),
+        ('queued', r'from=<(?P<sender>.*)>, size=(?P<size>\d+), nrcpt=\d+.*'),
+        ('expired', r'from=<(?P<sender>.*)>, status=(?:force-)?expired, returned to sender'),
+        ('named', r'message-id=(?P<message_id>.*)'),
+        ('arrived', r'client=(?P<client>[^,]+)(?:, sasl_method=[^,]*)?(?:, sasl_username=(?P<login>[^,]*))?.*'),
+        ('submitted', r'uid=\d+ from=<(?P<sender>.*?)>(?: orig_id=(?P<origin>\w+))?'),
+        ('notified', r'(?P<what>sender [\w -]+ notification): (?P<child>\w+)'),
+        ('removed', r'removed.*'),
+        ('held', r'placed on hold'),
+        ('released', r'released from hold'),
+        ('broken', r'(?P<text>(?:lost connection|timeout|too many errors) after .*)'),
+    )
+]
 
 _DOVECOT = re.compile(r'lmtp\((?P<user>.*?)\)(?:<\d*><(?P<session>[^>]*)>)?: (?P<text>.*)', re.S)
-_PASSED = re.compile(r'.*?<(?P<session>[^<>\s]+)>: (?P<what>Sent message|Failed to send message) to <(?P<user>.*?)> at (?P<place>\S+): (?P<answer>.*?)'
-                     r'(?: \(\d+/\d+ at -?\d+ ms\))?', re.S)
+_PASSED = re.compile(
+    r'.*?<(?P<session>[^<>\s]+)>: (?P<what>Sent message|Failed to send message) to <(?P<user>.*?)> at (?P<place>\S+): (?P<answer>.*?)'
+    r'(?: \(\d+/\d+ at -?\d+ ms\))?',
+    re.S,
+)
 _MESSAGE_ID = re.compile(r'\bmsgid=(?P<message_id><[^>]*>|[^\s:]*): ')
 _PREFIXES = re.compile(r'^(?:(?:Info|Warning|Error|Fatal|Panic|sieve|[\w-]+ action): )+')
-_SIEVE = [(kind, re.compile(form, re.S)) for kind, form in (
-    ('stored', r"(?:stored mail into|left message in) mailbox '(?P<folder>.*?)'.*"),
-    ('stored', r'saved mail to (?P<folder>.*)'),
-    ('failed', r"failed to store into mailbox '(?P<folder>.*?)'[^:]*: (?P<text>.*)"),
-    ('failed', r'save failed to (?:open mailbox )?(?P<folder>.*?): (?P<text>.*)'),
-    ('forwarded', r'forwarded to <(?P<recipient>.*)>'),
-    ('rejected', r'rejected message from <.*> \(\w+\)'),
-    ('discarded', r'[Mm]arked message to be discarded .*'),
-)]
+_SIEVE = [
+    (kind, re.compile(form, re.S))
+    for kind, form in (
+        ('stored', r"(?:stored mail into|left message in) mailbox '(?P<folder>.*?)'.*"),
+        ('stored', r'saved mail to (?P<folder>.*)'),
+        ('failed', r"failed to store into mailbox '(?P<folder>.*?)'[^:]*: (?P<text>.*)"),
+        ('failed', r'save failed to (?:open mailbox )?(?P<folder>.*?): (?P<text>.*)'),
+        ('forwarded', r'forwarded to <(?P<recipient>.*)>'),
+        ('rejected', r'rejected message from <.*> \(\w+\)'),
+        ('discarded', r'[Mm]arked message to be discarded .*'),
+    )
+]
 _REPEATED = re.compile(r'(?P<user>.*?): delivered before, and not stored again: .* id (?P<queue_id>\w+)\b.*', re.S)
 
 
@@ -108,9 +126,15 @@ def _acted(action: str, text: str) -> tuple[str, dict[str, str]]:
     people = {key: tail[key] for key in ('sender', 'recipient') if tail[key] is not None} if tail else {}
     header = _HEADER.fullmatch(before)
     if action in ('info', 'warning'):
-        return ('header', {'name': header['name'], 'value': header['value'], **people}) if header else ('note', {'text': text})
+        return (
+            ('header', {'name': header['name'], 'value': header['value'], **people})
+            if header
+            else ('note', {'text': text})
+        )
     found = header or _FROM_CLIENT.fullmatch(before)
-    answer = (tail['after'] if tail and tail['after'] else found['answer'] if found and not header else before) or before
+    answer = (
+        tail['after'] if tail and tail['after'] else found['answer'] if found and not header else before
+    ) or before
     where = f"header {header['name']}" if header else found['where'] if found else ''
     kind = {'reject': 'refused', 'discard': 'dropped', 'hold': 'held'}[action]
     return kind, {'where': where, 'client': found['client'] if found else '', 'answer': answer, **people}
@@ -122,7 +146,9 @@ def _of_dovecot(time: float, text: str) -> Event | None:
     if passed:
         data = _given(passed)
         kind = 'passed' if data.pop('what') == 'Sent message' else 'failed'
-        return Event(time, 'dovecot', '', kind, data if kind == 'passed' else {**data, 'folder': '', 'text': data['answer']})
+        return Event(
+            time, 'dovecot', '', kind, data if kind == 'passed' else {**data, 'folder': '', 'text': data['answer']}
+        )
     found = _DOVECOT.fullmatch(text)
     if not found:
         return None
@@ -131,7 +157,7 @@ def _of_dovecot(time: float, text: str) -> Event | None:
     named = _MESSAGE_ID.search(rest)
     if named:
         data['message_id'] = named['message_id']
-        rest = rest[:named.start()] + rest[named.end():]
+        rest = rest[: named.start()] + rest[named.end() :]
     rest = _PREFIXES.sub('', rest)
     for kind, form in _SIEVE:
         said = form.fullmatch(rest)

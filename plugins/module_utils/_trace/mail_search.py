@@ -53,15 +53,17 @@ def readable(header: str) -> str:
     """A header as people see it. Postfix logs it as it was sent, cut after 200 bytes, and with a question mark for each line end."""
     joined = re.sub(r'\?=\?+\s+=\?', '?= =?', header)
     try:
-        return ''.join(part if isinstance(part, str) else part.decode(charset or 'ascii', errors='replace')
-                       for part, charset in email.header.decode_header(_CUT.sub(_closed, joined)))
+        return ''.join(
+            part if isinstance(part, str) else part.decode(charset or 'ascii', errors='replace')
+            for part, charset in email.header.decode_header(_CUT.sub(_closed, joined))
+        )
     except (LookupError, ValueError, email.errors.HeaderParseError):
         return header
 
 
 def _closed(word: re.Match[str]) -> str:
     """What is whole of a word that was cut."""
-    text = word[3][:len(word[3]) // 4 * 4] if word[2] in 'bB' else re.sub(r'=.?$', '', word[3])
+    text = word[3][: len(word[3]) // 4 * 4] if word[2] in 'bB' else re.sub(r'=.?$', '', word[3])
     return f'{word[1]}{text}?='
 
 
@@ -76,12 +78,21 @@ def hits(event: mail_log.Event, words: Words) -> set[str]:
     header = (data.get('name', '').lower(), data.get('value', '')) if event.kind == 'header' else ('', '')
     found = {
         # In brackets, as the log has them: so <> finds mail without a sender, and <anna@example.org> that address alone.
-        'sender': [f"<{data[key]}>" for key in ('sender', 'login') if key in data] + [readable(header[1])] * (header[0] == 'from'),
+        'sender': [f"<{data[key]}>" for key in ('sender', 'login') if key in data]
+        + [readable(header[1])] * (header[0] == 'from'),
         'recipient': [f"<{data[key]}>" for key in ('recipient', 'original') if key in data],
         'message_id': [data.get('message_id', ''), event.queue_id],
     }
-    told = {name for name, texts in found.items() if name in words and any(words[name].lower() in text.lower() for text in texts)}
-    if 'subject' in words and header[0] == 'subject' and _comparable(words['subject']) in _comparable(readable(header[1])):
+    told = {
+        name
+        for name, texts in found.items()
+        if name in words and any(words[name].lower() in text.lower() for text in texts)
+    }
+    if (
+        'subject' in words
+        and header[0] == 'subject'
+        and _comparable(words['subject']) in _comparable(readable(header[1]))
+    ):
         told.add('subject')
     return told
 
@@ -134,7 +145,12 @@ def find(lines: t.Iterable[str], words: Words, limit: int) -> Found:
 def refusal(event: mail_log.Event) -> tuple[str, ...]:
     """What is the same of a message that is refused several times."""
     client = re.sub(r'.*\[(.*?)\].*', r'\1', event.data.get('client', ''))
-    return (event.data.get('sender', ''), event.data.get('recipient', ''), client, re.sub(r'\d+ s\b', '', event.data['answer']))
+    return (
+        event.data.get('sender', ''),
+        event.data.get('recipient', ''),
+        client,
+        re.sub(r'\d+ s\b', '', event.data['answer']),
+    )
 
 
 def waiting(lines: t.Iterable[str], words: Words, wanted: t.Container[str], limit: int) -> dict[str, dict[str, t.Any]]:
@@ -150,11 +166,21 @@ def waiting(lines: t.Iterable[str], words: Words, wanted: t.Container[str], limi
             continue
         message = json.loads(line)
         queue_id, recipients = message['queue_id'], message['recipients']
-        known = {'sender': [f"<{message['sender']}>"], 'recipient': [f"<{recipient['address']}>" for recipient in recipients], 'message_id': [queue_id]}
-        has = bool(words) and all(any(word.lower() in text.lower() for text in known.get(name, [])) for name, word in words.items())
+        known = {
+            'sender': [f"<{message['sender']}>"],
+            'recipient': [f"<{recipient['address']}>" for recipient in recipients],
+            'message_id': [queue_id],
+        }
+        has = bool(words) and all(
+            any(word.lower() in text.lower() for text in known.get(name, [])) for name, word in words.items()
+        )
         if queue_id in wanted or (has and len(found) <= limit):
-            found[queue_id] = {'queue': message['queue_name'], 'arrived': message['arrival_time'], 'sender': message['sender'],
-                               'recipients': {recipient['address']: recipient.get('delay_reason', '') for recipient in recipients}}
+            found[queue_id] = {
+                'queue': message['queue_name'],
+                'arrived': message['arrival_time'],
+                'sender': message['sender'],
+                'recipients': {recipient['address']: recipient.get('delay_reason', '') for recipient in recipients},
+            }
     return found
 
 
@@ -182,11 +208,18 @@ def look(words: Words, since: str, limit: int, read: Read, queue: t.Callable[[],
     found = find(read(pattern(texts), since), words, limit)
     there = waiting(queue(), words, set(found.queue_ids), limit)
     queue_ids = list(dict.fromkeys([*found.queue_ids, *there]))
-    return {'lines': found.refusals + lines_of(queue_ids, since, read), 'queue_ids': queue_ids, 'queue': there, 'more': found.more,
-            'subjects': found.subjects}
+    return {
+        'lines': found.refusals + lines_of(queue_ids, since, read),
+        'queue_ids': queue_ids,
+        'queue': there,
+        'more': found.more,
+        'subjects': found.subjects,
+    }
 
 
-def follow(ids: t.Collection[str], known: t.Collection[str], since: str, read: Read, queue: t.Callable[[], t.Iterable[str]]) -> dict[str, t.Any]:
+def follow(
+    ids: t.Collection[str], known: t.Collection[str], since: str, read: Read, queue: t.Callable[[], t.Iterable[str]]
+) -> dict[str, t.Any]:
     """Find what became of messages that came in by any node: deliveries to mailboxes here, and copies that were sent on.
 
     :param ids: message ids, and sessions of Dovecot
@@ -195,6 +228,15 @@ def follow(ids: t.Collection[str], known: t.Collection[str], since: str, read: R
     """
     lines = list(itertools.islice(read(pattern(ids), since), MOST_LINES))
     events = [event for event in map(mail_log.parse, lines) if event]
-    copies = {event.queue_id: None for event in events if event.data.get('message_id') in ids and event.kind == 'named' and event.queue_id not in known}
-    return {'lines': lines + lines_of(copies, since, read), 'queue_ids': list(copies), 'queue': waiting(queue(), {}, copies, 0) if copies else {},
-            'more': False, 'subjects': False}
+    copies = {
+        event.queue_id: None
+        for event in events
+        if event.data.get('message_id') in ids and event.kind == 'named' and event.queue_id not in known
+    }
+    return {
+        'lines': lines + lines_of(copies, since, read),
+        'queue_ids': list(copies),
+        'queue': waiting(queue(), {}, copies, 0) if copies else {},
+        'more': False,
+        'subjects': False,
+    }

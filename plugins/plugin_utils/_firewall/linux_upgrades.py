@@ -21,8 +21,10 @@ APT = 'sudo -n env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPk
 # What the way back of roles/upgrade/README.md reads.
 BEFORE = '/etc/ha-mail/packages-before-upgrade'
 # A line for each process that runs what was replaced: its name, and its control groups.
-OUTDATED = (r'''for maps in $(sudo -n grep -lsE ' /(usr|lib|lib64|bin|sbin|opt)/.* \(deleted\)$' /proc/[0-9]*/maps); do '''
-            r'''echo "$(cat "${maps%maps}comm" 2>/dev/null)" $(cat "${maps%maps}cgroup" 2>/dev/null); done''')
+OUTDATED = (
+    r'''for maps in $(sudo -n grep -lsE ' /(usr|lib|lib64|bin|sbin|opt)/.* \(deleted\)$' /proc/[0-9]*/maps); do '''
+    r'''echo "$(cat "${maps%maps}comm" 2>/dev/null)" $(cat "${maps%maps}cgroup" 2>/dev/null); done'''
+)
 REQUIRED = 'if test -e /run/reboot-required; then echo asked; cat /run/reboot-required.pkgs 2>/dev/null; fi; true'
 
 
@@ -31,14 +33,26 @@ def found(run: Run, security: bool) -> dict[str, t.Any]:
 
     :param run: a shell command -> what it prints; raises DialectError where it does not end well
     """
-    packages, kept_back = node_upgrades.packages(run('LC_ALL=C apt-get --simulate upgrade --with-new-pkgs', deadline=120), security)
+    packages, kept_back = node_upgrades.packages(
+        run('LC_ALL=C apt-get --simulate upgrade --with-new-pkgs', deadline=120), security
+    )
     processes = [line.split(' ', 1) for line in run(OUTDATED, deadline=60).splitlines() if ' ' in line]
-    units = {node_upgrades.unit(groups.replace(' ', '\n')) for name, groups in processes if name not in node_upgrades.SESSIONS}
+    units = {
+        node_upgrades.unit(groups.replace(' ', '\n'))
+        for name, groups in processes
+        if name not in node_upgrades.SESSIONS
+    }
     services = sorted(unit for unit in units if unit)
     asked, _newline, names = run(REQUIRED).partition('\n')
-    reasons = node_upgrades.reboot_reasons(run('uname -r').strip(), run('ls /boot').split(), names if asked else None, services)
-    return {'packages': packages, 'kept_back': kept_back, 'restart': [name for name in services if name not in node_upgrades.NEVER_RESTARTED],
-            'reboot': reasons}
+    reasons = node_upgrades.reboot_reasons(
+        run('uname -r').strip(), run('ls /boot').split(), names if asked else None, services
+    )
+    return {
+        'packages': packages,
+        'kept_back': kept_back,
+        'restart': [name for name in services if name not in node_upgrades.NEVER_RESTARTED],
+        'reboot': reasons,
+    }
 
 
 def refresh(run: Run) -> list[str]:
@@ -50,23 +64,39 @@ def refresh(run: Run) -> list[str]:
 def install(run: Run, packages: list[dict[str, t.Any]]) -> None:
     """Upgrade these packages; configuration that somebody changed stays. The versions before are noted down."""
     before = ' '.join(f"{package['name']}={package['old']}" for package in packages if package['old'])
-    run(f"sudo -n install -d -m 755 {BEFORE.rpartition('/')[0]} && printf '%s\\n' {before} | sudo -n tee {BEFORE} >/dev/null")
+    run(
+        f"sudo -n install -d -m 755 {BEFORE.rpartition('/')[0]} && printf '%s\\n' {before} | sudo -n tee {BEFORE} >/dev/null"
+    )
     wanted = '--no-install-recommends install ' + ' '.join(package['name'] for package in packages)
     run(f'{APT} --download-only {wanted} >/dev/null', deadline=INSTALL)
-    run(f'{APT} -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold {wanted} >/dev/null', deadline=INSTALL)
+    run(
+        f'{APT} -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold {wanted} >/dev/null',
+        deadline=INSTALL,
+    )
 
 
 def restart(run: Run, services: list[str]) -> None:
     """Restart what runs files that were replaced."""
-    run('sudo -n systemctl daemon-reload && sudo -n systemctl restart ' + ' '.join(f"'{name}'" for name in services), deadline=300)
+    run(
+        'sudo -n systemctl daemon-reload && sudo -n systemctl restart ' + ' '.join(f"'{name}'" for name in services),
+        deadline=300,
+    )
 
 
 def began(run: Run) -> str:
     """When systemd began, which is another moment after each start of the machine."""
-    return run('cat /proc/sys/kernel/random/boot_id; systemctl show --property=UserspaceTimestamp --value').replace('\n', ' ')
+    return run('cat /proc/sys/kernel/random/boot_id; systemctl show --property=UserspaceTimestamp --value').replace(
+        '\n', ' '
+    )
 
 
-def reboot(run: Run, session: t.Any, seconds: float, clock: t.Callable[[], float] = time.monotonic, sleep: t.Callable[[float], None] = time.sleep) -> None:
+def reboot(
+    run: Run,
+    session: t.Any,
+    seconds: float,
+    clock: t.Callable[[], float] = time.monotonic,
+    sleep: t.Callable[[float], None] = time.sleep,
+) -> None:
     """Start the machine anew, and wait until somebody can log in.
 
     :raises DialectError: nobody can after so many seconds
@@ -81,5 +111,7 @@ def reboot(run: Run, session: t.Any, seconds: float, clock: t.Callable[[], float
             if began(run) != before:
                 return
         if clock() >= end:
-            raise DialectError(f'it was told to start anew, and {seconds:.0f} s later nobody can log in, or it runs as before; look at its console.')
+            raise DialectError(
+                f'it was told to start anew, and {seconds:.0f} s later nobody can log in, or it runs as before; look at its console.'
+            )
         sleep(2)

@@ -44,8 +44,14 @@ def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
 
 
 def _wrap(prefix: str, text: str) -> list[str]:
-    return textwrap.wrap(text, WIDTH, initial_indent=prefix, subsequent_indent=' ' * len(prefix),
-                         break_long_words=False, break_on_hyphens=False)
+    return textwrap.wrap(
+        text,
+        WIDTH,
+        initial_indent=prefix,
+        subsequent_indent=' ' * len(prefix),
+        break_long_words=False,
+        break_on_hyphens=False,
+    )
 
 
 def screen(cluster: Cluster, verdict: Verdict) -> str:

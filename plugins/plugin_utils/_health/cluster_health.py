@@ -60,16 +60,20 @@ def _moved_addresses(cluster: Cluster, holders: Holders) -> Iterator[str]:
         if holder and holder != address['holders'][0]:
             moved.setdefault((holder, address['holders'][0]), []).append(address['name'])
     for (holder, preferred), names in moved.items():
-        yield (f"{', '.join(names)}: held by {holder}, expected {preferred}, which is preferred. Addresses fail back "
-               'automatically when that node is healthy; look at "journalctl -u keepalived" there.')
+        yield (
+            f"{', '.join(names)}: held by {holder}, expected {preferred}, which is preferred. Addresses fail back "
+            'automatically when that node is healthy; look at "journalctl -u keepalived" there.'
+        )
 
 
 def _maintenance_problems(cluster: Cluster) -> Iterator[str]:
     states = cluster.maintenance_states()
     for host, state in sorted(states.items()):
         if state != 'ready':
-            yield (f'{host} is in maintenance: its state is {state}, expected ready. '
-                   'End it with "/usr/local/lib/ha-mail/maintenance exit" there.')
+            yield (
+                f'{host} is in maintenance: its state is {state}, expected ready. '
+                'End it with "/usr/local/lib/ha-mail/maintenance exit" there.'
+            )
     for balancer, result in sorted(cluster.results_of('haproxy').items()):
         for host, messages in haproxy.held_back(result['servers']).items():
             if states.get(host) == 'ready':  # in maintenance, its servers are meant to be drained
@@ -108,8 +112,12 @@ def verdict(cluster: Cluster) -> Verdict:
         # Wrong credentials come first: the other problems may only follow from them.
         *(message for host in cluster.access_denied for message in cluster.missing[host]),
         *outages,
-        *(message for host, messages in cluster.missing.items() if host not in cluster.access_denied
-          for message in messages),
+        *(
+            message
+            for host, messages in cluster.missing.items()
+            if host not in cluster.access_denied
+            for message in messages
+        ),
         *addresses['problems'],
         *_moved_addresses(cluster, holders),
         *_maintenance_problems(cluster),

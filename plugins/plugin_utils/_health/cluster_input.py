@@ -23,8 +23,9 @@ def _is_current(report: object, current_round: str) -> t.TypeGuard[NodeReport]:
 
 def _is_answer(check: str, result: object) -> bool:
     """Positive evidence only: a skipped or unreachable task leaves a result too, but not the check's ANSWER key."""
-    return (check in known() and isinstance(result, dict)
-            and not result.get('failed') and known()[check].ANSWER in result)
+    return (
+        check in known() and isinstance(result, dict) and not result.get('failed') and known()[check].ANSWER in result
+    )
 
 
 def _node(given: Mapping[str, t.Any], reported: Mapping[str, object] | None) -> Node:
@@ -38,8 +39,10 @@ def _no_report(host: str, error: str) -> str:
     if cause:
         return f'{host} gave no report: {cause} Until then its state is unknown; it may be working.'
     detail = f' ({textwrap.shorten(error, 300)})' if error else ''
-    return (f'{host} gave no report: it could not be reached, or the connection was lost{detail}. '
-            'Check that it is up and reachable by ssh.')
+    return (
+        f'{host} gave no report: it could not be reached, or the connection was lost{detail}. '
+        'Check that it is up and reachable by ssh.'
+    )
 
 
 def _no_answer(host: str, check: str, result: t.Any) -> str:
@@ -48,18 +51,27 @@ def _no_answer(host: str, check: str, result: t.Any) -> str:
     return f'{check} on {host} gave no answer: {reason}'
 
 
-def read_cluster(reports: Mapping[str, object], current_round: str, nodes: Mapping[str, Mapping[str, t.Any]],
-                 addresses: Sequence[Address]) -> Cluster:
+def read_cluster(
+    reports: Mapping[str, object],
+    current_round: str,
+    nodes: Mapping[str, Mapping[str, t.Any]],
+    addresses: Sequence[Address],
+) -> Cluster:
     """Sort the reports into results and messages about missing ones. The arguments are not modified.
 
     :param reports: by host, a NodeReport or whatever Ansible left in its place.
     """
     current = {host: report for host, report in reports.items() if _is_current(report, current_round)}
-    errors = {host: str(report['msg']) for host, report in reports.items()
-              if host not in current and isinstance(report, dict) and report.get('msg')}
+    errors = {
+        host: str(report['msg'])
+        for host, report in reports.items()
+        if host not in current and isinstance(report, dict) and report.get('msg')
+    }
     reported = {host: report['checks'] for host, report in current.items() if report['checks']}
-    results = {host: {check: result for check, result in checks.items() if _is_answer(check, result)}
-               for host, checks in reported.items()}
+    results = {
+        host: {check: result for check, result in checks.items() if _is_answer(check, result)}
+        for host, checks in reported.items()
+    }
     members = {host: _node(node, reported.get(host)) for host, node in nodes.items()}
 
     missing = {}

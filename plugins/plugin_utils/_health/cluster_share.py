@@ -13,8 +13,11 @@ from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as f
 
 def active_firewalls(cluster: Cluster) -> list[str]:
     """The firewalls that report that they forward traffic."""
-    return [host for host, result in cluster.results_of('firewall').items()
-            if result['facts']['role'] in firewall_pair.PASSES]
+    return [
+        host
+        for host, result in cluster.results_of('firewall').items()
+        if result['facts']['role'] in firewall_pair.PASSES
+    ]
 
 
 def database_leaders(cluster: Cluster) -> set[str | None]:
@@ -24,15 +27,19 @@ def database_leaders(cluster: Cluster) -> set[str | None]:
 
 def _servers(haproxy: CheckResult, host: str) -> list[dict[str, t.Any]]:
     """The host's entries in one load balancer's backends for clients."""
-    return [server for server in haproxy['servers']
-            if server['name'] == host and server['backend'] in haproxy['services']]
+    return [
+        server for server in haproxy['servers'] if server['name'] == host and server['backend'] in haproxy['services']
+    ]
 
 
 def _uses(cluster: Cluster, holders: Holders, host: str) -> Iterator[str]:
     held = [name for name, holder in holders.items() if holder == host]
     # A disputed address is None in holders, but still brings traffic.
-    held += [instance['name'] for instance in cluster.result(host, 'vrrp').get('instances', [])
-             if instance['state'] == 'MASTER' or instance['address_present']]
+    held += [
+        instance['name']
+        for instance in cluster.result(host, 'vrrp').get('instances', [])
+        if instance['state'] == 'MASTER' or instance['address_present']
+    ]
     if held:
         yield f"it holds {', '.join(dict.fromkeys(held))}."
     for balancer, result in cluster.results_of('haproxy').items():
@@ -67,8 +74,9 @@ def _own_problems(cluster: Cluster, host: str) -> Iterator[str]:
 def _missing_share(cluster: Cluster, holders: Holders, host: str) -> Iterator[str]:
     if cluster.maintenance_states().get(host, 'ready') != 'ready':
         return
-    elsewhere = [address['name'] for address in cluster.addresses
-                 if address['holders'][0] == host != holders[address['name']]]
+    elsewhere = [
+        address['name'] for address in cluster.addresses if address['holders'][0] == host != holders[address['name']]
+    ]
     if elsewhere:
         yield f"{host} does not hold {', '.join(elsewhere)}."
     for balancer, result in cluster.results_of('haproxy').items():

@@ -22,13 +22,18 @@ def _unique(messages: Iterable[str]) -> list[str]:
 
 def _can_hold(cluster: Cluster, host: str, address_name: str) -> bool:
     instances = cluster.result(host, 'vrrp').get('instances', [])
-    return (cluster.maintenance_states().get(host) == 'ready'
-            and any(instance['name'] == address_name and instance['good'] for instance in instances))
+    return cluster.maintenance_states().get(host) == 'ready' and any(
+        instance['name'] == address_name and instance['good'] for instance in instances
+    )
 
 
 def _addresses(cluster: Cluster, host: str) -> Iterator[str]:
-    names = [address['name'] for address in cluster.addresses if host in address['holders']
-             and not any(_can_hold(cluster, other, address['name']) for other in address['holders'] if other != host)]
+    names = [
+        address['name']
+        for address in cluster.addresses
+        if host in address['holders']
+        and not any(_can_hold(cluster, other, address['name']) for other in address['holders'] if other != host)
+    ]
     if names:
         yield f"no other node can hold {', '.join(names)} now."
 
@@ -64,8 +69,10 @@ def _store(cluster: Cluster, host: str) -> Iterator[str]:
     for other, result in others.items():
         if 'copies' in result and not result['copies']:
             yield f'the replicator of {other} does not answer, so it could not take over.'
-    yield from mail_copies.only_here(host, {
-        name: result['copies'] for name, result in cluster.results_of('mail_store').items() if result.get('copies')})
+    yield from mail_copies.only_here(
+        host,
+        {name: result['copies'] for name, result in cluster.results_of('mail_store').items() if result.get('copies')},
+    )
 
 
 def _etcd(cluster: Cluster, host: str) -> Iterator[str]:
@@ -83,9 +90,15 @@ def _database(cluster: Cluster, host: str) -> Iterator[str]:
     if not others:
         yield 'no other database gave an answer.'
     for result in others.values():
-        candidates = [member for member in result['members'] if member['name'] != host and (
-            (member['role'] in patroni.LEADERS and member['state'] == 'running')
-            or (member['synchronous'] and member['state'] == 'streaming'))]
+        candidates = [
+            member
+            for member in result['members']
+            if member['name'] != host
+            and (
+                (member['role'] in patroni.LEADERS and member['state'] == 'running')
+                or (member['synchronous'] and member['state'] == 'streaming')
+            )
+        ]
         if not candidates:
             yield 'no other database is the leader or a synchronous replica.'
         if result['paused'] and result['leader'] == host:

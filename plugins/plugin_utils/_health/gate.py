@@ -10,12 +10,14 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.mail.ha.plugins.module_utils._health.model import GateDecision, NodeReport, Verdict
 
 
-def reports(nodes: Iterable[str], firewalls: Iterable[str], hostvars: Mapping[str, Mapping[str, t.Any]],
-            current_round: str) -> dict[str, object]:
+def reports(
+    nodes: Iterable[str], firewalls: Iterable[str], hostvars: Mapping[str, Mapping[str, t.Any]], current_round: str
+) -> dict[str, object]:
     """By host, the latest NodeReport or whatever Ansible left in its place.
 
     Firewalls are checked once, in an earlier play, so their result belongs to every round.
     """
+
     def registered(host: str, variable: str) -> t.Any:
         return hostvars[host].get(variable, {}) if host in hostvars else {}
 
@@ -26,8 +28,9 @@ def reports(nodes: Iterable[str], firewalls: Iterable[str], hostvars: Mapping[st
     return collected
 
 
-def decision(verdict: Verdict, nodes: Iterable[str], may_lose: str = '', unused: str = '',
-             well: str = '') -> GateDecision:
+def decision(
+    verdict: Verdict, nodes: Iterable[str], may_lose: str = '', unused: str = '', well: str = ''
+) -> GateDecision:
     """Apply the first condition that names a host. Without one, the cluster must be fully redundant."""
     if may_lose:
         headline, reasons = f'The cluster cannot do without {may_lose} now', verdict['why_not'].get(may_lose, [])

@@ -43,15 +43,23 @@ def _unknown(place: str, kind: str, names: Iterable[str], known: Iterable[str]) 
     for name in names:
         if name not in known:
             close = nearest(name, known, 0.5)
-            told.append(finding(place, f"found the {kind} '{name}'", f'only {enumerate_names(known, 20)}',
-                                f"rename it to '{close}', or remove it" if close else 'remove it')['message'])
+            told.append(
+                finding(
+                    place,
+                    f"found the {kind} '{name}'",
+                    f'only {enumerate_names(known, 20)}',
+                    f"rename it to '{close}', or remove it" if close else 'remove it',
+                )['message']
+            )
     return told
 
 
 def _of_entry(variable: str, entry: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """A sentence about each name in one entry that nobody knows, or that is missing. ``options`` are those of each check."""
     if not isinstance(entry, Mapping) or not entry.get('groups'):
-        return [finding(variable, f'found {show(entry)}', 'an entry with groups', 'say which nodes it is about')['message']]
+        return [
+            finding(variable, f'found {show(entry)}', 'an entry with groups', 'say which nodes it is about')['message']
+        ]
     checks: Mapping[str, Any] = entry.get('checks', {})
     drift: Mapping[str, Any] = entry.get('drift', {})
     told = _unknown(variable, 'key', entry, ('groups', *NOTHING))
@@ -61,8 +69,11 @@ def _of_entry(variable: str, entry: Mapping[str, Any], options: Mapping[str, Map
         told += _unknown(f'{variable}, {check}', 'option', checks.get(check, ()), known)
     for command in entry.get('commands', []):
         told += _unknown(f'{variable}, commands', 'key', command, COMMAND)
-        told += [finding(f'{variable}, commands', f"found a command without '{name}'", 'name and argv', 'add it')['message']
-                 for name in ('name', 'argv') if name not in command]
+        told += [
+            finding(f'{variable}, commands', f"found a command without '{name}'", 'name and argv', 'add it')['message']
+            for name in ('name', 'argv')
+            if name not in command
+        ]
     told += _unknown(f'{variable}, drift', 'option', drift, DRIFT)
     return told + _unknown(f'{variable}, drift', 'subject', drift.get('subjects', []), DRIFT['subjects']['choices'])
 
@@ -80,9 +91,18 @@ def problems(registers: Registers) -> list[str]:
             for part, found in {} if wrong else {**entry.get('checks', {}), 'drift': entry.get('drift', {})}.items():
                 for option in found:
                     # Lists are put together.
-                    if options.get(part, DRIFT)[option]['type'] != 'list' and given.setdefault((part, option), variable) != variable:
-                        told.append(finding(f'{variable}, {part}', f"found the option '{option}'", f'it in {given[part, option]} alone',
-                                            'leave it out of one of them')['message'])
+                    if (
+                        options.get(part, DRIFT)[option]['type'] != 'list'
+                        and given.setdefault((part, option), variable) != variable
+                    ):
+                        told.append(
+                            finding(
+                                f'{variable}, {part}',
+                                f"found the option '{option}'",
+                                f'it in {given[part, option]} alone',
+                                'leave it out of one of them',
+                            )['message']
+                        )
     return told
 
 
@@ -91,7 +111,10 @@ def _together(first: Any, second: Any) -> Any:
     if isinstance(first, list):
         return [*first, *second]
     if isinstance(first, dict):
-        return {**first, **{key: _together(first[key], value) if key in first else value for key, value in second.items()}}
+        return {
+            **first,
+            **{key: _together(first[key], value) if key in first else value for key, value in second.items()},
+        }
     return second
 
 
@@ -101,25 +124,58 @@ def registered(registers: Registers, kind: str, groups: Iterable[str]) -> Any:
     :param kind: a key of NOTHING.
     :param groups: those of the node, EVERY_NODE among them.
     """
-    found = functools.reduce(_together, (
-        entry[kind] for entries in registers.values() for entry in entries if kind in entry and not set(groups).isdisjoint(entry['groups'])), NOTHING[kind])
+    found = functools.reduce(
+        _together,
+        (
+            entry[kind]
+            for entries in registers.values()
+            for entry in entries
+            if kind in entry and not set(groups).isdisjoint(entry['groups'])
+        ),
+        NOTHING[kind],
+    )
     if kind == 'drift':
-        return {**found, 'subjects': found.get('subjects', []) + [subject for option, subject in SUBJECTS.items() if option in found]}
+        return {
+            **found,
+            'subjects': found.get('subjects', [])
+            + [subject for option, subject in SUBJECTS.items() if option in found],
+        }
     return found
 
 
 def with_checks(nodes: Mapping[str, Mapping[str, Any]], registers: Registers) -> dict[str, Node]:
     """``nodes`` as topology.cluster_nodes returns them, each with the names of its checks (``checks``) in the order of the page."""
-    due = {group: {check for entries in registers.values() for entry in entries if group in entry['groups'] for check in entry.get('checks', {})}
-           for group in GROUPS}
-    return {host: cast(Node, {**node, 'checks': [
-        check for check in known_checks() if check == 'node' or any(check in due[group] for group in (EVERY_NODE, *node['groups']))]})
-        for host, node in nodes.items()}
+    due = {
+        group: {
+            check
+            for entries in registers.values()
+            for entry in entries
+            if group in entry['groups']
+            for check in entry.get('checks', {})
+        }
+        for group in GROUPS
+    }
+    return {
+        host: cast(
+            Node,
+            {
+                **node,
+                'checks': [
+                    check
+                    for check in known_checks()
+                    if check == 'node' or any(check in due[group] for group in (EVERY_NODE, *node['groups']))
+                ],
+            },
+        )
+        for host, node in nodes.items()
+    }
 
 
 def drift_groups(registers: Registers, groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:
     """``{group: [host]}``: the nodes that are compared with each other. ``groups`` are those of the inventory."""
-    compared = {group for entries in registers.values() for entry in entries if 'drift' in entry for group in entry['groups']}
+    compared = {
+        group for entries in registers.values() for entry in entries if 'drift' in entry for group in entry['groups']
+    }
     hosts = {group: list(groups.get(group, [])) for group in OF_THE_CLUSTER}
     hosts[EVERY_NODE] = list(dict.fromkeys(host for group in OF_THE_CLUSTER for host in hosts[group]))
     return {group: hosts[group] for group in GROUPS if group in compared and hosts[group]}

@@ -12,7 +12,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import addresses
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import WARNING, finding, finding_from_sentence, show
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
+    WARNING,
+    finding,
+    finding_from_sentence,
+    show,
+)
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.senders import check_senders
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.variables import as_bool, check_values, well_formed
 
@@ -29,7 +34,7 @@ _ADDRESSES = ('address', 'catch_all', 'destinations', 'send_as', 'forward', 'ren
 _WRAPPED = re.compile(r'(?:[^<>]*<)?\s*(?:mailto:)?([^<>\s,;]+@[^<>\s,;]+?)\s*>?', re.IGNORECASE)
 # 5.000MB, where the point is meant to part thousands.
 _THOUSANDS = re.compile(r'\d{1,3}\.\d{3}(?!\d)')
-_LITTLE, _LEAST = 10 * 1024 ** 2, 1024 ** 2
+_LITTLE, _LEAST = 10 * 1024**2, 1024**2
 
 
 def check_accounts(given: Mapping[str, Any], options: Mapping[str, Any], seats: list[str] | None) -> list[Finding]:
@@ -44,12 +49,18 @@ def check_accounts(given: Mapping[str, Any], options: Mapping[str, Any], seats: 
     for name in LISTS:
         result += _check_further(name, lists[name], (options.get(name) or {}).get('options') or {})
     told = _exported(lists, result)
-    domains, accounts, aliases = ([{**entry, 'state': 'absent'} if place in told else entry for place, entry in _places(name, lists[name])]
-                                  if isinstance(lists[name], list) else lists[name] for name in LISTS)
+    domains, accounts, aliases = (
+        [{**entry, 'state': 'absent'} if place in told else entry for place, entry in _places(name, lists[name])]
+        if isinstance(lists[name], list)
+        else lists[name]
+        for name in LISTS
+    )
     sentences = [('mail_domains', sentence) for sentence in addresses.check_domains(domains)]
     sentences += [('mail_accounts', sentence) for sentence in addresses.check_accounts(accounts, domains, seats)]
     sentences += [('mail_aliases', sentence) for sentence in addresses.check_aliases(aliases, accounts, domains)]
-    result += [finding_from_sentence(name, sentence) for name, sentence in sentences if not sentence.startswith(tuple(told))]
+    result += [
+        finding_from_sentence(name, sentence) for name, sentence in sentences if not sentence.startswith(tuple(told))
+    ]
     for place, account in _present('mail_accounts', lists['mail_accounts']):
         result += _check_password(place, account) + _check_quota(place, account)
     address = _bare(POSTMASTER, given.get(POSTMASTER), result)
@@ -65,7 +76,11 @@ def usual_postmaster(lists: Mapping[str, Any]) -> str:
 def _working(lists: Mapping[str, Any], name: str) -> dict[str, Entry]:
     """``{name or address: entry}`` of those that are to exist and are not switched off."""
     key = 'name' if name == 'mail_domains' else 'address'
-    return {entry[key]: entry for _place, entry in _present(name, lists[name]) if isinstance(entry.get(key), str) and as_bool(entry.get('enabled', True))}
+    return {
+        entry[key]: entry
+        for _place, entry in _present(name, lists[name])
+        if isinstance(entry.get(key), str) and as_bool(entry.get('enabled', True))
+    }
 
 
 def _places(name: str, entries: Any) -> Iterator[tuple[str, Any]]:
@@ -77,15 +92,26 @@ def _places(name: str, entries: Any) -> Iterator[tuple[str, Any]]:
 
 def _present(name: str, entries: Any) -> Iterator[tuple[str, Entry]]:
     """Those that are to exist."""
-    return ((place, entry) for place, entry in _places(name, entries) if isinstance(entry, dict) and entry.get('state', 'present') == 'present')
+    return (
+        (place, entry)
+        for place, entry in _places(name, entries)
+        if isinstance(entry, dict) and entry.get('state', 'present') == 'present'
+    )
 
 
 def _unwrapped(name: str, entries: Any, result: list[Finding]) -> Any:
     """The list with nothing around its addresses."""
     if not isinstance(entries, list):
         return entries
-    return [{key: _bare(f'{name}[{index}].{key}', value, result) if key in _ADDRESSES else value for key, value in entry.items()}
-            if isinstance(entry, dict) else entry for index, entry in enumerate(entries)]
+    return [
+        {
+            key: _bare(f'{name}[{index}].{key}', value, result) if key in _ADDRESSES else value
+            for key, value in entry.items()
+        }
+        if isinstance(entry, dict)
+        else entry
+        for index, entry in enumerate(entries)
+    ]
 
 
 def _bare(place: str, value: Any, result: list[Finding]) -> Any:
@@ -103,7 +129,11 @@ def _check_further(name: str, entries: Any, options: Mapping[str, Any]) -> list[
     """Check the keys that are none of the directory by their spec, and take them out."""
     result: list[Finding] = []
     for place, entry in _places(name, entries):
-        for key in [key for key in entry if key == 'senders' or (key in options and key not in _KNOWN[name])] if isinstance(entry, dict) else []:
+        for key in (
+            [key for key in entry if key == 'senders' or (key in options and key not in _KNOWN[name])]
+            if isinstance(entry, dict)
+            else []
+        ):
             value, spec = {f'{place}.{key}': entry.pop(key)}, {f'{place}.{key}': options.get(key, {'type': 'raw'})}
             result += check_values(spec, value)
             for senders in well_formed(spec, value).values() if key == 'senders' else ():
@@ -124,13 +154,24 @@ def _exported(lists: Mapping[str, Any], result: list[Finding]) -> list[str]:
             continue
         others = [str(destination) for destination in destinations if destination != address]
         if address.startswith('@'):
-            way = f"set catch_all: {others[0]} at {address[1:]} in mail_domains" if len(others) == 1 and not others[0].startswith('@') \
+            way = (
+                f"set catch_all: {others[0]} at {address[1:]} in mail_domains"
+                if len(others) == 1 and not others[0].startswith('@')
                 else 'write one for each address of the domain'
+            )
             result.append(finding(place, 'found a whole domain', 'an alias for one address', f'remove it, and {way}'))
         elif address in accounts:
             keeps = '' if address in destinations else ' and keep: false'
-            result.append(finding(place, 'found the address of an account', 'an address of its own, because an account gets its mail without an alias',
-                                  f"remove it, and set forward: [{', '.join(others)}]{keeps} at the account" if others else 'remove it'))
+            result.append(
+                finding(
+                    place,
+                    'found the address of an account',
+                    'an address of its own, because an account gets its mail without an alias',
+                    f"remove it, and set forward: [{', '.join(others)}]{keeps} at the account"
+                    if others
+                    else 'remove it',
+                )
+            )
         else:
             continue
         told.append(place)
@@ -141,19 +182,45 @@ def _check_password(place: str, account: Entry) -> list[Finding]:
     """A password that no client can send, or that differs from what its user will type. No finding quotes it."""
     password, place = str(account.get('password') or ''), f'{place}.password'
     if re.search(r'[\r\n\0]', password):
-        return [finding(place, 'found a text with a line end', 'a text of one line, because no mail client can send another one',
-                        'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end')]
+        return [
+            finding(
+                place,
+                'found a text with a line end',
+                'a text of one line, because no mail client can send another one',
+                'write it without | and >, and encrypt it with `printf %s`, for `echo` adds a line end',
+            )
+        ]
     doubts = [
-        (account.get('password', '') is None and account.get('password_hash') is None,
-         'it has no value, so mail.ha.accounts generates one', 'a password', 'write one, or remove the key'),
-        (not password.isprintable(), 'it has an invisible character, such as a no-break space or a tab',
-         'characters that its user can type', 'type it again instead of pasting it'),
-        (password != password.strip(' '), 'it begins or ends with a space',
-         'none there, because many clients drop it', 'remove the space'),
-        (not unicodedata.is_normalized('NFC', password), 'it has an accent that is stored apart from its letter',
-         'composed characters (NFC), as keyboards send them', 'type it again instead of pasting it'),
+        (
+            account.get('password', '') is None and account.get('password_hash') is None,
+            'it has no value, so mail.ha.accounts generates one',
+            'a password',
+            'write one, or remove the key',
+        ),
+        (
+            not password.isprintable(),
+            'it has an invisible character, such as a no-break space or a tab',
+            'characters that its user can type',
+            'type it again instead of pasting it',
+        ),
+        (
+            password != password.strip(' '),
+            'it begins or ends with a space',
+            'none there, because many clients drop it',
+            'remove the space',
+        ),
+        (
+            not unicodedata.is_normalized('NFC', password),
+            'it has an accent that is stored apart from its letter',
+            'composed characters (NFC), as keyboards send them',
+            'type it again instead of pasting it',
+        ),
     ]
-    return [finding(place, found, expected, remedy, severity=WARNING) for applies, found, expected, remedy in doubts if applies]
+    return [
+        finding(place, found, expected, remedy, severity=WARNING)
+        for applies, found, expected, remedy in doubts
+        if applies
+    ]
 
 
 def _check_quota(place: str, account: Entry) -> list[Finding]:
@@ -164,30 +231,65 @@ def _check_quota(place: str, account: Entry) -> list[Finding]:
     size, text = addresses.parse_quota(quota), str(quota).strip()
     number = text.rstrip('BbiIKkMmGgTt ')
     if _THOUSANDS.match(text):
-        return [finding(f'{place}.quota', f'{text} is read as {float(number):g}{text[len(number):]}', 'a size without a point between thousands',
-                        f"write {text.replace('.', '', 1)}, or {round(size / _LEAST)}MB if that is meant", severity=WARNING)]
+        return [
+            finding(
+                f'{place}.quota',
+                f'{text} is read as {float(number):g}{text[len(number) :]}',
+                'a size without a point between thousands',
+                f"write {text.replace('.', '', 1)}, or {round(size / _LEAST)}MB if that is meant",
+                severity=WARNING,
+            )
+        ]
     if size == 0 and float(number) > 0:
-        return [finding(f'{place}.quota', f'{text} without a unit is less than a byte, which counts as no limit', 'a size such as 5GB',
-                        f'write {text}GB if that is meant', severity=WARNING)]
+        return [
+            finding(
+                f'{place}.quota',
+                f'{text} without a unit is less than a byte, which counts as no limit',
+                'a size such as 5GB',
+                f'write {text}GB if that is meant',
+                severity=WARNING,
+            )
+        ]
     if 0 < size < (_LITTLE if number == text else _LEAST):
-        return [finding(f'{place}.quota', f"{text} {'without a unit is a number of bytes, and' if number == text else 'is'} too little for ordinary mail",
-                        'a size such as 5GB', f'write {text}MB or {text}GB if that is meant' if number == text else 'correct it', severity=WARNING)]
+        return [
+            finding(
+                f'{place}.quota',
+                f"{text} {'without a unit is a number of bytes, and' if number == text else 'is'} too little for ordinary mail",
+                'a size such as 5GB',
+                f'write {text}MB or {text}GB if that is meant' if number == text else 'correct it',
+                severity=WARNING,
+            )
+        ]
     return []
 
 
 def _check_postmaster(address: Any, lists: Mapping[str, Any]) -> list[Finding]:
     """Somebody reads what comes to postmaster@ (RFC 5321 section 4.5.1) and abuse@ (RFC 2142)."""
     if not address:
-        return [] if usual_postmaster(lists) else [finding(
-            POSTMASTER, 'it is not set, and the first of mail_domains has no account', 'a recipient for the mail to postmaster@ and abuse@',
-            'set it to an address, or list an account', severity=WARNING)]
+        return (
+            []
+            if usual_postmaster(lists)
+            else [
+                finding(
+                    POSTMASTER,
+                    'it is not set, and the first of mail_domains has no account',
+                    'a recipient for the mail to postmaster@ and abuse@',
+                    'set it to an address, or list an account',
+                    severity=WARNING,
+                )
+            ]
+        )
     problems = addresses.check_destination(address)
     if not problems:
         # As if an alias led to it.
         domains = {name: domain.get('catch_all') for name, domain in _working(lists, 'mail_domains').items()}
-        if addresses.check_routes(domains, {*_working(lists, 'mail_accounts'), *_working(lists, 'mail_aliases')}, {'': [address]}):
+        if addresses.check_routes(
+            domains, {*_working(lists, 'mail_accounts'), *_working(lists, 'mail_aliases')}, {'': [address]}
+        ):
             problems = [f'{show(address)} is neither an account nor an alias']
-    return [finding(POSTMASTER, problem, 'an address that receives mail', 'correct it, or list it') for problem in problems]
+    return [
+        finding(POSTMASTER, problem, 'an address that receives mail', 'correct it, or list it') for problem in problems
+    ]
 
 
 def _check_expected(expected: Any, lists: Mapping[str, Any]) -> list[Finding]:
@@ -195,4 +297,11 @@ def _check_expected(expected: Any, lists: Mapping[str, Any]) -> list[Finding]:
     least = max(1, len(list(_present('mail_accounts', lists['mail_accounts']))))
     if expected is None or not str(expected).lstrip('-').isdigit() or int(expected) >= least:
         return []
-    return [finding(EXPECTED, f'found {expected}', f'{least} or more, because so many are in mail_accounts' if least > 1 else '1 or more', 'raise it')]
+    return [
+        finding(
+            EXPECTED,
+            f'found {expected}',
+            f'{least} or more, because so many are in mail_accounts' if least > 1 else '1 or more',
+            'raise it',
+        )
+    ]

@@ -28,25 +28,56 @@ def check_backups(given: Mapping[str, Any] | None, protected: Mapping[str, Itera
         if int(number) < 0:
             result.append(finding(f'{NAME}.keep.{tier}', f'found {number}', 'a number of backups', 'correct it'))
     if keep is not None and not any(int(number) > 0 for number in keep.values()):
-        result.append(finding(f'{NAME}.keep', 'no backup is kept', 'one or more of a kind', 'write daily: 30, for instance'))
+        result.append(
+            finding(f'{NAME}.keep', 'no backup is kept', 'one or more of a kind', 'write daily: 30, for instance')
+        )
     if int(given.get('directory_days', 1)) < 1:
-        result.append(finding(f'{NAME}.directory_days', f"found {given['directory_days']}", 'one day or more', 'correct it'))
+        result.append(
+            finding(f'{NAME}.directory_days', f"found {given['directory_days']}", 'one day or more', 'correct it')
+        )
     if not re.fullmatch(r'([0-9a-f]{12})?', str(given.get('key_kept') or '')):
-        result.append(finding(f'{NAME}.key_kept', f"found {show(given['key_kept'])}", 'the first 12 digits of a checksum',
-                              'mail.ha.show_backups says how to get it'))
+        result.append(
+            finding(
+                f'{NAME}.key_kept',
+                f"found {show(given['key_kept'])}",
+                'the first 12 digits of a checksum',
+                'mail.ha.show_backups says how to get it',
+            )
+        )
     known: set[str] = set()
     for place in given.get('places') or []:
         found = _HOST.search(str(place['repository']))
         host = found[1].strip('[]').lower() if found else ''
-        burns = next((name for name, names in protected.items() if host and host in {str(one).lower() for one in names}), None)
+        burns = next(
+            (name for name, names in protected.items() if host and host in {str(one).lower() for one in names}), None
+        )
         if burns:
-            result.append(finding(f"{NAME}.places ({place['name']})", f'it is on {burns}, which holds what is backed up', 'a machine elsewhere',
-                                  'name another one'))
+            result.append(
+                finding(
+                    f"{NAME}.places ({place['name']})",
+                    f'it is on {burns}, which holds what is backed up',
+                    'a machine elsewhere',
+                    'name another one',
+                )
+            )
         if place['name'] in known:
-            result.append(finding(f"{NAME}.places ({place['name']})", 'it is there twice', 'a name for each remote repository', 'rename one of them'))
+            result.append(
+                finding(
+                    f"{NAME}.places ({place['name']})",
+                    'it is there twice',
+                    'a name for each remote repository',
+                    'rename one of them',
+                )
+            )
         known.add(place['name'])
     for key in given.get('recipients') or []:
         if not _KEY.fullmatch(str(key).strip()):
-            result.append(finding(f'{NAME}.recipients', f'found {show(str(key)[:24])}', 'a whole public key that begins with age1, ssh-ed25519 or ssh-rsa',
-                                  'copy the line of the .pub file'))
+            result.append(
+                finding(
+                    f'{NAME}.recipients',
+                    f'found {show(str(key)[:24])}',
+                    'a whole public key that begins with age1, ssh-ed25519 or ssh-rsa',
+                    'copy the line of the .pub file',
+                )
+            )
     return result

@@ -16,7 +16,9 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals
 CERTIFICATE_DAYS = 14
 
 
-def check(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_days: int = CERTIFICATE_DAYS) -> list[dict[str, Any]]:
+def check(
+    inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_days: int = CERTIFICATE_DAYS
+) -> list[dict[str, Any]]:
     """All findings, errors first. For the arguments see the module."""
     found = inventory_sources.check_texts(inventory.sources)
     if errors(found):
@@ -39,4 +41,9 @@ def warnings(findings: Iterable[dict[str, Any]]) -> list[str]:
 def list_errors(sentences: Collection[str]) -> str:
     """All errors as one text."""
     count = f'{len(sentences)} errors' if len(sentences) > 1 else 'an error'
-    return '\n'.join([f'The inventory has {count}; no host was touched.', *(f'{number}. {text}' for number, text in enumerate(sentences, 1))])
+    return '\n'.join(
+        [
+            f'The inventory has {count}; no host was touched.',
+            *(f'{number}. {text}' for number, text in enumerate(sentences, 1)),
+        ]
+    )

@@ -48,9 +48,14 @@ def gather(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_da
     given = set(inventory.extra_vars)
     known = set(site) | set(lab) | set(roles) | set(computed)
 
-    of_groups = {name: [group for group in groups if name in groups[group] and group not in ('all', 'ungrouped')] for name in names}
+    of_groups = {
+        name: [group for group in groups if name in groups[group] and group not in ('all', 'ungrouped')]
+        for name in names
+    }
     # Hosts in no group come last: one that got here by mistake is no source for the site's variables.
-    nodes = sorted((name for name in names if 'lab_infrastructure' not in of_groups[name]), key=lambda name: not of_groups[name])
+    nodes = sorted(
+        (name for name in names if 'lab_infrastructure' not in of_groups[name]), key=lambda name: not of_groups[name]
+    )
     shared = [name for name in site if name not in inventory_rules.PER_HOST]
     values = {name: reader.read(nodes[0], name) for name in shared if nodes and name in raw[nodes[0]]}
     differing = {}
@@ -60,14 +65,23 @@ def gather(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_da
         if other is None:
             continue
         if name in inventory_rules.PER_SITE:
-            variants += [{name: reader.read(host, name)} for host in nodes[1:] if _differ(raw[nodes[0]], raw[host], name)]
+            variants += [
+                {name: reader.read(host, name)} for host in nodes[1:] if _differ(raw[nodes[0]], raw[host], name)
+            ]
         else:
             differing[name] = [nodes[0], other]
     return {
         'hosts': {
-            name: {'groups': of_groups[name],
-                   **{key: reader.read(name, key) for key in (*HOST_ADDRESSES, *inventory_rules.PER_HOST) if key in raw[name]}}
-            for name in names},
+            name: {
+                'groups': of_groups[name],
+                **{
+                    key: reader.read(name, key)
+                    for key in (*HOST_ADDRESSES, *inventory_rules.PER_HOST)
+                    if key in raw[name]
+                },
+            }
+            for name in names
+        },
         'groups': groups,
         'values': {name: value for name, value in values.items() if value is not None},
         'variants': variants,
@@ -108,7 +122,9 @@ def _options(loader: DataLoader, roles_dir: str) -> dict[str, dict[str, Any]]:
     result: dict[str, dict[str, Any]] = {name: {} for name in _ENTRY_POINTS_OF_SITE}
     files = glob.glob(os.path.join(roles_dir, '*', 'meta', 'argument_specs.yml'))
     if not files:
-        raise AnsibleError(f"roles_dir: no */meta/argument_specs.yml in '{roles_dir}', expected the directory of the roles; correct the path.")
+        raise AnsibleError(
+            f"roles_dir: no */meta/argument_specs.yml in '{roles_dir}', expected the directory of the roles; correct the path."
+        )
     for path in sorted(files):
         role = os.path.basename(os.path.dirname(os.path.dirname(path)))
         result.setdefault(role, {})
@@ -122,9 +138,16 @@ def _computed(loader: DataLoader, wiring_dir: str) -> dict[str, Any]:
     """Variables that the playbooks set, ``{variable: value with its templates}``."""
     files = sorted(glob.glob(os.path.join(wiring_dir, '**', '*.yml'), recursive=True))
     if not files:
-        raise AnsibleError(f"wiring_dir: no variable files in '{wiring_dir}', expected services.yml and wiring/; correct the path.")
+        raise AnsibleError(
+            f"wiring_dir: no variable files in '{wiring_dir}', expected services.yml and wiring/; correct the path."
+        )
     # Every host has inventory_dir from Ansible itself; the playbooks set it for localhost.
-    return {name: value for path in files for name, value in (_content(loader, path) or {}).items() if name != 'inventory_dir'}
+    return {
+        name: value
+        for path in files
+        for name, value in (_content(loader, path) or {}).items()
+        if name != 'inventory_dir'
+    }
 
 
 def _content(loader: DataLoader, path: str) -> Any:
@@ -208,10 +231,16 @@ def _exposed(location: object, sources: Iterable[str], *, must_exist: bool = Tru
     return []
 
 
-def _role_values(raw: Mapping[str, Variables], names: Iterable[str], computed: Variables, reader: _Reader) -> Iterator[dict[str, Any]]:
+def _role_values(
+    raw: Mapping[str, Variables], names: Iterable[str], computed: Variables, reader: _Reader
+) -> Iterator[dict[str, Any]]:
     """What the inventory sets for roles, once where all hosts that have it agree. What the playbooks compute is not evaluated: it makes secrets."""
     for name in sorted(names):
-        hosts = [host for host in raw if name in raw[host] and not (name in computed and same(raw[host][name], computed[name]))]
+        hosts = [
+            host
+            for host in raw
+            if name in raw[host] and not (name in computed and same(raw[host][name], computed[name]))
+        ]
         if not hosts:
             continue
         agree = not any(_differ(raw[hosts[0]], raw[host], name) for host in hosts[1:])

@@ -17,19 +17,35 @@ def check_overrides(overrides: list[dict], timers: set[str]) -> list[dict]:
     """
     result = []
     for item in overrides:
-        who = '' if item['everywhere'] and item['origins'] else ' for ' + (enumerate_names(item['hosts']) if item['hosts'] else 'the whole site')
+        who = (
+            ''
+            if item['everywhere'] and item['origins']
+            else ' for ' + (enumerate_names(item['hosts']) if item['hosts'] else 'the whole site')
+        )
         found = f"set{who}{' in ' + enumerate_names(item['origins']) if item['origins'] else ''}"
         if not item['settable']:
             severity = ERROR if item['everywhere'] or item['variable'] in timers else WARNING
             if item['inputs']:
                 reason, remedy = f"derived from {enumerate_names(item['inputs'])}", 'remove it, and change that instead'
             else:
-                reason, remedy = 'the same at every site', f"remove it, and see {item['in_playbooks']} for what a site may set"
-            result.append(finding(item['variable'], found, f'no value, because it is {reason}', remedy, severity=severity))
+                reason, remedy = (
+                    'the same at every site',
+                    f"remove it, and see {item['in_playbooks']} for what a site may set",
+                )
+            result.append(
+                finding(item['variable'], found, f'no value, because it is {reason}', remedy, severity=severity)
+            )
         elif item['differing']:
             first, second = item['differing']
-            result.append(finding(item['variable'], f'{found}, so that {first} and {second} have different values', 'one value for both',
-                                  'set it once, in group_vars/all of the inventory', severity=WARNING))
+            result.append(
+                finding(
+                    item['variable'],
+                    f'{found}, so that {first} and {second} have different values',
+                    'one value for both',
+                    'set it once, in group_vars/all of the inventory',
+                    severity=WARNING,
+                )
+            )
     return result
 
 
@@ -42,9 +58,18 @@ def check_precedence(precedence: list[str], config_file: str, overrides: list[di
     """
     if precedence[:1] == ['all_plugins_play']:
         return []
-    ignored = [f"{item['variable']}{' in ' + enumerate_names(item['origins']) if item['origins'] else ''}"
-               for item in overrides if item['everywhere'] and item['settable']]
-    return [finding(
-        'ansible.cfg', f"{config_file or 'none'} is in force, with which {enumerate_names(ignored) or 'what group_vars/all of the inventory sets for a role'} "
-        f"{'is' if len(ignored) < 2 else 'are'} ignored", 'that of the playbooks',
-        'start from the directory that contains it, or copy its line precedence into yours', severity=ERROR if ignored else WARNING)]
+    ignored = [
+        f"{item['variable']}{' in ' + enumerate_names(item['origins']) if item['origins'] else ''}"
+        for item in overrides
+        if item['everywhere'] and item['settable']
+    ]
+    return [
+        finding(
+            'ansible.cfg',
+            f"{config_file or 'none'} is in force, with which {enumerate_names(ignored) or 'what group_vars/all of the inventory sets for a role'} "
+            f"{'is' if len(ignored) < 2 else 'are'} ignored",
+            'that of the playbooks',
+            'start from the directory that contains it, or copy its line precedence into yours',
+            severity=ERROR if ignored else WARNING,
+        )
+    ]

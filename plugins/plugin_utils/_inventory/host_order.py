@@ -28,17 +28,30 @@ def ordered(hosts: Sequence[str], stated: Sequence[str] | None, *, in_awx: bool)
 def check_host_order(groups: Groups, values: Mapping[str, Any], replicated: bool) -> list[dict[str, Any]]:
     """An error for a misspelt name, and a warning if AWX would take another order than the command line."""
     stated = {group: hosts for group, hosts in (values.get(VARIABLE) or {}).items() if hosts}
-    findings = [finding(f'{VARIABLE}.{group}', f'found {enumerate_names(unknown)}', f'hosts of the group {group}',
-                        'correct the name, or delete it if the host has left the group')
-                for group, hosts in stated.items()
-                if (unknown := [host for host in hosts if host not in groups.get(group, [])])]
+    findings = [
+        finding(
+            f'{VARIABLE}.{group}',
+            f'found {enumerate_names(unknown)}',
+            f'hosts of the group {group}',
+            'correct the name, or delete it if the host has left the group',
+        )
+        for group, hosts in stated.items()
+        if (unknown := [host for host in hosts if host not in groups.get(group, [])])
+    ]
     # The mail servers of a replicated store keep their placement themselves.
-    unsorted = {group: hosts for group in (['loadbalancers'] if replicated else ['loadbalancers', 'mailservers'])
-                if group not in stated and (hosts := list(groups.get(group, []))) != sorted(hosts)}
+    unsorted = {
+        group: hosts
+        for group in (['loadbalancers'] if replicated else ['loadbalancers', 'mailservers'])
+        if group not in stated and (hosts := list(groups.get(group, []))) != sorted(hosts)
+    }
     if unsorted:
-        findings.append(finding(
-            VARIABLE, f'the {enumerate_names(unsorted)} are not sorted by name',
-            'a stated order, because AWX would sort them and so change their VRRP priorities',
-            f'keep the present order by setting {VARIABLE}: {json.dumps({**stated, **unsorted})} in group_vars/all',
-            severity=WARNING))
+        findings.append(
+            finding(
+                VARIABLE,
+                f'the {enumerate_names(unsorted)} are not sorted by name',
+                'a stated order, because AWX would sort them and so change their VRRP priorities',
+                f'keep the present order by setting {VARIABLE}: {json.dumps({**stated, **unsorted})} in group_vars/all',
+                severity=WARNING,
+            )
+        )
     return findings

@@ -14,7 +14,10 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.variables import holds_secret
 
 # RFC 5737, RFC 3849 and RFC 9637; RFC 2606 section 3, and the names below .example of its section 2.
-_NETWORKS = [ipaddress.ip_network(text) for text in ('192.0.2.0/24', '198.51.100.0/24', '203.0.113.0/24', '2001:db8::/32', '3fff::/20')]
+_NETWORKS = [
+    ipaddress.ip_network(text)
+    for text in ('192.0.2.0/24', '198.51.100.0/24', '203.0.113.0/24', '2001:db8::/32', '3fff::/20')
+]
 _NAME = re.compile(r'(?:(?:^|[.@])example\.(?:com|net|org)|\.example)\.?$', re.IGNORECASE)
 _WORD = re.compile(r'[\w.:@-]+')
 # These come from the playbooks.
@@ -34,14 +37,29 @@ def check_leftovers(hosts: Mapping[str, Mapping[str, Any]], values: Mapping[str,
 
     :param hosts: ``{host: {groups, ansible_host, mail_address, ...}}``. :param values: of the site
     """
-    places = {variable: list(_words(value)) for variable, value in values.items() if variable not in _OURS and not holds_secret(variable)}
-    places |= {variable: [str(host[variable]) for _name, host in sorted(hosts.items()) if host.get(variable)] for variable in HOST_ADDRESSES}
+    places = {
+        variable: list(_words(value))
+        for variable, value in values.items()
+        if variable not in _OURS and not holds_secret(variable)
+    }
+    places |= {
+        variable: [str(host[variable]) for _name, host in sorted(hosts.items()) if host.get(variable)]
+        for variable in HOST_ADDRESSES
+    }
     if all(map(for_documentation, places['mail_address'] + places.get('mail_service_name', []))):
         return []
     found = {place: list(dict.fromkeys(filter(for_documentation, words))) for place, words in places.items()}
-    return [finding(place, f"{enumerate_names(words)} {'are' if len(words) > 1 else 'is'} still there from the template", 'what your site has',
-                    'correct it, or remove it', severity=WARNING)
-            for place, words in sorted(found.items()) if words]
+    return [
+        finding(
+            place,
+            f"{enumerate_names(words)} {'are' if len(words) > 1 else 'is'} still there from the template",
+            'what your site has',
+            'correct it, or remove it',
+            severity=WARNING,
+        )
+        for place, words in sorted(found.items())
+        if words
+    ]
 
 
 def _words(value: Any) -> Iterator[str]:

@@ -31,12 +31,16 @@ def begin() -> None:
     by_default = not named and [os.path.realpath(source) for source in sources] == [str(lab / 'hosts.yml')]
     playbooks = [playbook_name(playbook) for playbook in arguments['args']]
     if by_default and not _lab_is_there(lab) and not any(name.startswith('lab-') for name in playbooks):
-        end('No inventory was named, and there is no lab on this machine, which would be taken then; name yours, as in: '
-            f'ansible-playbook -i inventories/mysite {near(os.path.abspath(arguments["args"][0]))}')
+        end(
+            'No inventory was named, and there is no lab on this machine, which would be taken then; name yours, as in: '
+            f'ansible-playbook -i inventories/mysite {near(os.path.abspath(arguments["args"][0]))}'
+        )
     # With an inventory that was named, what is meant for programs stays that, wherever the two outputs go.
     if by_default or not any('_format=json' in str(value) for value in arguments['extra_vars']):
-        Display().display(f"Inventory: {', '.join(near(source) for source in sources)}{' (the lab, for none was named with -i)' if by_default else ''}",
-                          stderr=True)
+        Display().display(
+            f"Inventory: {', '.join(near(source) for source in sources)}{' (the lab, for none was named with -i)' if by_default else ''}",
+            stderr=True,
+        )
     found = errors(check_texts(sources) + check_given(arguments['extra_vars']))
     if found:
         end(list_errors(found))

@@ -9,13 +9,20 @@ from typing import Any
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import policy as firewall_policy
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import parse_address
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import WARNING, enumerate_names, finding, finding_from_sentence
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
+    WARNING,
+    enumerate_names,
+    finding,
+    finding_from_sentence,
+)
 
 CATALOGUE = 'mail_service_catalogue'
 _NAMES = 53
 
 
-def check_policy(hosts: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], values: Mapping[str, Any]) -> list[dict[str, Any]]:
+def check_policy(
+    hosts: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]], values: Mapping[str, Any]
+) -> list[dict[str, Any]]:
     """Build the policy as the wiring does. Only for an inventory that has no error otherwise, for the policy relies on its addresses.
 
     :param hosts: ``{host: {mail_address, mail_address6, ...}}``. :param groups: ``{group: [host]}``. :param values: of the site
@@ -24,25 +31,65 @@ def check_policy(hosts: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Se
     if not groups.get('firewalls') or not site.get('zones') or CATALOGUE not in values:
         return []
     policy = firewall_policy.build(
-        values[CATALOGUE], {'zones': site['zones'], 'rules': site.get('rules') or [], 'nat': site.get('nat') or [],
-                            'admin_networks': values.get('mail_admin_networks', []), 'vips': values.get('mail_service_vips', [])}, groups, hosts)
+        values[CATALOGUE],
+        {
+            'zones': site['zones'],
+            'rules': site.get('rules') or [],
+            'nat': site.get('nat') or [],
+            'admin_networks': values.get('mail_admin_networks', []),
+            'vips': values.get('mail_service_vips', []),
+        },
+        groups,
+        hosts,
+    )
     if policy['problems']:
         return [finding_from_sentence('mail_firewall', sentence) for sentence in policy['problems']]
     return _check_names(policy, hosts, groups, values)
 
 
-def _check_names(policy: Mapping[str, Any], hosts: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]],
-                 values: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _check_names(
+    policy: Mapping[str, Any],
+    hosts: Mapping[str, Mapping[str, Any]],
+    groups: Mapping[str, Sequence[str]],
+    values: Mapping[str, Any],
+) -> list[dict[str, Any]]:
     """A resolver is asked over UDP, and again over TCP where its answer is too large for that: without TCP, mail to some domains never leaves."""
     result = []
-    addresses = [parse_address(hosts[name].get(key)) for name in groups.get('mailservers', []) for key in ('mail_address', 'mail_address6')]
+    addresses = [
+        parse_address(hosts[name].get(key))
+        for name in groups.get('mailservers', [])
+        for key in ('mail_address', 'mail_address6')
+    ]
     for server in map(parse_address, values.get('mail_nameservers', [])):
-        sources = [address for address in addresses if server is not None and address is not None and address.version == server.version]
-        if not sources or firewall_policy.zone_of(policy['zones'], server) == firewall_policy.zone_of(policy['zones'], sources[0]):
+        sources = [
+            address
+            for address in addresses
+            if server is not None and address is not None and address.version == server.version
+        ]
+        if not sources or firewall_policy.zone_of(policy['zones'], server) == firewall_policy.zone_of(
+            policy['zones'], sources[0]
+        ):
             continue
-        shut = [protocol for protocol in ('udp', 'tcp') if (firewall_policy.decide(
-            policy, {'source': str(sources[0]), 'destination': str(server), 'protocol': protocol, 'port': _NAMES}) or {}).get('action') != 'allow']
+        shut = [
+            protocol
+            for protocol in ('udp', 'tcp')
+            if (
+                firewall_policy.decide(
+                    policy,
+                    {'source': str(sources[0]), 'destination': str(server), 'protocol': protocol, 'port': _NAMES},
+                )
+                or {}
+            ).get('action')
+            != 'allow'
+        ]
         if shut:
-            result.append(finding('mail_firewall.rules', f"mailservers cannot ask {server} over {enumerate_names(map(str.upper, shut))}",
-                                  f'port {_NAMES} open to it over UDP, and over TCP for large answers', 'add a rule', severity=WARNING))
+            result.append(
+                finding(
+                    'mail_firewall.rules',
+                    f"mailservers cannot ask {server} over {enumerate_names(map(str.upper, shut))}",
+                    f'port {_NAMES} open to it over UDP, and over TCP for large answers',
+                    'add a rule',
+                    severity=WARNING,
+                )
+            )
     return result

@@ -28,12 +28,17 @@ LEAST = {
     'dovecot_deleted_limit_mb': (0, 'MB'),
     'dovecot_deleted_fallback_limit_mb': (1, 'MB'),
     'drill_runs': (1, 'runs'),
-    **dict.fromkeys(('drill_settle', 'drill_hold', 'drill_heal', 'drill_margin', 'drill_deadline', 'drill_allowance'), (0, 's')),
+    **dict.fromkeys(
+        ('drill_settle', 'drill_hold', 'drill_heal', 'drill_margin', 'drill_deadline', 'drill_allowance'), (0, 's')
+    ),
 }
 # ``{variable: (greatest value, its unit)}``
 MOST = {'mail_store_min_free_percent': (99, '%')}
 # ``(lesser, its default, greater, its default)``
-ORDER = (('postfix_retry_first', 5, 'postfix_retry_longest', 1800), ('mail_store_remedy_after', 60, 'mail_store_remedy_pause', 300))
+ORDER = (
+    ('postfix_retry_first', 5, 'postfix_retry_longest', 1800),
+    ('mail_store_remedy_after', 60, 'mail_store_remedy_pause', 300),
+)
 # Sizes and times whose spec has no default to take the unit from. Without one each product thinks of another: bytes, pages of 8 kB, milliseconds.
 MEASURES = {'base_journal_max_use': '500M', 'dovecot_quota_grace': '1M'}
 _MEASURE = re.compile(r'\d+(?:\.\d+)?(?:ms|s|min|m|h|d|w|[kKMGT]i?B?)')
@@ -58,7 +63,11 @@ def measure(variable: str, option: Mapping[str, Any]) -> str:
     return default if isinstance(default, str) and _MEASURE.fullmatch(default) else MEASURES.get(variable, '')
 
 
-def check_roles(role_values: Sequence[Mapping[str, Any]], options: Mapping[str, Mapping[str, Any]], groups: Mapping[str, Sequence[str]]) -> list[Finding]:
+def check_roles(
+    role_values: Sequence[Mapping[str, Any]],
+    options: Mapping[str, Mapping[str, Any]],
+    groups: Mapping[str, Sequence[str]],
+) -> list[Finding]:
     """Check what an inventory sets for roles.
 
     :param role_values: ``[{variable, host or '' for all, value}]``, each well formed by its spec
@@ -68,20 +77,64 @@ def check_roles(role_values: Sequence[Mapping[str, Any]], options: Mapping[str, 
     for host, values in _by_host(role_values):
         for variable, value in values.items():
             if variable in LEAST and float(value) < LEAST[variable][0]:
-                result.append(finding(variable, f'found {value}', f'{LEAST[variable][0]} {LEAST[variable][1]}, or more', 'correct it', host=host))
+                result.append(
+                    finding(
+                        variable,
+                        f'found {value}',
+                        f'{LEAST[variable][0]} {LEAST[variable][1]}, or more',
+                        'correct it',
+                        host=host,
+                    )
+                )
             if variable in MOST and float(value) > MOST[variable][0]:
-                result.append(finding(variable, f'found {value}', f'{MOST[variable][0]} {MOST[variable][1]}, or less', 'correct it', host=host))
+                result.append(
+                    finding(
+                        variable,
+                        f'found {value}',
+                        f'{MOST[variable][0]} {MOST[variable][1]}, or less',
+                        'correct it',
+                        host=host,
+                    )
+                )
             if variable in POSTFIX_TIMES and not _POSTFIX_TIME.fullmatch(str(value)):
-                result.append(finding(variable, f'found {show(value)}', 'a number with one of s, m, h, d and w, as in 4d', 'write it so', host=host))
-            if variable not in POSTFIX_TIMES and _BARE.fullmatch(str(value)) and measure(variable, options.get(variable, {})):
-                result.append(finding(variable, f'found {value} without a unit', f'one, as in {measure(variable, options[variable])}', 'write it so',
-                                      host=host, severity=WARNING))
+                result.append(
+                    finding(
+                        variable,
+                        f'found {show(value)}',
+                        'a number with one of s, m, h, d and w, as in 4d',
+                        'write it so',
+                        host=host,
+                    )
+                )
+            if (
+                variable not in POSTFIX_TIMES
+                and _BARE.fullmatch(str(value))
+                and measure(variable, options.get(variable, {}))
+            ):
+                result.append(
+                    finding(
+                        variable,
+                        f'found {value} without a unit',
+                        f'one, as in {measure(variable, options[variable])}',
+                        'write it so',
+                        host=host,
+                        severity=WARNING,
+                    )
+                )
             if variable == RULES:
                 result += _check_rules(value, host)
         for lesser, usual_lesser, greater, usual_greater in ORDER:
             low, high = values.get(lesser, usual_lesser), values.get(greater, usual_greater)
             if float(low) > float(high):
-                result.append(finding(lesser, f'{low} s, and {greater} is {high} s', 'no more than that', 'correct one of the two', host=host))
+                result.append(
+                    finding(
+                        lesser,
+                        f'{low} s, and {greater} is {high} s',
+                        'no more than that',
+                        'correct one of the two',
+                        host=host,
+                    )
+                )
     return result + _check_engine(role_values, groups.get('mailservers', []))
 
 
@@ -92,7 +145,13 @@ def _by_host(role_values: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, di
     compared = {name for order in ORDER for name in (order[0], order[2])}
     for host in dict.fromkeys(item['host'] for item in role_values if item['host']):
         own = {item['variable']: item['value'] for item in role_values if item['host'] == host}
-        yield host, {**({name: value for name, value in shared.items() if name in compared} if compared & set(own) else {}), **own}
+        yield (
+            host,
+            {
+                **({name: value for name, value in shared.items() if name in compared} if compared & set(own) else {}),
+                **own,
+            },
+        )
 
 
 def replicated(role_values: Sequence[Mapping[str, Any]]) -> bool:
@@ -104,31 +163,70 @@ def _check_engine(role_values: Sequence[Mapping[str, Any]], mailservers: Sequenc
     strategies = {item['value'] for item in role_values if item['variable'] == STRATEGY}
     for variable in (STRATEGY, NEXT):
         if any(item['host'] for item in role_values if item['variable'] == variable):
-            return [finding(variable, 'set for some hosts', 'once for all, because load balancers and checks have to know it too',
-                            'move it to group_vars/all of the inventory')]
+            return [
+                finding(
+                    variable,
+                    'set for some hosts',
+                    'once for all, because load balancers and checks have to know it too',
+                    'move it to group_vars/all of the inventory',
+                )
+            ]
     said = {item['variable']: str(item['value']).rstrip('/') for item in role_values if not item['host']}
     if said.get(NEXT):
         place = said.get(PLACE, USUAL_PLACE)
         if REPLICATED in strategies:
-            return [finding(NEXT, f'{said[NEXT]} where {STRATEGY} is {REPLICATED}', 'a strategy shared, from which the mailboxes move',
-                            f'take {STRATEGY} out until migrate-store.yml has moved them all, or take out {NEXT} if it has')]
-        if not said[NEXT].startswith('/') or f'{said[NEXT]}/'.startswith(f'{place}/') or f'{place}/'.startswith(f'{said[NEXT]}/'):
-            return [finding(NEXT, f'found {said[NEXT]}', f"a directory on the mailservers' own disks, outside of {place}", 'correct it, as in /srv/mailboxes')]
+            return [
+                finding(
+                    NEXT,
+                    f'{said[NEXT]} where {STRATEGY} is {REPLICATED}',
+                    'a strategy shared, from which the mailboxes move',
+                    f'take {STRATEGY} out until migrate-store.yml has moved them all, or take out {NEXT} if it has',
+                )
+            ]
+        if (
+            not said[NEXT].startswith('/')
+            or f'{said[NEXT]}/'.startswith(f'{place}/')
+            or f'{place}/'.startswith(f'{said[NEXT]}/')
+        ):
+            return [
+                finding(
+                    NEXT,
+                    f'found {said[NEXT]}',
+                    f"a directory on the mailservers' own disks, outside of {place}",
+                    'correct it, as in /srv/mailboxes',
+                )
+            ]
     if REPLICATED in strategies:
-        return [finding('group mailservers', f'{len(mailservers)} where {STRATEGY} is {REPLICATED}', f'{REPLICAS} or more, each mailbox is stored on two',
-                        'add one')] if 0 < len(mailservers) < REPLICAS else []
+        return (
+            [
+                finding(
+                    'group mailservers',
+                    f'{len(mailservers)} where {STRATEGY} is {REPLICATED}',
+                    f'{REPLICAS} or more, each mailbox is stored on two',
+                    'add one',
+                )
+            ]
+            if 0 < len(mailservers) < REPLICAS
+            else []
+        )
     engines = {item['value'] for item in role_values if item['variable'] == ENGINE} or {USUAL_ENGINE}
     if not mailservers or len(mailservers) >= COPIES or USUAL_ENGINE not in engines:
         return []
-    return [finding('group mailservers', f"{len(mailservers)} for the mail store's engine {USUAL_ENGINE}",
-                    f'{COPIES} or more, because it keeps {COPIES} copies, and of two neither knows whether the other one still writes',
-                    f"add one (a small one will do), or set {STRATEGY}: {REPLICATED}, or mount the site's own shared file system and set {ENGINE}: mounted")]
+    return [
+        finding(
+            'group mailservers',
+            f"{len(mailservers)} for the mail store's engine {USUAL_ENGINE}",
+            f'{COPIES} or more, because it keeps {COPIES} copies, and of two neither knows whether the other one still writes',
+            f"add one (a small one will do), or set {STRATEGY}: {REPLICATED}, or mount the site's own shared file system and set {ENGINE}: mounted",
+        )
+    ]
 
 
 def _check_rules(rules: Sequence[Mapping[str, Any]], host: str) -> list[Finding]:
     """Rules of the host firewall that the site adds."""
     result = []
     for index, rule in enumerate(rules):
+
         def wrong(key: str, expected: str, place: str = f'{RULES}[{index}]', rule: Mapping[str, Any] = rule) -> Finding:
             return finding(f'{place}.{key}', f'found {show(rule.get(key))}', expected, 'correct it', host=host)
 
@@ -140,5 +238,10 @@ def _check_rules(rules: Sequence[Mapping[str, Any]], host: str) -> list[Finding]
         for key, version in (('sources4', 4), ('sources6', 6)):
             networks = [parse_network(source) for source in rule.get(key) or []]
             if any(network is None or network.version != version for network in networks):
-                result.append(wrong(key, f'IPv{version} addresses and networks, because the filter works before names can be looked up'))
+                result.append(
+                    wrong(
+                        key,
+                        f'IPv{version} addresses and networks, because the filter works before names can be looked up',
+                    )
+                )
     return result

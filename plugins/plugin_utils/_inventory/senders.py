@@ -25,14 +25,24 @@ def check_senders(place: str, senders: Sequence[Mapping[str, Any]]) -> list[dict
     for entry in senders:
         sender, action = str(entry['sender']), str(entry['action'])
         here = f'{place} ({sender})'
-        meant = sender.removeprefix('*@').removeprefix('@').replace('*.', '.', 1) if sender.startswith(('*', '@')) else sender
+        meant = (
+            sender.removeprefix('*@').removeprefix('@').replace('*.', '.', 1)
+            if sender.startswith(('*', '@'))
+            else sender
+        )
         problems = check_destination(meant) if '@' in meant else check_domain(meant.removeprefix('.'))
         if problems:
             result.append(finding(here, problems[0].partition(';')[0], _WANTED, 'correct it'))
         elif meant != sender:
             result.append(finding(here, f'found {show(sender)}', _WANTED, f'write {meant}'))
         elif sender in first:
-            result.append(finding(here, 'it is there twice' if first[sender] == action else 'it is refused and accepted', 'each sender once',
-                                  'remove one of the two'))
+            result.append(
+                finding(
+                    here,
+                    'it is there twice' if first[sender] == action else 'it is refused and accepted',
+                    'each sender once',
+                    'remove one of the two',
+                )
+            )
         first.setdefault(sender, action)
     return result

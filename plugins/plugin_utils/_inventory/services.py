@@ -34,10 +34,15 @@ def check_services(values: Mapping[str, Any], groups: Mapping[str, Sequence[str]
     ours, off = values.get('mail_services') or [], values.get(OFF) or []
     result = _check_off(off, [service['name'] for service in ours])
     names = {service['name'] for service in ours} | {_STATUS} | set(values.get('mail_cluster_ports') or {})
-    owners = {SSH: 'ssh'} | {port: name for name, ports in (values.get('mail_cluster_ports') or {}).items() for port in _range(ports)}
+    owners = {SSH: 'ssh'} | {
+        port: name for name, ports in (values.get('mail_cluster_ports') or {}).items() for port in _range(ports)
+    }
     for service in ours:
         if service['name'] not in off or service['name'] in NEEDED:
-            owners |= {int(service['port']): service['name'], proxied_port(service): f"{service['name']} behind the load balancers"}
+            owners |= {
+                int(service['port']): service['name'],
+                proxied_port(service): f"{service['name']} behind the load balancers",
+            }
     for service in values.get(FURTHER) or []:
         result += _check_name(service, names) + _check_traits(service, groups) + _check_ports(service, owners)
         names.add(service['name'])
@@ -60,19 +65,38 @@ def _check_off(off: Sequence[str], ours: Sequence[str]) -> list[Finding]:
     wanted = f'only {enumerate_names(spare)}'
     for name in off:
         if name in NEEDED:
-            result.append(finding(OFF, f"found '{name}', by which the cluster judges its health", wanted,
-                                  'leave it on, and deny it to clients in mail_firewall.rules where no client is to use it'))
+            result.append(
+                finding(
+                    OFF,
+                    f"found '{name}', by which the cluster judges its health",
+                    wanted,
+                    'leave it on, and deny it to clients in mail_firewall.rules where no client is to use it',
+                )
+            )
         elif name not in ours:
             close = nearest(name, spare)
-            result.append(finding(OFF, f'there is no service {show(name)}', wanted, f"write '{close}', or remove it" if close else 'remove it'))
+            result.append(
+                finding(
+                    OFF,
+                    f'there is no service {show(name)}',
+                    wanted,
+                    f"write '{close}', or remove it" if close else 'remove it',
+                )
+            )
     return result
 
 
 def _check_name(service: Mapping[str, Any], taken: set[str]) -> list[Finding]:
     name = str(service['name'])
     if not _NAME.match(name) or name.startswith(('proxied_', 'health_')):
-        return [finding(FURTHER, f'found the name {show(name)}',
-                        'small letters, digits and underscores, at most 31, a letter first, and neither proxied_ nor health_ at the beginning', 'rename it')]
+        return [
+            finding(
+                FURTHER,
+                f'found the name {show(name)}',
+                'small letters, digits and underscores, at most 31, a letter first, and neither proxied_ nor health_ at the beginning',
+                'rename it',
+            )
+        ]
     if name in taken:
         return [finding(FURTHER, f"the name '{name}' is taken", 'a name of its own for each service', 'rename it')]
     return []
@@ -81,17 +105,47 @@ def _check_name(service: Mapping[str, Any], taken: set[str]) -> list[Finding]:
 def _check_traits(service: Mapping[str, Any], groups: Mapping[str, Sequence[str]]) -> list[Finding]:
     result = []
     if service['protocol'] == 'smtp' and service['tls'] == 'implicit':
-        result.append(finding(_place(service, 'tls'), "found 'implicit' with the protocol smtp", 'starttls, as other mail servers speak it',
-                              'write starttls, or protocol: submission where users are to send mail'))
-    unknown = [place for place in service.get('from') or [] if place not in ('any', 'admin') and place not in groups and not _is_network(place)]
+        result.append(
+            finding(
+                _place(service, 'tls'),
+                "found 'implicit' with the protocol smtp",
+                'starttls, as other mail servers speak it',
+                'write starttls, or protocol: submission where users are to send mail',
+            )
+        )
+    unknown = [
+        place
+        for place in service.get('from') or []
+        if place not in ('any', 'admin') and place not in groups and not _is_network(place)
+    ]
     if unknown:
-        result.append(finding(_place(service, 'from'), f'found {enumerate_names(map(show, unknown))}',
-                              'any, admin, groups of the inventory, addresses and networks', 'correct it'))
+        result.append(
+            finding(
+                _place(service, 'from'),
+                f'found {enumerate_names(map(show, unknown))}',
+                'any, admin, groups of the inventory, addresses and networks',
+                'correct it',
+            )
+        )
     if service.get('idle') and not _TIME.match(str(service['idle'])):
-        result.append(finding(_place(service, 'idle'), f"found {show(service['idle'])}", 'a time such as 30s, 10m or 1h', 'write it so'))
+        result.append(
+            finding(
+                _place(service, 'idle'),
+                f"found {show(service['idle'])}",
+                'a time such as 30s, 10m or 1h',
+                'write it so',
+            )
+        )
     for key, number in (service.get('limit') or {}).items():
         if int(number) < 1:
-            result.append(finding(_place(service, f'limit.{key}'), f'found {number}', 'a number above 0', 'correct it, or leave limit out for the usual one'))
+            result.append(
+                finding(
+                    _place(service, f'limit.{key}'),
+                    f'found {number}',
+                    'a number above 0',
+                    'correct it, or leave limit out for the usual one',
+                )
+            )
     return result
 
 
@@ -99,11 +153,28 @@ def _check_ports(service: Mapping[str, Any], owners: dict[int, str]) -> list[Fin
     """Each port has one owner, for one machine may be balancer and mailserver. The usual proxied_port says no more than a bad port."""
     port, behind = int(service['port']), proxied_port(service)
     meant = '' if service.get('proxied_port') else f', the usual one for port {port},'
-    for key, number, reason, owner in (('port', port, '', service['name']), ('proxied_port', behind, meant, f"{service['name']} behind the load balancers")):
+    for key, number, reason, owner in (
+        ('port', port, '', service['name']),
+        ('proxied_port', behind, meant, f"{service['name']} behind the load balancers"),
+    ):
         if not 1 <= number <= 65535:
-            return [finding(_place(service, key), f"found {number}{reason.rstrip(',')}", 'a number from 1 to 65535', 'choose a free one')]
+            return [
+                finding(
+                    _place(service, key),
+                    f"found {number}{reason.rstrip(',')}",
+                    'a number from 1 to 65535',
+                    'choose a free one',
+                )
+            ]
         if number in owners:
-            return [finding(_place(service, key), f'{number}{reason} belongs to {owners[number]}', 'a port that nothing else has', 'choose a free one')]
+            return [
+                finding(
+                    _place(service, key),
+                    f'{number}{reason} belongs to {owners[number]}',
+                    'a port that nothing else has',
+                    'choose a free one',
+                )
+            ]
         owners[number] = owner
     return []
 

@@ -15,7 +15,13 @@ from ansible.errors import AnsibleError
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import places as inventory_places
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import text as inventory_text
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, WARNING, finding, finding_from_sentence, nearest
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
+    ERROR,
+    WARNING,
+    finding,
+    finding_from_sentence,
+    nearest,
+)
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin import near, place, same
 from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory, is_ignored
 from ansible_collections.mail.ha.plugins.plugin_utils._startup.preflight import INVENTORY_FILE
@@ -29,13 +35,21 @@ _ALMOST_YAML = re.compile(r'\.ya?ml(\.txt)?$', re.IGNORECASE)
 def check_texts(sources: Iterable[str]) -> list[dict[str, Any]]:
     """Check what is written in the files, for of what Ansible cannot read it names neither file nor line, or reads it as something else."""
     sources = list(sources)
-    result = [finding(f'-i {near(source)}', 'there is no such file or directory', 'an inventory', 'correct the path')
-              for source in sources if ',' not in source and not os.path.exists(source)]
+    result = [
+        finding(f'-i {near(source)}', 'there is no such file or directory', 'an inventory', 'correct the path')
+        for source in sources
+        if ',' not in source and not os.path.exists(source)
+    ]
     for path in _hosts_files(sources):
         ending = os.path.splitext(path)[1]
         if ending in _YAML:
             result += _check(path, inventory_text.check_hosts)
-        elif path not in sources and ending not in ('.json', '.toml') and not _ALMOST_YAML.search(path) and not os.access(path, os.X_OK):
+        elif (
+            path not in sources
+            and ending not in ('.json', '.toml')
+            and not _ALMOST_YAML.search(path)
+            and not os.access(path, os.X_OK)
+        ):
             result += _check(path, inventory_text.check_other)
     for directory in _directories(sources):
         result += _check_names(directory)
@@ -62,15 +76,31 @@ def check_places(inventory: Inventory) -> list[dict[str, Any]]:
     twice: list[dict[str, Any]] = []
     loader = inventory.loader
     names = {'group': inventory.manager.groups, 'host': inventory.manager.hosts}
-    tops = [(kind, os.path.join(directory, folder)) for directory in _directories(inventory.sources) for kind, folder in _DIRECTORIES.items()]
+    tops = [
+        (kind, os.path.join(directory, folder))
+        for directory in _directories(inventory.sources)
+        for kind, folder in _DIRECTORIES.items()
+    ]
     for kind, top in tops:
         read = {name: loader.find_vars_files(top, name) for name in names[kind]} if os.path.isdir(top) else {}
         unread += _unread(kind, top, read)
         for name, paths in read.items():
-            twice += _twice([names[kind][name].vars] + [loader.load_from_file(path, unsafe=True, trusted_as_template=True) for path in paths])
-    described = {near(path): inventory_text.described_hosts(secret_files.decrypted(path))
-                 for source in inventory.sources if os.path.isdir(source) for path in _hosts_files([source]) if path.endswith(_YAML)}
-    return inventory_places.check_unread(unread, names) + inventory_places.check_twice(twice) + inventory_places.check_copies(described)
+            twice += _twice(
+                [names[kind][name].vars]
+                + [loader.load_from_file(path, unsafe=True, trusted_as_template=True) for path in paths]
+            )
+    described = {
+        near(path): inventory_text.described_hosts(secret_files.decrypted(path))
+        for source in inventory.sources
+        if os.path.isdir(source)
+        for path in _hosts_files([source])
+        if path.endswith(_YAML)
+    }
+    return (
+        inventory_places.check_unread(unread, names)
+        + inventory_places.check_twice(twice)
+        + inventory_places.check_copies(described)
+    )
 
 
 def _unread(kind: str, top: str, read: dict[str, list[str]]) -> Iterator[dict[str, str]]:
@@ -78,21 +108,30 @@ def _unread(kind: str, top: str, read: dict[str, list[str]]) -> Iterator[dict[st
     for path in sorted(set(_variable_files(top)).difference(*read.values())):
         first = os.path.relpath(path, top).split(os.sep)[0]
         name = first if os.path.isdir(os.path.join(top, first)) else os.path.splitext(first)[0]
-        yield {'file': near(path), 'kind': kind, 'name': name, 'instead': near(os.path.commonpath(read[name])) if read.get(name) else ''}
+        yield {
+            'file': near(path),
+            'kind': kind,
+            'name': name,
+            'instead': near(os.path.commonpath(read[name])) if read.get(name) else '',
+        }
 
 
 def _hosts_files(sources: Iterable[str]) -> Iterator[str]:
     """Files that Ansible reads as hosts."""
     for source in sources:
         if os.path.isdir(source):
-            yield from _hosts_files(os.path.join(source, name) for name in sorted(os.listdir(source)) if not is_ignored(name))
+            yield from _hosts_files(
+                os.path.join(source, name) for name in sorted(os.listdir(source)) if not is_ignored(name)
+            )
         elif os.path.isfile(source) and os.path.basename(source) != INVENTORY_FILE:
             yield source
 
 
 def _directories(sources: Iterable[str]) -> list[str]:
     """Where group_vars and host_vars lie."""
-    paths = [source if os.path.isdir(source) else os.path.dirname(source) for source in sources if os.path.exists(source)]
+    paths = [
+        source if os.path.isdir(source) else os.path.dirname(source) for source in sources if os.path.exists(source)
+    ]
     return list(dict.fromkeys(os.path.realpath(path) for path in paths))
 
 
@@ -120,15 +159,28 @@ def _check_names(directory: str) -> list[dict[str, Any]]:
     result = []
     paths = [os.path.join(directory, name) for name in sorted(os.listdir(directory))]
     for kind in _DIRECTORIES.values():
-        paths += [os.path.join(folder, name) for folder, _folders, files in os.walk(os.path.join(directory, kind)) for name in files]
+        paths += [
+            os.path.join(folder, name)
+            for folder, _folders, files in os.walk(os.path.join(directory, kind))
+            for name in files
+        ]
     for path in paths:
         name = os.path.basename(path)
         meant = nearest(name, _DIRECTORIES.values())
         if os.path.isdir(path) and meant not in ('', name):
-            result.append(finding(near(path), 'Ansible takes what is in this folder for hosts', meant, f'rename it to {meant}'))
+            result.append(
+                finding(near(path), 'Ansible takes what is in this folder for hosts', meant, f'rename it to {meant}')
+            )
         elif os.path.isfile(path) and _ALMOST_YAML.search(name) and not name.endswith(_YAML):
-            result.append(finding(near(path), 'Ansible does not read it, because of the end of its name', '.yml', 'rename it',
-                                  severity=WARNING if name.lower().endswith('.txt') else ERROR))
+            result.append(
+                finding(
+                    near(path),
+                    'Ansible does not read it, because of the end of its name',
+                    '.yml',
+                    'rename it',
+                    severity=WARNING if name.lower().endswith('.txt') else ERROR,
+                )
+            )
     return result
 
 

@@ -27,23 +27,56 @@ _QUOTES = 'write it in single quotes'
 _TEMPLATE_BARE = 'a value begins with {{ and has no quotes', 'quotes around it', 'write it in double quotes'
 _BARE = (
     (re.compile(r'[:\-,\[{]\s+\{\{'), _TEMPLATE_BARE),
-    (re.compile(r'[:\-,\[{]\s+\{[A-Z][A-Z0-9.-]*\}[^\s,}\]]'), ('a password hash has no quotes', 'quotes around it', _QUOTES)),
+    (
+        re.compile(r'[:\-,\[{]\s+\{[A-Z][A-Z0-9.-]*\}[^\s,}\]]'),
+        ('a password hash has no quotes', 'quotes around it', _QUOTES),
+    ),
 )
 _WHOLE_LINES = (
-    (re.compile('<<<<<<< |>>>>>>> '),
-     ('a merge in git has left both versions here', 'one of them', 'remove the other, and the lines <<<<<<<, ======= and >>>>>>>')),
-    (re.compile('```'), ('a fence of a README or a chat was copied too', 'only what stands between the two', 'remove both')),
+    (
+        re.compile('<<<<<<< |>>>>>>> '),
+        (
+            'a merge in git has left both versions here',
+            'one of them',
+            'remove the other, and the lines <<<<<<<, ======= and >>>>>>>',
+        ),
+    ),
+    (
+        re.compile('```'),
+        ('a fence of a README or a chat was copied too', 'only what stands between the two', 'remove both'),
+    ),
 )
-_NO_BREAK_SPACE = 'there is a no-break space, as web pages and word processors have it', 'a blank', 'retype the blanks of this line'
+_NO_BREAK_SPACE = (
+    'there is a no-break space, as web pages and word processors have it',
+    'a blank',
+    'retype the blanks of this line',
+)
 _NO_COLON = 'there is no colon with a blank behind it', 'NAME: VALUE', 'add what is missing'
 # What YAML says, whether it is about where it began to read something or where it stumbled, and what we say.
 _PROBLEMS = (
-    ('alias|start any token|node content|comment or line break', True, 'a value begins with {sign} and has no quotes', 'quotes around it', _QUOTES),
+    (
+        'alias|start any token|node content|comment or line break',
+        True,
+        'a value begins with {sign} and has no quotes',
+        'quotes around it',
+        _QUOTES,
+    ),
     ('end of stream', True, 'the quote that begins here has no end', 'the same quote at the end', 'add it'),
-    ('escape', False, 'there is a backslash in double quotes', 'single quotes, where it is a backslash', 'write the value in single quotes'),
+    (
+        'escape',
+        False,
+        'there is a backslash in double quotes',
+        'single quotes, where it is a backslash',
+        'write the value in single quotes',
+    ),
     ('another document', False, 'a line --- begins a second document', 'one', 'remove that line'),
-    ('block sequence', False, "'- ' begins a list in the middle of a line", 'each entry on a line of its own',
-     'begin a new line there, or write the text in quotes'),
+    (
+        'block sequence',
+        False,
+        "'- ' begins a list in the middle of a line",
+        'each entry on a line of its own',
+        'begin a new line there, or write the text in quotes',
+    ),
     ("expected ':'", True, *_NO_COLON),
 )
 
@@ -78,9 +111,16 @@ def check_other(name: str, content: bytes) -> list[dict[str, Any]]:
         if words[0].startswith(b'['):
             section = line.decode('latin-1').strip(' []\t')
         elif not section.endswith((':vars', ':children')) and not (
-                re.fullmatch(rb'[\w.:\[\]-]+', words[0]) and (len(words) == 1 or b'=' in words[1])):
-            return [finding(name, 'Ansible reads each file beside the hosts as a list of hosts, and this is none', 'hosts files only',
-                            'move it to the folder files/ there')]
+            re.fullmatch(rb'[\w.:\[\]-]+', words[0]) and (len(words) == 1 or b'=' in words[1])
+        ):
+            return [
+                finding(
+                    name,
+                    'Ansible reads each file beside the hosts as a list of hosts, and this is none',
+                    'hosts files only',
+                    'move it to the folder files/ there',
+                )
+            ]
     return []
 
 
@@ -90,7 +130,10 @@ def described_hosts(content: bytes) -> list[str]:
 
 
 def _findings(name: str, content: bytes, look: Any) -> list[dict[str, Any]]:
-    return [finding(f'{name}:{slip.line}', slip.found, slip.expected, slip.remedy, severity=slip.severity) for slip in _slips(content, look)]
+    return [
+        finding(f'{name}:{slip.line}', slip.found, slip.expected, slip.remedy, severity=slip.severity)
+        for slip in _slips(content, look)
+    ]
 
 
 def _slips(content: bytes, look: Any) -> list[Slip]:
@@ -100,8 +143,15 @@ def _slips(content: bytes, look: Any) -> list[Slip]:
     try:
         text = content.decode('utf-8-sig')
     except UnicodeDecodeError as error:
-        line = len(_LINE_ENDS.split(content[:error.start].decode('latin-1').replace('\x85', ' ')))
-        return [Slip(line, 'a letter is saved in another encoding, as Windows-1252 or latin-1', 'UTF-8', 'save the file as UTF-8')]
+        line = len(_LINE_ENDS.split(content[: error.start].decode('latin-1').replace('\x85', ' ')))
+        return [
+            Slip(
+                line,
+                'a letter is saved in another encoding, as Windows-1252 or latin-1',
+                'UTF-8',
+                'save the file as UTF-8',
+            )
+        ]
     try:
         json.loads(text)  # Ansible tries it first, and JSON may have tabs
         return []
@@ -119,7 +169,7 @@ def _cause(lines: list[str], error: yaml.YAMLError) -> Slip:
     """Why YAML could not read it, in the words of somebody who typed it."""
     mark = getattr(error, 'problem_mark', None)
     if mark is None:
-        line = len(_LINE_ENDS.split('\n'.join(lines)[:getattr(error, 'position', 0)]))
+        line = len(_LINE_ENDS.split('\n'.join(lines)[: getattr(error, 'position', 0)]))
         return Slip(line, 'there is a character that cannot be seen', 'text', 'delete the line and retype it')
     begin = getattr(error, 'context_mark', None) or mark
     problem = str(getattr(error, 'problem', ''))
@@ -128,13 +178,13 @@ def _cause(lines: list[str], error: yaml.YAMLError) -> Slip:
 
 def _by_lines(lines: list[str], mark: yaml.Mark, begin: yaml.Mark) -> Slip | None:
     """What is wrong in any case, and makes YAML stumble there or later."""
-    for number, line in enumerate(lines[:mark.line + 1], 1):
+    for number, line in enumerate(lines[: mark.line + 1], 1):
         for pattern, words in _WHOLE_LINES:
             if pattern.match(line):
                 return Slip(number, *words)
         if _NO_BREAK.match(line):
             return Slip(number, *_NO_BREAK_SPACE)
-        if '\t' in line[:len(line) - len(line.lstrip())] and number > begin.line:
+        if '\t' in line[: len(line) - len(line.lstrip())] and number > begin.line:
             return Slip(number, 'a tab indents it', 'blanks', 'replace the tabs at the beginnings of lines by blanks')
     for place in (mark, begin):
         for pattern, words in _BARE:
@@ -146,14 +196,23 @@ def _by_lines(lines: list[str], mark: yaml.Mark, begin: yaml.Mark) -> Slip | Non
 def _by_problem(lines: list[str], problem: str, mark: yaml.Mark, begin: yaml.Mark) -> Slip | None:
     """Where YAML's own words tell enough."""
     place = mark if 'alias' in problem else begin
-    sign = lines[place.line][place.column:place.column + 1]
+    sign = lines[place.line][place.column : place.column + 1]
     if "expected ','" in problem:
         # Where the bracket was never closed, the next line is the one that surprises.
         place = begin if mark.line > begin.line and _KEY.match(lines[mark.line]) else mark
-        return Slip(place.line + 1, f'the list or mapping that begins with {sign} in line {begin.line + 1} lacks a comma or its end',
-                    f"'{'}' if sign == '{' else ']'}' at its end", f'add what is missing; a text that begins with {sign} needs single quotes')
-    if lines[mark.line][mark.column:mark.column + 1] in (']', '}'):
-        return Slip(mark.line + 1, 'a bracket ends here that never began', 'as many beginnings as ends', 'remove it, or add what is missing')
+        return Slip(
+            place.line + 1,
+            f'the list or mapping that begins with {sign} in line {begin.line + 1} lacks a comma or its end',
+            f"'{'}' if sign == '{' else ']'}' at its end",
+            f'add what is missing; a text that begins with {sign} needs single quotes',
+        )
+    if lines[mark.line][mark.column : mark.column + 1] in (']', '}'):
+        return Slip(
+            mark.line + 1,
+            'a bracket ends here that never began',
+            'as many beginnings as ends',
+            'remove it, or add what is missing',
+        )
     for words, at_begin, found, expected, remedy in _PROBLEMS:
         if re.search(words, problem):
             return Slip((begin if at_begin else mark).line + 1, found.format(sign=sign), expected, remedy)
@@ -165,18 +224,37 @@ def _by_layout(lines: list[str], line: int) -> Slip:
     if _COLON_INSIDE.match(lines[line]):
         return Slip(line + 1, 'the value has a colon and no quotes', 'quotes around it', _QUOTES)
     if _BEHIND_QUOTE.search(lines[line]):
-        return Slip(line + 1, 'the value goes on behind its closing quote', 'the quote at its end', "write it in single quotes, and each ' within as ''")
+        return Slip(
+            line + 1,
+            'the value goes on behind its closing quote',
+            'the quote at its end',
+            "write it in single quotes, and each ' within as ''",
+        )
     above = next((number for number in range(line - 1, -1, -1) if lines[number].split('#')[0].strip()), None)
     if above is not None and not re.search(r':(\s|$)', lines[above]):
         return Slip(above + 1, *_NO_COLON)
-    return Slip(line + 1, 'it is indented otherwise than what it belongs to', 'as many blanks as before its neighbours', 'move it')
+    return Slip(
+        line + 1,
+        'it is indented otherwise than what it belongs to',
+        'as many blanks as before its neighbours',
+        'move it',
+    )
 
 
 def _names_and_values(root: yaml.Node, lines: list[str]) -> Iterator[Slip]:
     """What YAML reads, but otherwise than it was meant."""
     if not isinstance(root, yaml.MappingNode):
-        found = 'there is no blank behind the colon' if _KEY_WITHOUT_BLANK.match(lines[root.start_mark.line]) else 'the file holds a list or a text'
-        yield Slip(root.start_mark.line + 1, found, 'NAME: VALUE', 'write the name of the variable first, and a colon and a blank behind it')
+        found = (
+            'there is no blank behind the colon'
+            if _KEY_WITHOUT_BLANK.match(lines[root.start_mark.line])
+            else 'the file holds a list or a text'
+        )
+        yield Slip(
+            root.start_mark.line + 1,
+            found,
+            'NAME: VALUE',
+            'write the name of the variable first, and a colon and a blank behind it',
+        )
         return
     yield from _misread(root, lines, '', set())
 
@@ -203,8 +281,8 @@ def _misread(node: yaml.Node, lines: list[str], key: str, seen: set[int]) -> Ite
 
 def _misread_text(node: yaml.ScalarNode, lines: list[str], key: str) -> Slip | None:
     number, text = node.start_mark.line + 1, node.value
-    first = lines[node.start_mark.line][node.start_mark.column:node.start_mark.column + 1]
-    lost = first == '&' and not node.style and ' ' not in lines[number - 1][node.start_mark.column:].rstrip()
+    first = lines[node.start_mark.line][node.start_mark.column : node.start_mark.column + 1]
+    lost = first == '&' and not node.style and ' ' not in lines[number - 1][node.start_mark.column :].rstrip()
     if lost or not node.tag.startswith(_TAGS):
         return Slip(number, f'a value begins with {first} and has no quotes', 'quotes around it', _QUOTES)
     if node.style:
@@ -212,9 +290,20 @@ def _misread_text(node: yaml.ScalarNode, lines: list[str], key: str) -> Slip | N
     if '\u00a0' in text and (text[0] == '\u00a0' or ':\u00a0' in text):
         return Slip(number, *_NO_BREAK_SPACE)
     if len(text) > 1 and text[0] in _TYPOGRAPHIC and text[-1] in _TYPOGRAPHIC:
-        return Slip(number, 'the value stands in typographic quotes, which become part of it', 'straight ones', 'retype them, as " or \'')
-    if key.endswith('password') and re.match(r'\s+#', lines[node.end_mark.line][node.end_mark.column:]):
-        return Slip(number, 'what follows # is a comment, and no part of the password', 'quotes, if it is a part', _QUOTES, WARNING)
+        return Slip(
+            number,
+            'the value stands in typographic quotes, which become part of it',
+            'straight ones',
+            'retype them, as " or \'',
+        )
+    if key.endswith('password') and re.match(r'\s+#', lines[node.end_mark.line][node.end_mark.column :]):
+        return Slip(
+            number,
+            'what follows # is a comment, and no part of the password',
+            'quotes, if it is a part',
+            _QUOTES,
+            WARNING,
+        )
     return None
 
 
@@ -229,7 +318,12 @@ def _not_named(groups: yaml.MappingNode) -> Iterator[Slip]:
     for _name, group in groups.value:
         for part, value in group.value if isinstance(group, yaml.MappingNode) else []:
             if part.value in ('hosts', 'children', 'vars') and isinstance(value, yaml.SequenceNode):
-                yield Slip(value.start_mark.line + 1, f'{part.value} is a list', 'names with a colon behind each', "write 'NAME:' instead of '- NAME'")
+                yield Slip(
+                    value.start_mark.line + 1,
+                    f'{part.value} is a list',
+                    'names with a colon behind each',
+                    "write 'NAME:' instead of '- NAME'",
+                )
             elif part.value == 'children' and isinstance(value, yaml.MappingNode):
                 yield from _not_named(value)
 
@@ -240,4 +334,8 @@ def _described(groups: yaml.Node | None) -> Iterator[str]:
             if part.value == 'children':
                 yield from _described(value)
             elif part.value == 'hosts' and isinstance(value, yaml.MappingNode):
-                yield from (host.value for host, variables in value.value if isinstance(variables, yaml.MappingNode) and variables.value)
+                yield from (
+                    host.value
+                    for host, variables in value.value
+                    if isinstance(variables, yaml.MappingNode) and variables.value
+                )

@@ -9,7 +9,17 @@ from collections.abc import Collection, Iterator, Mapping
 import jinja2
 
 # Of Ansible and Jinja; hosts are reached by their groups.
-_NO_SETTINGS = {'dict', 'group_names', 'groups', 'hostvars', 'inventory_hostname', 'lookup', 'omit', 'playbook_dir', 'query'}
+_NO_SETTINGS = {
+    'dict',
+    'group_names',
+    'groups',
+    'hostvars',
+    'inventory_hostname',
+    'lookup',
+    'omit',
+    'playbook_dir',
+    'query',
+}
 
 
 def inputs(name: str, variables: Mapping[str, object], ends: Collection[str]) -> list[str]:

@@ -38,18 +38,30 @@ def check_written(data: Mapping[str, Any]) -> list[Finding]:
     if yaml is None:
         return []
     known: Collection[str] = data['known']
-    texts = {name for name, option in {**data['role_options'], **data['site_options']}.items() if option.get('type', 'str') == 'str'}
+    texts = {
+        name
+        for name, option in {**data['role_options'], **data['site_options']}.items()
+        if option.get('type', 'str') == 'str'
+    }
     broken = {item['variable'] for item in data['unreadable'] if item['reason'].startswith(_SYNTAX)}
     result = []
     for path in sorted({place['origin'].rpartition(':')[0] for place in data['defined'].values() if place['origin']}):
         for keys, node in _scalars(path, bool(broken)):
-            variable = next((index for index, key in enumerate(keys) if key in known or key.startswith('ansible_')), None)
+            variable = next(
+                (index for index, key in enumerate(keys) if key in known or key.startswith('ansible_')), None
+            )
             if variable is None:
                 continue
             place, where = _join(keys[variable:]), f'{path}:{node.start_mark.line + 1}'
             if keys[variable] in broken and _is_broken(node.value):
-                result.append(finding(place, f'found braces in {where} that begin a template and do not end one', 'a text or a template',
-                                      'write !unsafe before the text if it is meant as it stands, or encrypt it with `ansible-vault encrypt_string`'))
+                result.append(
+                    finding(
+                        place,
+                        f'found braces in {where} that begin a template and do not end one',
+                        'a text or a template',
+                        'write !unsafe before the text if it is meant as it stands, or encrypt it with `ansible-vault encrypt_string`',
+                    )
+                )
             elif not node.style:
                 result += _misread(place, node, where, keys[variable] in texts and len(keys) == variable + 1)
     return result
@@ -66,12 +78,29 @@ def _misread(place: str, node: Any, where: str, is_text: bool) -> list[Finding]:
     kind, text = node.tag.rpartition(':')[2], node.value
     if kind == 'int' and _OCTAL.fullmatch(text) and int(text.replace('_', ''), 8) != int(text):
         octal = int(text.replace('_', ''), 8)
-        return [finding(place, f'{text} in {where} is read as the octal number {octal}', 'a number without a zero before it',
-                        f"write {int(text)}, '{text}' in quotes for a text, or {octal} to leave it as it is")]
+        return [
+            finding(
+                place,
+                f'{text} in {where} is read as the octal number {octal}',
+                'a number without a zero before it',
+                f"write {int(text)}, '{text}' in quotes for a text, or {octal} to leave it as it is",
+            )
+        ]
     if kind == 'int' and _SIXTIES.fullmatch(text):
-        return [finding(place, f'{text} in {where} is read as a number to the base of 60', 'a text in quotes', f"write '{text}'")]
+        return [
+            finding(
+                place, f'{text} in {where} is read as a number to the base of 60', 'a text in quotes', f"write '{text}'"
+            )
+        ]
     if kind == 'float' and is_text and str(float(text.replace('_', ''))) != text:
-        return [finding(place, f"{text} in {where} is read as the number {float(text.replace('_', ''))}", 'a text in quotes', f"write '{text}'")]
+        return [
+            finding(
+                place,
+                f"{text} in {where} is read as the number {float(text.replace('_', ''))}",
+                'a text in quotes',
+                f"write '{text}'",
+            )
+        ]
     return []
 
 

@@ -18,8 +18,10 @@ def require_absent(directory: Path, names: Iterable[str]) -> None:
         raise InputError(f"found the file '{directory}', expected a directory; name another one")
     existing = [name for name in names if os.path.lexists(directory / name)]
     if existing:
-        raise InputError(f"found {', '.join(existing)} in '{directory}', expected a directory without a site; "
-                         "use another directory, or edit what is there")
+        raise InputError(
+            f"found {', '.join(existing)} in '{directory}', expected a directory without a site; "
+            "use another directory, or edit what is there"
+        )
 
 
 def write(directory: Path, files: Mapping[str, str]) -> None:

@@ -15,8 +15,16 @@ TEMPLATES = Path(__file__).with_name("templates")
 HOSTS, SETTINGS = "hosts.yml", "group_vars/all/site.yml"
 FILES = (HOSTS, SETTINGS, "group_vars/all/accounts.yml", "group_vars/mailservers/postfix.yml")
 # The example values in the templates.
-_LAN_EXAMPLES = {"lb1": "192.0.2.11", "lb2": "192.0.2.12", "mail1": "192.0.2.21", "mail2": "192.0.2.22",
-                 "mail3": "192.0.2.23", "service1": "192.0.2.101", "service2": "192.0.2.102", "seats": "192.0.2.201"}
+_LAN_EXAMPLES = {
+    "lb1": "192.0.2.11",
+    "lb2": "192.0.2.12",
+    "mail1": "192.0.2.21",
+    "mail2": "192.0.2.22",
+    "mail3": "192.0.2.23",
+    "service1": "192.0.2.101",
+    "service2": "192.0.2.102",
+    "seats": "192.0.2.201",
+}
 _HOSTER_EXAMPLES = {"mail1": "192.0.2.21", "mail2": "198.51.100.22", "mail3": "203.0.113.23"}
 _BACKUP_OVERLAY_OFFSET = 31
 
@@ -24,8 +32,10 @@ _BACKUP_OVERLAY_OFFSET = 31
 def require_unused(directory: Path) -> None:
     """Refuse anything but a missing or an empty directory."""
     if directory.exists() and (not directory.is_dir() or any(directory.iterdir())):
-        raise InputError(f"'{directory}' is there already, expected a new or empty directory; "
-                         "name another one, or edit what is there")
+        raise InputError(
+            f"'{directory}' is there already, expected a new or empty directory; "
+            "name another one, or edit what is there"
+        )
 
 
 def read_template(layout: str, path: str) -> str:
@@ -51,8 +61,11 @@ def render(site: Site) -> dict[str, str]:
         files[SETTINGS] = _add_after(files[SETTINGS], "mail_secrets_dir:", "mail_secrets_encrypted: true")
     if BACKUP_HOST in site.addresses:
         own = _scalar(str(site.addresses[BACKUP_HOST]))
-        variables = f"mail_address: {own}" if site.lan else (
-            f"mail_public_address: {own}, mail_address: {site.overlay_network()[_BACKUP_OVERLAY_OFFSET]}")
+        variables = (
+            f"mail_address: {own}"
+            if site.lan
+            else (f"mail_public_address: {own}, mail_address: {site.overlay_network()[_BACKUP_OVERLAY_OFFSET]}")
+        )
         files[HOSTS] = _add_after(files[HOSTS], "        mail3:", f"        {BACKUP_HOST}: {{{variables}}}")
         files[HOSTS] = files[HOSTS].replace("backups: {}", f"backups:\n      hosts: {{{BACKUP_HOST}: {{}}}}")
     return files

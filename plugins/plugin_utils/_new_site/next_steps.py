@@ -30,8 +30,12 @@ def for_repository(directory: Path, site: Site, assumed_tarball: str) -> str:
     if directory.resolve() != Path.cwd():
         steps.insert(0, ["Change to the site's directory.", f"    cd {shlex.quote(str(directory.absolute()))}"])
     if assumed_tarball and not (directory / assumed_tarball).exists():
-        steps.append([f"requirements.yml pins this release as {assumed_tarball}. Put that file beside it,",
-                      "or enter the git URL and the commit that you installed."])
+        steps.append(
+            [
+                f"requirements.yml pins this release as {assumed_tarball}. Put that file beside it,",
+                "or enter the git URL and the commit that you installed.",
+            ]
+        )
     return _numbered(directory.absolute(), steps)
 
 
@@ -43,24 +47,37 @@ def _numbered(directory: Path, steps: list[list[str]]) -> str:
 def _review(directory: Path, site: Site) -> list[str]:
     lines = [f"Read {directory / SETTINGS}. Accounts are in accounts.yml beside it."]
     if site.lan:
-        return [*lines, f"The nodes will accept ssh only from {site.lan}. If this machine is elsewhere,",
-                "add its network to mail_admin_networks."]
-    return [*lines, f"The machines must not use {site.overlay_network()} already: it becomes the cluster's network.",
-            "If an interface has another address than the one you gave (1:1 NAT), set mail_bind_address in hosts.yml."]
+        return [
+            *lines,
+            f"The nodes will accept ssh only from {site.lan}. If this machine is elsewhere,",
+            "add its network to mail_admin_networks.",
+        ]
+    return [
+        *lines,
+        f"The machines must not use {site.overlay_network()} already: it becomes the cluster's network.",
+        "If an interface has another address than the one you gave (1:1 NAT), set mail_bind_address in hosts.yml.",
+    ]
 
 
 def _log_in(site: Site) -> list[str]:
-    return ["Log in to each machine once, to accept its host key. The login must work with an ssh key (ssh-copy-id).",
-            *(f"    ssh {site.user}@{address} true" for address in site.machines.values())]
+    return [
+        "Log in to each machine once, to accept its host key. The login must work with an ssh key (ssh-copy-id).",
+        *(f"    ssh {site.user}@{address} true" for address in site.machines.values()),
+    ]
 
 
 def _build(site: Site, arguments: Callable[[str], list[str]]) -> list[str]:
     vault = ["--ask-vault-pass"] if site.encrypted else []
     sudo = ["-K"] if site.user != "root" else []
-    runs = [("check-inventory", vault), ("site", ["--check", *sudo, *vault]),
-            *((name, sudo + vault) for name in ("site", "accounts", "check-service"))]
-    lines = ["Check the inventory, do a dry run, build the site, create the accounts, and send a test mail.",
-             *("    " + shlex.join(["ansible-playbook", *arguments(name), *options]) for name, options in runs)]
+    runs = [
+        ("check-inventory", vault),
+        ("site", ["--check", *sudo, *vault]),
+        *((name, sudo + vault) for name in ("site", "accounts", "check-service")),
+    ]
+    lines = [
+        "Check the inventory, do a dry run, build the site, create the accounts, and send a test mail.",
+        *("    " + shlex.join(["ansible-playbook", *arguments(name), *options]) for name, options in runs),
+    ]
     if sudo:
         lines.append(f"-K asks for the sudo password of {site.user}; leave it out if sudo needs none.")
     if vault:
@@ -71,13 +88,20 @@ def _build(site: Site, arguments: Callable[[str], list[str]]) -> list[str]:
 def _dns(site: Site) -> list[str]:
     addresses = " and ".join(", ".join(map(str, site.client_addresses)).rsplit(", ", 1))
     translated = " (or those that a router translates to them)" if site.lan else ""
-    return [f"In DNS: mail.{site.domain} with the addresses {addresses}{translated},",
-            f"and an MX record of {site.domain} that points to it. The build ends with all records, SPF and PTR too."]
+    return [
+        f"In DNS: mail.{site.domain} with the addresses {addresses}{translated},",
+        f"and an MX record of {site.domain} that points to it. The build ends with all records, SPF and PTR too.",
+    ]
 
 
 def _keep(directory: Path, site: Site) -> list[str]:
     state = "encrypted" if site.encrypted else "unencrypted"
-    backups = (f"{BACKUP_HOST} makes hourly backups, whose key is among these secrets" if BACKUP_HOST in site.addresses
-               else "Nothing is backed up until a host is in the group backups")
-    return [f"Keep a copy of {directory / 'secrets'}, where the build stores passwords and keys, {state}.",
-            f"Git ignores that directory. {backups}; see docs/backups.md."]
+    backups = (
+        f"{BACKUP_HOST} makes hourly backups, whose key is among these secrets"
+        if BACKUP_HOST in site.addresses
+        else "Nothing is backed up until a host is in the group backups"
+    )
+    return [
+        f"Keep a copy of {directory / 'secrets'}, where the build stores passwords and keys, {state}.",
+        f"Git ignores that directory. {backups}; see docs/backups.md.",
+    ]

@@ -43,8 +43,10 @@ def _domain(site: Site, answer: str) -> None:
 def _machines(site: Site, answer: str) -> None:
     addresses = values.address_list(answer)
     if len(addresses) not in (3, 5):
-        raise InputError(f"found {len(addresses)} addresses, expected three or five; "
-                         "for another number, edit hosts.yml afterwards or copy inventories/example")
+        raise InputError(
+            f"found {len(addresses)} addresses, expected three or five; "
+            "for another number, edit hosts.yml afterwards or copy inventories/example"
+        )
     names = MAIL_SERVERS if len(addresses) == 3 else LOAD_BALANCERS + MAIL_SERVERS
     for name, (address, subnet) in zip(names, addresses, strict=True):
         site.add(name, address, subnet)
@@ -88,30 +90,38 @@ def _address(name: str, site: Site, answer: str) -> None:
 
 DOMAIN = {"domain": Question("Your mail domain, as in example.org; clients will connect to mail.example.org", _domain)}
 LAYOUT = {
-    "machines": Question("Addresses of your three machines (or of five: two load balancers, then three mail servers)",
-                         _machines),
-    "free": Question(f"If they share a LAN, the first of {FREE_ADDRESSES} consecutive free addresses in it, as in "
-                     "192.0.2.101/24.\nAt a hoster, answer none", _free),
+    "machines": Question(
+        "Addresses of your three machines (or of five: two load balancers, then three mail servers)", _machines
+    ),
+    "free": Question(
+        f"If they share a LAN, the first of {FREE_ADDRESSES} consecutive free addresses in it, as in "
+        "192.0.2.101/24.\nAt a hoster, answer none",
+        _free,
+    ),
 }
 OPTIONS = {
     "user": Question("The user who logs in by ssh; any but root needs sudo", _user, "root"),
     "backup": Question("Address of one more Debian 13 machine, which makes the backups", _backup, "none"),
-    "encrypt": Question("Encrypt passwords and keys with ansible-vault? Every run then needs its password",
-                        _encrypt, "no"),
+    "encrypt": Question(
+        "Encrypt passwords and keys with ansible-vault? Every run then needs its password", _encrypt, "no"
+    ),
 }
 # The alternative to LAYOUT, for five machines.
 EACH_ADDRESS = {
     "network": Question("The network of the five machines, as in 192.0.2.0/24", _network),
-    **{name: Question(prompt, functools.partial(_address, name)) for name, prompt in {
-        "lb1": "Address of the first load balancer",
-        "lb2": "Address of the second load balancer",
-        "mail1": "Address of the first mail server",
-        "mail2": "Address of the second mail server",
-        "mail3": "Address of the third mail server",
-        "service1": "A free address in that network, at which clients find the service",
-        "service2": "A second one",
-        "seats": f"The first of {SEATS} consecutive free addresses, over which users are spread",
-    }.items()},
+    **{
+        name: Question(prompt, functools.partial(_address, name))
+        for name, prompt in {
+            "lb1": "Address of the first load balancer",
+            "lb2": "Address of the second load balancer",
+            "mail1": "Address of the first mail server",
+            "mail2": "Address of the second mail server",
+            "mail3": "Address of the third mail server",
+            "service1": "A free address in that network, at which clients find the service",
+            "service2": "A second one",
+            "seats": f"The first of {SEATS} consecutive free addresses, over which users are spread",
+        }.items()
+    },
 }
 NAMES = [*DOMAIN, *LAYOUT, *OPTIONS, *EACH_ADDRESS]
 
@@ -122,14 +132,18 @@ def parse_arguments(arguments: list[str]) -> dict[str, str]:
     for argument in arguments:
         name, equals, answer = argument.partition("=")
         if name not in NAMES or not equals:
-            raise InputError(f"found '{name}', expected only {', '.join(NAMES)}; "
-                             "give each as NAME=VALUE, with commas between addresses")
+            raise InputError(
+                f"found '{name}', expected only {', '.join(NAMES)}; "
+                "give each as NAME=VALUE, with commas between addresses"
+            )
         if name in given:
             raise InputError(f"found {name} twice, expected it once; remove one")
         given[name] = answer.strip()
     if given.keys() & LAYOUT and given.keys() & EACH_ADDRESS:
-        raise InputError(f"found {min(given.keys() & LAYOUT)} and {min(given.keys() & EACH_ADDRESS)}, expected either "
-                         "machines and free, or each address by its name; remove one kind")
+        raise InputError(
+            f"found {min(given.keys() & LAYOUT)} and {min(given.keys() & EACH_ADDRESS)}, expected either "
+            "machines and free, or each address by its name; remove one kind"
+        )
     return given
 
 
@@ -148,8 +162,10 @@ def ask(given: Mapping[str, str], terminal: Terminal) -> Site:
             answer = typed
         else:
             missing = [other for other in questions if other not in given and other not in OPTIONS]
-            raise InputError(f"found no terminal to ask for {', '.join(missing)}, expected them as arguments; "
-                             f"add {terminal.option}{name}=... and so on")
+            raise InputError(
+                f"found no terminal to ask for {', '.join(missing)}, expected them as arguments; "
+                f"add {terminal.option}{name}=... and so on"
+            )
         try:
             question.apply(site, answer)
         except InputError as error:
@@ -172,8 +188,10 @@ def _prompt(name: str, question: Question, site: Site, terminal: Terminal) -> st
             continue
         try:
             if name == "domain" and (server := _SERVER_NAME.fullmatch(answer)):
-                raise InputError(f"'{answer}' looks like a server's name, expected the part of your addresses after "
-                                 f"the @; answer {server[1]}, or @{answer} if they really end in that")
+                raise InputError(
+                    f"'{answer}' looks like a server's name, expected the part of your addresses after "
+                    f"the @; answer {server[1]}, or @{answer} if they really end in that"
+                )
             question.apply(copy.deepcopy(site), answer)
         except InputError as error:
             terminal.write(f"  {error}.")

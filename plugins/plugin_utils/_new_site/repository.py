@@ -40,22 +40,31 @@ def requirement(source: str, version: str) -> dict[str, str]:
     whatever somebody has published under it.
     """
     if re.search(r"https?://[^/]*@|://[^/]*:[^/]*@", source):
-        raise InputError("source: found credentials in the URL, expected none in a file that goes into git; "
-                         "use an ssh key or a git credential helper")
+        raise InputError(
+            "source: found credentials in the URL, expected none in a file that goes into git; "
+            "use an ssh key or a git credential helper"
+        )
     if git := re.fullmatch(r"(git[+@][^,]+),([^,\s]+)", source):
         return {"name": git[1], "type": "git", "version": git[2]}
     if source and not source.endswith(".tar.gz"):
-        raise InputError(f"source: found '{source}', expected git+URL,COMMIT or a .tar.gz file; "
-                         "give what you installed, with its commit or tag")
-    return {"name": source or f"mail-ha-{version}.tar.gz",
-            "type": "url" if re.match("https?://", source) else "file", "version": version}
+        raise InputError(
+            f"source: found '{source}', expected git+URL,COMMIT or a .tar.gz file; "
+            "give what you installed, with its commit or tag"
+        )
+    return {
+        "name": source or f"mail-ha-{version}.tar.gz",
+        "type": "url" if re.match("https?://", source) else "file",
+        "version": version,
+    }
 
 
 def render(site: Site, release: dict[str, str]) -> dict[str, str]:
     """``{relative path: text}``; ``release`` is a result of requirement()."""
     quoted = {key: json.dumps(value, ensure_ascii=False) for key, value in release.items()}
-    return {"ansible.cfg": inventory.read_template(site.template, "ansible.cfg"),
-            "requirements.yml": _REQUIREMENTS.format(**quoted),
-            ".gitignore": _GITIGNORE,
-            "inventory/00-preflight.yml": _PREFLIGHT,
-            **{f"inventory/{name}": text for name, text in inventory.render(site).items()}}
+    return {
+        "ansible.cfg": inventory.read_template(site.template, "ansible.cfg"),
+        "requirements.yml": _REQUIREMENTS.format(**quoted),
+        ".gitignore": _GITIGNORE,
+        "inventory/00-preflight.yml": _PREFLIGHT,
+        **{f"inventory/{name}": text for name, text in inventory.render(site).items()},
+    }

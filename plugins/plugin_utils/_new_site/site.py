@@ -53,8 +53,10 @@ class Site:
         """Take an address, unless it contradicts those before it."""
         taken = {one: owner for owner, start in self.addresses.items() for one in _block(owner, start)}
         if any(one.version != first.version for one in taken):
-            raise InputError(f"found the IPv{first.version} address {first}, expected the family of the others; "
-                             "give IPv4 for all machines, or IPv6 for all")
+            raise InputError(
+                f"found the IPv{first.version} address {first}, expected the family of the others; "
+                "give IPv4 for all machines, or IPv6 for all"
+            )
         for one in _block(name, first):
             self._require_in_lan(one, subnet)
             if one in taken:
@@ -77,13 +79,17 @@ class Site:
 
     def overlay_network(self) -> Network:
         """A private /24 that the machines are unlikely to use. A hoster's private network is often a /16."""
-        used = [*self.subnets.values(),
-                *(ipaddress.ip_network(f"{one}/16", strict=False) for one in self.addresses.values())]
+        used = [
+            *self.subnets.values(),
+            *(ipaddress.ip_network(f"{one}/16", strict=False) for one in self.addresses.values()),
+        ]
         for candidate in map(ipaddress.ip_network, _OVERLAY_CANDIDATES):
             if not any(candidate.overlaps(other) for other in used if other.version == 4):
                 return candidate
-        raise InputError(f"the machines' networks overlap {', '.join(_OVERLAY_CANDIDATES)}, expected one of them to be "
-                         "free for the overlay; give the addresses without prefix length")
+        raise InputError(
+            f"the machines' networks overlap {', '.join(_OVERLAY_CANDIDATES)}, expected one of them to be "
+            "free for the overlay; give the addresses without prefix length"
+        )
 
 
 def following(first: Address, offset: int) -> Address:

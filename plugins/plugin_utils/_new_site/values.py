@@ -60,8 +60,10 @@ def address(text: str) -> tuple[Address, Network | None]:
     bare, slash, _prefix = text.partition("/")
     parsed = _bare_address(bare.strip())
     if parsed.is_loopback or parsed.is_multicast or parsed.is_link_local or parsed.is_unspecified or "%" in bare:
-        raise InputError(f"found {parsed}, expected an address at which other machines can reach it; "
-                         "`ip address` shows it with scope global")
+        raise InputError(
+            f"found {parsed}, expected an address at which other machines can reach it; "
+            "`ip address` shows it with scope global"
+        )
     return parsed, network(text) if slash else None
 
 
@@ -69,8 +71,9 @@ def _bare_address(text: str) -> Address:
     try:
         return ipaddress.ip_address(text)
     except ValueError:
-        remedy = next((remedy for pattern, remedy in _ADDRESS_MISTAKES if re.fullmatch(pattern, text.lower())),
-                      "correct it")
+        remedy = next(
+            (remedy for pattern, remedy in _ADDRESS_MISTAKES if re.fullmatch(pattern, text.lower())), "correct it"
+        )
         raise InputError(f"found '{text}', expected an address such as 192.0.2.11; {remedy}") from None
 
 
@@ -81,8 +84,10 @@ def network(text: str) -> Network:
     try:
         return ipaddress.ip_network(f"{parsed}/{prefix.strip()}", strict=False)
     except ValueError:
-        raise InputError(f"found '{text}', expected a prefix length of at most {parsed.max_prefixlen} after it; "
-                         f"write it as in {parsed}/{24 if parsed.version == 4 else 64}") from None
+        raise InputError(
+            f"found '{text}', expected a prefix length of at most {parsed.max_prefixlen} after it; "
+            f"write it as in {parsed}/{24 if parsed.version == 4 else 64}"
+        ) from None
 
 
 def address_list(text: str) -> list[tuple[Address, Network | None]]:

@@ -26,7 +26,9 @@ def lost_with_site(given: Mapping[str, t.Any], hosts: t.Collection[str]) -> int 
     return 2 * between if hosts and given.get('places') and between else None
 
 
-def check_objective(asked: t.Any, given: Mapping[str, t.Any] | None, hosts: t.Collection[str]) -> list[dict[str, t.Any]]:
+def check_objective(
+    asked: t.Any, given: Mapping[str, t.Any] | None, hosts: t.Collection[str]
+) -> list[dict[str, t.Any]]:
     """Check that the backups can keep what is asked of them.
 
     :param asked: mail_objectives.rpo.site, well formed
@@ -39,10 +41,20 @@ def check_objective(asked: t.Any, given: Mapping[str, t.Any] | None, hosts: t.Co
     elif not given.get('places'):
         found, remedy = 'all backups are at this site', 'name a remote repository in mail_backups.places'
     elif (promised := lost_with_site(given, hosts)) is None:
-        found, remedy = f"the times '{given['times']}' do not show how often there is a backup", 'write hourly or daily there'
+        found, remedy = (
+            f"the times '{given['times']}' do not show how often there is a backup",
+            'write hourly or daily there',
+        )
     elif promised > seconds:
         found = f'a backup is made {given.get("times") or "hourly"}, and the last one may have been under way'
-        return [finding(OBJECTIVE, f'{seconds:g} s asked, but {found}', f'{promised} s or more', 'ask for that much, or make backups more often')]
+        return [
+            finding(
+                OBJECTIVE,
+                f'{seconds:g} s asked, but {found}',
+                f'{promised} s or more',
+                'ask for that much, or make backups more often',
+            )
+        ]
     else:
         return []
     return [finding(OBJECTIVE, f'{seconds:g} s asked, but {found}', "copies elsewhere, or 'returns_with_site'", remedy)]
@@ -55,15 +67,24 @@ def promises(given: Mapping[str, t.Any], hosts: t.Collection[str]) -> list[dict[
     """
     if not hosts:
         return [{'lost': 'what a user deletes', 'back': 'never: no host makes backups'}]
-    tiers = ', '.join(f"{given['keep'][tier]} {unit}" for tier, unit in UNITS.items() if int(given['keep'].get(tier) or 0))
+    tiers = ', '.join(
+        f"{given['keep'][tier]} {unit}" for tier, unit in UNITS.items() if int(given['keep'].get(tier) or 0)
+    )
     seconds = lost_with_site(given, hosts)
     places = ', '.join(place['name'] for place in given['places'])
     return [
         {'lost': 'what a user deletes', 'back': f'as it was in each of the last {tiers}'},
         {'lost': 'accounts', 'back': f"as they were at any moment of the last {given['directory_days']} days"},
-        {'lost': 'all mailservers', 'back': f"as in the last backup ({given['times']}); mail.ha.show_backups says how long that takes"},
-        {'lost': 'the whole site', 'back': 'never: there is no copy elsewhere (mail_backups.places)' if not places else
-         f'from {places}' + (f', without the last {seconds // 3600} h at the most' if seconds else '')},
+        {
+            'lost': 'all mailservers',
+            'back': f"as in the last backup ({given['times']}); mail.ha.show_backups says how long that takes",
+        },
+        {
+            'lost': 'the whole site',
+            'back': 'never: there is no copy elsewhere (mail_backups.places)'
+            if not places
+            else f'from {places}' + (f', without the last {seconds // 3600} h at the most' if seconds else ''),
+        },
     ]
 
 

@@ -28,7 +28,11 @@ def limits(services: Iterable[Mapping[str, Any]], sessions: int, of_one_source: 
     :raises LimitError: there are too few sessions
     """
     if sessions < LEAST:
-        raise LimitError(f'haproxy_maxconn: found {sessions}, expected {LEAST} or more, for all services share them; set that, or leave it out.')
+        raise LimitError(
+            f'haproxy_maxconn: found {sessions}, expected {LEAST} or more, for all services share them; set that, or leave it out.'
+        )
     parts = {service['name']: PARTS[service.get('protocol') or USUAL[service['check']]] for service in services}
     shares = {name: max(2, sessions * part // sum(parts.values())) for name, part in parts.items()}
-    return {name: {'sessions': share, 'of_one_source': min(of_one_source, share // 2)} for name, share in shares.items()}
+    return {
+        name: {'sessions': share, 'of_one_source': min(of_one_source, share // 2)} for name, share in shares.items()
+    }

@@ -11,15 +11,20 @@ Failure = dict[str, Any]
 
 # For the loss of a whole machine: the fault of its load balancer, and that of its mail server.
 MACHINE_FAULTS = {
-    **{f"{role}-{how}": (f"loadbalancer-{how}", f"mailserver-{how}")
-       for role in ("loadbalancer", "mailserver") for how in ("killed", "power-off", "cut")},
+    **{
+        f"{role}-{how}": (f"loadbalancer-{how}", f"mailserver-{how}")
+        for role in ("loadbalancer", "mailserver")
+        for how in ("killed", "power-off", "cut")
+    },
     "mailserver-paused": ("loadbalancer-cut", "mailserver-paused"),
     "postgresql-leader-cut": ("loadbalancer-cut", "postgresql-leader-cut"),
 }
 BALANCER_FAULTS = ("loadbalancer-", "haproxy-")
 MACHINE_NOTE = "the machine takes a VIP, seats and the database leader with it"
-PUBLIC_NOTE = ("at the other public addresses; a client that chose the failed one first waits for its own timeout, "
-               "and a floating address for the hoster")
+PUBLIC_NOTE = (
+    "at the other public addresses; a client that chose the failed one first waits for its own timeout, "
+    "and a floating address for the hoster"
+)
 
 
 def of_layout(failures: Sequence[Failure], groups: Mapping[str, Sequence[str]], public: bool) -> list[Failure]:
@@ -32,8 +37,10 @@ def of_layout(failures: Sequence[Failure], groups: Mapping[str, Sequence[str]], 
     for fault, services in by_fault.items():
         if is_combined and fault in MACHINE_FAULTS:
             balancer, server = (by_fault[name] for name in MACHINE_FAULTS[fault])
-            rows = [{**(row if public else _in_sequence(balancer.get(service), row)), "fault": fault}
-                    for service, row in server.items()]
+            rows = [
+                {**(row if public else _in_sequence(balancer.get(service), row)), "fault": fault}
+                for service, row in server.items()
+            ]
         elif public and fault.startswith(BALANCER_FAULTS):
             rows = [{**row, "worst": 0.0, "terms": []} for row in services.values()]
         else:
@@ -51,8 +58,12 @@ def _in_sequence(balancer: Failure | None, server: Failure) -> Failure:
     is_parallel = server["fault"] == "mailserver-paused"
     parts = [max(balancer, server, key=lambda part: part["worst"])] if is_parallel else [balancer, server]
     worst = round(sum(part["worst"] for part in parts), 3)
-    row = {**server, "worst": worst, "terms": [term for part in parts for term in part["terms"]],
-           "note": "; ".join(filter(None, [server["note"], MACHINE_NOTE]))}
+    row = {
+        **server,
+        "worst": worst,
+        "terms": [term for part in parts for term in part["terms"]],
+        "note": "; ".join(filter(None, [server["note"], MACHINE_NOTE])),
+    }
     if worst > server["objective"]:
         return {**row, "verdict": "exceeded", "grace": server["grace"] or 0.0}
     return {**row, "allowed": max(worst, server["allowed"])}

@@ -67,6 +67,9 @@ def _lasting(group: str, service: str, groups: dict[str, list[str]]) -> dict:
     """What such a failure is."""
     found = len(groups.get(group) or [])
     return {
-        'worst': None, 'terms': [], 'verdict': 'exceeded', 'grace': GRACE,
+        'worst': None,
+        'terms': [],
+        'verdict': 'exceeded',
+        'grace': GRACE,
         'note': f'no node takes over until it is back; found {found} in {group}, expected {_needed(group, service)} or more',
     }

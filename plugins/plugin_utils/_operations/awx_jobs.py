@@ -17,8 +17,13 @@ _JOB = "unified_job_template"
 _LINKS = ("success_nodes", "failure_nodes", "always_nodes")
 
 
-def jobs(specs: t.Mapping[str, Arguments], wanted: t.Mapping[str, t.Any], common: Arguments,
-         changes: Arguments | None = None, directory: str = "playbooks") -> dict[str, list[Arguments]]:
+def jobs(
+    specs: t.Mapping[str, Arguments],
+    wanted: t.Mapping[str, t.Any],
+    common: Arguments,
+    changes: Arguments | None = None,
+    directory: str = "playbooks",
+) -> dict[str, list[Arguments]]:
     """Arguments of each object, in the order in which AWX can take them.
 
     :param specs: ``{playbook: entry point}`` as in playbooks/meta/argument_specs.yml; each gets a job template of its name
@@ -30,24 +35,51 @@ def jobs(specs: t.Mapping[str, Arguments], wanted: t.Mapping[str, t.Any], common
         approval that has some.
     """
     wanted = _merge(wanted, changes or {}, specs)
-    templates = [merge_hash({**common, "name": name, "description": spec["short_description"],
-                             "playbook": f"{directory}/{name}.yml", **survey(spec.get("options") or {})},
-                            wanted["templates"].get(name, {})) for name, spec in specs.items()]
-    workflows = {name: workflow for name, workflow in wanted["workflows"].items()
-                 if {node["unified_job_template"] for node in workflow["nodes"].values() if "unified_job_template" in node} <= specs.keys()}
+    templates = [
+        merge_hash(
+            {
+                **common,
+                "name": name,
+                "description": spec["short_description"],
+                "playbook": f"{directory}/{name}.yml",
+                **survey(spec.get("options") or {}),
+            },
+            wanted["templates"].get(name, {}),
+        )
+        for name, spec in specs.items()
+    ]
+    workflows = {
+        name: workflow
+        for name, workflow in wanted["workflows"].items()
+        if {node["unified_job_template"] for node in workflow["nodes"].values() if "unified_job_template" in node}
+        <= specs.keys()
+    }
     organization = {"organization": common["organization"]}
     nodes, links = [], []
     for name, workflow in workflows.items():
         for identifier, node in workflow["nodes"].items():
             place = {**organization, "workflow_job_template": name, "identifier": identifier}
-            nodes.append({**place, "lookup_organization": common["organization"], **{key: value for key, value in node.items() if key not in _LINKS}})
+            nodes.append(
+                {
+                    **place,
+                    "lookup_organization": common["organization"],
+                    **{key: value for key, value in node.items() if key not in _LINKS},
+                }
+            )
             links.append({**place, **{key: node.get(key, []) for key in _LINKS}})
     return {
         "templates": templates,
-        "workflows": [{**organization, "name": name, "description": workflow["description"]} for name, workflow in workflows.items()],
+        "workflows": [
+            {**organization, "name": name, "description": workflow["description"]}
+            for name, workflow in workflows.items()
+        ],
         "nodes": nodes,
         "links": links,
-        "schedules": [{**organization, **schedule} for schedule in wanted["schedules"] if schedule["unified_job_template"] in {*specs, *workflows}],
+        "schedules": [
+            {**organization, **schedule}
+            for schedule in wanted["schedules"]
+            if schedule["unified_job_template"] in {*specs, *workflows}
+        ],
     }
 
 
@@ -58,8 +90,9 @@ def _merge(wanted: t.Mapping[str, t.Any], changes: Arguments, playbooks: t.Itera
     nodes = [node for workflow in changes.get("workflows", {}).values() for node in workflow.get("nodes", {}).values()]
     _refuse_unknown("job", changes.get("templates", {}), playbooks)
     _refuse_unknown("job", [node[_JOB] for node in nodes if _JOB in node], playbooks)
-    _refuse_unknown(_JOB, [schedule.get(_JOB, "") for schedule in changes.get("schedules", [])],
-                    [*playbooks, *merged["workflows"]])
+    _refuse_unknown(
+        _JOB, [schedule.get(_JOB, "") for schedule in changes.get("schedules", [])], [*playbooks, *merged["workflows"]]
+    )
     schedules: dict[tuple[str, str], Arguments] = {}
     for schedule in [*wanted["schedules"], *changes.get("schedules", [])]:
         schedules.setdefault((schedule[_JOB], schedule["name"]), {}).update(schedule)
@@ -68,8 +101,9 @@ def _merge(wanted: t.Mapping[str, t.Any], changes: Arguments, playbooks: t.Itera
 
 def _refuse_unknown(kind: str, found: t.Iterable[str], known: t.Iterable[str]) -> None:
     if unknown := set(found) - set(known):
-        raise ValueError(f"awx_site_jobs: found the {kind} '{min(unknown)}', expected one of "
-                         f"{', '.join(sorted(known))}; correct it.")
+        raise ValueError(
+            f"awx_site_jobs: found the {kind} '{min(unknown)}', expected one of {', '.join(sorted(known))}; correct it."
+        )
 
 
 def survey(options: t.Mapping[str, Arguments]) -> Arguments:
@@ -78,7 +112,11 @@ def survey(options: t.Mapping[str, Arguments]) -> Arguments:
     No question has a default: AWX would hand it to the job as an extra variable, which wins over what the inventory sets.
     """
     questions = [_question(name, option) for name, option in options.items() if option["type"] in _QUESTIONS]
-    return {"survey_enabled": True, "survey_spec": {"name": "", "description": "", "spec": questions}} if questions else {"survey_enabled": False}
+    return (
+        {"survey_enabled": True, "survey_spec": {"name": "", "description": "", "spec": questions}}
+        if questions
+        else {"survey_enabled": False}
+    )
 
 
 def _question(name: str, option: Arguments) -> Arguments:
@@ -86,7 +124,9 @@ def _question(name: str, option: Arguments) -> Arguments:
     words = re.sub(r"\b[A-Z]\(([^()]*)\)", r"\1", option["description"].strip())
     return {
         "question_name": name,
-        "question_description": f"{words} By default {option['default']}." if option.get("default", "") != "" else words,
+        "question_description": f"{words} By default {option['default']}."
+        if option.get("default", "") != ""
+        else words,
         "variable": name,
         "required": option.get("required", False),
         "type": "multiplechoice" if choices else _QUESTIONS[option["type"]],

@@ -12,28 +12,52 @@ from collections.abc import Mapping
 # By their names in Ansible's parsed command line. Absent on purpose: --limit, --tags, --start-at-task and --step
 # select parts of the parent's playbook, and mean something else in another one.
 _OPTIONS = {
-    'remote_user': '--user', 'private_key_file': '--private-key', 'connection': '--connection', 'timeout': '--timeout',
-    'ssh_common_args': '--ssh-common-args', 'ssh_extra_args': '--ssh-extra-args',
-    'sftp_extra_args': '--sftp-extra-args', 'scp_extra_args': '--scp-extra-args',
-    'become': '--become', 'become_method': '--become-method', 'become_user': '--become-user',
-    'forks': '--forks', 'task_timeout': '--task-timeout', 'force_handlers': '--force-handlers', 'diff': '--diff',
-    'module_path': '--module-path', 'skip_tags': '--skip-tags', 'extra_vars': '--extra-vars',
+    'remote_user': '--user',
+    'private_key_file': '--private-key',
+    'connection': '--connection',
+    'timeout': '--timeout',
+    'ssh_common_args': '--ssh-common-args',
+    'ssh_extra_args': '--ssh-extra-args',
+    'sftp_extra_args': '--sftp-extra-args',
+    'scp_extra_args': '--scp-extra-args',
+    'become': '--become',
+    'become_method': '--become-method',
+    'become_user': '--become-user',
+    'forks': '--forks',
+    'task_timeout': '--task-timeout',
+    'force_handlers': '--force-handlers',
+    'diff': '--diff',
+    'module_path': '--module-path',
+    'skip_tags': '--skip-tags',
+    'extra_vars': '--extra-vars',
 }
 _NOT_INHERITED = (
     # ansible-runner would take the child's events for those of its job.
-    'ANSIBLE_STDOUT_CALLBACK', 'ANSIBLE_CALLBACK_PLUGINS', 'AWX_ISOLATED_DATA_DIR', 'ANSIBLE_FORCE_COLOR',
+    'ANSIBLE_STDOUT_CALLBACK',
+    'ANSIBLE_CALLBACK_PLUGINS',
+    'AWX_ISOLATED_DATA_DIR',
+    'ANSIBLE_FORCE_COLOR',
     # The parent has read these. A script among them may need a terminal, which the child does not have.
-    'ANSIBLE_VAULT_PASSWORD_FILE', 'ANSIBLE_VAULT_IDENTITY_LIST', 'ANSIBLE_BECOME_PASSWORD_FILE',
+    'ANSIBLE_VAULT_PASSWORD_FILE',
+    'ANSIBLE_VAULT_IDENTITY_LIST',
+    'ANSIBLE_BECOME_PASSWORD_FILE',
     'ANSIBLE_CONNECTION_PASSWORD_FILE',
 )
-_SETTINGS = {'ANSIBLE_NOCOLOR': '1', 'PYTHONUNBUFFERED': '1', 'ANSIBLE_ASK_VAULT_PASS': 'false',
-             'ANSIBLE_BECOME_ASK_PASS': 'false', 'ANSIBLE_ASK_PASS': 'false'}
+_SETTINGS = {
+    'ANSIBLE_NOCOLOR': '1',
+    'PYTHONUNBUFFERED': '1',
+    'ANSIBLE_ASK_VAULT_PASS': 'false',
+    'ANSIBLE_BECOME_ASK_PASS': 'false',
+    'ANSIBLE_ASK_PASS': 'false',
+}
 
 _SECTION = re.compile(r'(?m)^(?=(?:TASK|RUNNING HANDLER|PLAY|NO MORE HOSTS LEFT) )')
 _FAILURE = re.compile(
     r'^(?:fatal|failed): \[(?P<host>[^\] ]+).*? => (?P<result>\{.*\})$'
     r'|^fatal: \[(?P<text_host>[^\] ]+).*FAILED!\n(?P<text>(?:(?!fatal: |(?:ok|changed|skipping): \[).*\n?)+)'
-    r'|^\[ERROR\]: (?:Task failed: )?(?:\w+ failed: )?(?P<error>.+)$', re.MULTILINE)
+    r'|^\[ERROR\]: (?:Task failed: )?(?:\w+ failed: )?(?P<error>.+)$',
+    re.MULTILINE,
+)
 _LAST_LINES = 5
 
 
@@ -69,10 +93,10 @@ def failure_message(output: str) -> str:
     """The last failure that was not ignored, or the last lines where the output marks none; on one line."""
     for section in reversed(_SECTION.split(output)):
         for match in reversed(list(_FAILURE.finditer(section))):
-            if not section[match.end():].lstrip().startswith('...ignoring') and '...ignoring' not in match[0]:
+            if not section[match.end() :].lstrip().startswith('...ignoring') and '...ignoring' not in match[0]:
                 return ' '.join(_message(match).split())
         if section.startswith('TASK') and '...ignoring' not in section and 'fatal: ' in section:
-            return ' '.join(section[section.index('fatal: '):].split())  # with -vvv a result takes many lines
+            return ' '.join(section[section.index('fatal: ') :].split())  # with -vvv a result takes many lines
     return ' '.join(' '.join(output.strip().splitlines()[-_LAST_LINES:]).split()) or 'without a message.'
 
 

@@ -19,16 +19,27 @@ from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_
 
 PLAYS = 'site.yml'
 # Inputs that leave no trace in a node's configuration. Every other input counts, so a new one cannot be missed.
-IGNORED_INPUTS = frozenset({
-    # Paths on the control node.
-    'backup_control_node', 'certificates_authority_dir',
-    # upgrade.yml renews certificates while the node stays in service.
-    'certificates_renew_days',
-    # Options of one run.
-    'directory_removed_mailbox_days', 'directory_timeout', 'etcd_health_timeout', 'host_firewall_rollback_after',
-    'mail_store_compare_patience', 'mail_store_compare_read', 'mail_store_health_timeout', 'mail_store_renew_anyway',
-    'mail_store_renew_copy', 'postgresql_health_max_lag', 'postgresql_health_timeout',
-})
+IGNORED_INPUTS = frozenset(
+    {
+        # Paths on the control node.
+        'backup_control_node',
+        'certificates_authority_dir',
+        # upgrade.yml renews certificates while the node stays in service.
+        'certificates_renew_days',
+        # Options of one run.
+        'directory_removed_mailbox_days',
+        'directory_timeout',
+        'etcd_health_timeout',
+        'host_firewall_rollback_after',
+        'mail_store_compare_patience',
+        'mail_store_compare_read',
+        'mail_store_health_timeout',
+        'mail_store_renew_anyway',
+        'mail_store_renew_copy',
+        'postgresql_health_max_lag',
+        'postgresql_health_timeout',
+    }
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,8 +55,9 @@ class Node:
     read: Callable[[str], bytes]
 
 
-def checksums(root: pathlib.Path, node: Node, tags: Collection[str] = ('all',),
-              skip_tags: Collection[str] = ()) -> dict[str, str]:
+def checksums(
+    root: pathlib.Path, node: Node, tags: Collection[str] = ('all',), skip_tags: Collection[str] = ()
+) -> dict[str, str]:
     """The checksum of each role that a run with these tags applies, and that of PLAYS if it leaves out none."""
     sources = Sources(root)
     plays = [play for play in load(root / 'playbooks' / PLAYS) if _configures(play, node.groups)]
@@ -60,15 +72,20 @@ def checksums(root: pathlib.Path, node: Node, tags: Collection[str] = ('all',),
         parts[name] = [files, {role: _inputs(root / 'roles' / role, node, authority) for role in with_included}]
     # No node has the CA's key, so a checksum cannot be used to guess a password among the inputs.
     key = node.read(f'{authority}/ca.key').strip()
-    return {name: hmac.digest(key, json.dumps(part, sort_keys=True).encode(), 'sha256').hex()
-            for name, part in parts.items()}
+    return {
+        name: hmac.digest(key, json.dumps(part, sort_keys=True).encode(), 'sha256').hex()
+        for name, part in parts.items()
+    }
 
 
 def _configures(play: dict[str, Any], groups: Collection[str]) -> bool:
     """Plays that include localhost only check, lock or report."""
     patterns = play.get('hosts', '').split(':')
-    return ('localhost' not in patterns and any(group in patterns for group in ('all', *groups))
-            and not any(f'!{group}' in patterns for group in groups))
+    return (
+        'localhost' not in patterns
+        and any(group in patterns for group in ('all', *groups))
+        and not any(f'!{group}' in patterns for group in groups)
+    )
 
 
 def _selected(own: Collection[str], tags: Collection[str], skip_tags: Collection[str]) -> bool:

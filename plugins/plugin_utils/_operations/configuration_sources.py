@@ -61,10 +61,14 @@ class Sources:
         pending = [(self.root / 'playbooks', plays)]
         while pending:
             directory, content = pending.pop()
-            paths = [directory / (entry if isinstance(entry, str) else entry['file'])
-                     for entry in _arguments(content, 'tasks')]
-            paths += [self.root / 'roles' / role_name(entry) / 'tasks' / entry.get('tasks_from', 'main')
-                      for entry in _arguments(content, 'role')]
+            paths = [
+                directory / (entry if isinstance(entry, str) else entry['file'])
+                for entry in _arguments(content, 'tasks')
+            ]
+            paths += [
+                self.root / 'roles' / role_name(entry) / 'tasks' / entry.get('tasks_from', 'main')
+                for entry in _arguments(content, 'role')
+            ]
             for path in (path.with_suffix('.yml') for path in paths):
                 if self._name(path) not in found:
                     tasks = load(path)
@@ -82,14 +86,18 @@ class Sources:
     @functools.cached_property
     def _jinja_plugins(self) -> dict[pathlib.Path, set[str]]:
         """Each file of filters or tests with its quoted words, among which are the names that it offers."""
-        return {path: set(re.findall(r'''["'](\w+)["']''', path.read_text(encoding='utf-8')))
-                for kind in ('filter', 'test') for path in (self.root / 'plugins' / kind).glob('[!.]*.py')}
+        return {
+            path: set(re.findall(r'''["'](\w+)["']''', path.read_text(encoding='utf-8')))
+            for kind in ('filter', 'test')
+            for path in (self.root / 'plugins' / kind).glob('[!.]*.py')
+        }
 
     def _plugins(self, texts: Iterable[str]) -> dict[str, str]:
         """The plugins that the texts name, and all that these import from the collection."""
         names = {name for text in texts for name in _PLUGIN_NAME.findall(text)}
-        pending = [self.root / f'plugins/{kind}/{name}.py'
-                   for kind in ('modules', 'action', 'lookup') for name in names]
+        pending = [
+            self.root / f'plugins/{kind}/{name}.py' for kind in ('modules', 'action', 'lookup') for name in names
+        ]
         pending += [path for path, offered in self._jinja_plugins.items() if offered & names]
         found: dict[str, str] = {}
         while pending:
@@ -106,8 +114,11 @@ def role_name(entry: str | dict[str, Any]) -> str:
 
 
 def _files(directory: pathlib.Path) -> list[pathlib.Path]:
-    return [path for path in directory.rglob('*')
-            if not _NOT_SOURCE.search(path.relative_to(directory).as_posix()) and path.is_file()]
+    return [
+        path
+        for path in directory.rglob('*')
+        if not _NOT_SOURCE.search(path.relative_to(directory).as_posix()) and path.is_file()
+    ]
 
 
 def _arguments(content: Any, kind: str) -> Iterator[Any]:
@@ -139,7 +150,7 @@ def _python(path: pathlib.Path) -> tuple[str, list[str]]:
     in_strings: set[int] = set()
     for token in tokenize.generate_tokens(io.StringIO(text).readline):
         if token.type == tokenize.COMMENT:
-            lines[token.start[0] - 1] = token.line[:token.start[1]].rstrip()
+            lines[token.start[0] - 1] = token.line[: token.start[1]].rstrip()
     documentation: set[int] = set()
     for node in ast.walk(ast.parse(text)):
         if isinstance(node, ast.ImportFrom):
@@ -150,8 +161,9 @@ def _python(path: pathlib.Path) -> tuple[str, list[str]]:
             in_strings.update(_line_numbers(node))
         elif isinstance(node, ast.stmt) and _is_documentation(node):
             documentation.update(_line_numbers(node))
-    code = [line for number, line in enumerate(lines, 1)
-            if number not in documentation and (line or number in in_strings)]
+    code = [
+        line for number, line in enumerate(lines, 1) if number not in documentation and (line or number in in_strings)
+    ]
     ours = [name.removeprefix(_PACKAGE).replace('.', '/') for name in imports if name.startswith(_PACKAGE)]
     return '\n'.join(code), ours
 

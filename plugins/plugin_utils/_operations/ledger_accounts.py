@@ -20,8 +20,11 @@ _SETTINGS_OF_ITS_OWN = ('quota', 'password', 'password_hash')
 def usable(accounts: Entries, domains: Entries) -> list[str]:
     """The addresses that take mail, with a password that was made here and room for what is sent."""
     closed = _closed(accounts, domains)
-    return [account['address'] for account in accounts
-            if account['address'] not in closed and all(account.get(key) is None for key in _SETTINGS_OF_ITS_OWN)]
+    return [
+        account['address']
+        for account in accounts
+        if account['address'] not in closed and all(account.get(key) is None for key in _SETTINGS_OF_ITS_OWN)
+    ]
 
 
 def for_probe(accounts: Entries, domains: Entries) -> list[str]:
@@ -31,12 +34,17 @@ def for_probe(accounts: Entries, domains: Entries) -> list[str]:
     """
     closed = _closed(accounts, domains)
     preferred = set(usable(accounts, domains))
-    suitable = [account['address'] for account in accounts
-                if account['address'] not in closed and account.get('password_hash') is None and not account.get('forward')]
+    suitable = [
+        account['address']
+        for account in accounts
+        if account['address'] not in closed and account.get('password_hash') is None and not account.get('forward')
+    ]
     return sorted(suitable, key=lambda address: address not in preferred)
 
 
-def refusals(chosen: object, accounts: Entries, domains: Entries, without_password: t.Sequence[str], directory: str) -> list[str]:
+def refusals(
+    chosen: object, accounts: Entries, domains: Entries, without_password: t.Sequence[str], directory: str
+) -> list[str]:
     """Why the ledger cannot start with these mailboxes, a sentence for each reason; the empty list means that it can.
 
     :param chosen: the addresses, as somebody gave them or as :func:`usable` did
@@ -44,15 +52,21 @@ def refusals(chosen: object, accounts: Entries, domains: Entries, without_passwo
     :param directory: where passwords are kept
     """
     if isinstance(chosen, str) or not isinstance(chosen, t.Sequence):
-        return [f"""ledger_accounts: found {chosen!r}, expected a list of addresses; give it as -e '{{"ledger_accounts": ["anna@example.org"]}}'."""]
+        return [
+            f"""ledger_accounts: found {chosen!r}, expected a list of addresses; give it as -e '{{"ledger_accounts": ["anna@example.org"]}}'."""
+        ]
     if not chosen:
-        return ["""There is no account to send to: give a list, -e '{"ledger_accounts": ["..."]}', or let mail_accounts have one without quota and """
-                'password that is there and enabled.']
+        return [
+            """There is no account to send to: give a list, -e '{"ledger_accounts": ["..."]}', or let mail_accounts have one without quota and """
+            'password that is there and enabled.'
+        ]
     closed = {address: reason for address, reason in _closed(accounts, domains).items() if address in chosen}
     missing = [address for address in without_password if address not in closed]
     told = [f'{address} takes no mail, {reason}; name other accounts.' for address, reason in closed.items()]
     if missing:
-        told.append(f"No password is kept for {', '.join(missing)} in {directory}; run mail.ha.accounts first, or name other accounts.")
+        told.append(
+            f"No password is kept for {', '.join(missing)} in {directory}; run mail.ha.accounts first, or name other accounts."
+        )
     return told
 
 

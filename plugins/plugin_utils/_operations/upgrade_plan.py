@@ -32,8 +32,15 @@ def rank(groups: t.Collection[str]) -> int:
     return next((number for group, number in RANKS if group in groups), 0)
 
 
-def plan(found: dict[str, dict[str, t.Any]], groups: dict[str, t.Collection[str]], verdict: dict[str, t.Any], *, reboot: str = 'auto',
-         only: t.Collection[str] = (), most: int = 0) -> list[dict[str, t.Any]]:
+def plan(
+    found: dict[str, dict[str, t.Any]],
+    groups: dict[str, t.Collection[str]],
+    verdict: dict[str, t.Any],
+    *,
+    reboot: str = 'auto',
+    only: t.Collection[str] = (),
+    most: int = 0,
+) -> list[dict[str, t.Any]]:
     """The turns, in order: what was begun first, then monitors, balancers, databases and mailservers; of each kind those that carry least, leaders last.
 
     :param groups: of each host
@@ -42,6 +49,7 @@ def plan(found: dict[str, dict[str, t.Any]], groups: dict[str, t.Collection[str]
     :param only: no other hosts than these; empty for all
     :param most: turns for each kind of node; 0 for all
     """
+
     def order(host: str) -> tuple[t.Any, ...]:
         held = sum(holder == host for holder in verdict['holders'].values())
         # Of several that were begun, one that is broken keeps the others from being touched, so it has to come first.
@@ -51,18 +59,31 @@ def plan(found: dict[str, dict[str, t.Any]], groups: dict[str, t.Collection[str]
     turns: list[dict[str, t.Any]] = []
     for host in sorted(found, key=order):
         state = found[host]
-        turn = {'node': host, 'packages': [package['name'] for package in state['packages']], 'configure': state['outdated'],
-                'restart': bool(state['restart']), 'reboot': reboot == 'always' or (reboot == 'auto' and bool(state['reboot'])), 'begun': state['begun'],
-                'seconds': state['seconds'] or USUAL_SECONDS}
+        turn = {
+            'node': host,
+            'packages': [package['name'] for package in state['packages']],
+            'configure': state['outdated'],
+            'restart': bool(state['restart']),
+            'reboot': reboot == 'always' or (reboot == 'auto' and bool(state['reboot'])),
+            'begun': state['begun'],
+            'seconds': state['seconds'] or USUAL_SECONDS,
+        }
         kind = sum(rank(groups[earlier['node']]) == rank(groups[host]) for earlier in turns)
-        if any(turn[key] for key in turn if key not in ('node', 'seconds')) and (not only or host in only) and (not most or kind < most):
+        if (
+            any(turn[key] for key in turn if key not in ('node', 'seconds'))
+            and (not only or host in only)
+            and (not most or kind < most)
+        ):
             turns.append(turn)
     return turns
 
 
 def work(turn: dict[str, t.Any], state: dict[str, t.Any]) -> str:
     """What is done to one node."""
-    changes = ['{} {} -> {}'.format(package['name'], package['old'] or '(new)', package['new']) for package in state['packages']]
+    changes = [
+        '{} {} -> {}'.format(package['name'], package['old'] or '(new)', package['new'])
+        for package in state['packages']
+    ]
     parts = ['go on where an earlier run stopped'] if turn['begun'] else []
     if changes:
         listed = ', '.join(changes[:8] + ['...'] * bool(changes[8:]))
@@ -100,16 +121,32 @@ def screen(turns: list[dict[str, t.Any]], found: dict[str, dict[str, t.Any]]) ->
     """The plan for people."""
     lines = ['There is nothing to upgrade.']
     if turns:
-        lines = [f"Upgrade of {len(turns)} node{'s' * (len(turns) != 1)}, one after the other, about {minutes(turns)} min:"]
+        lines = [
+            f"Upgrade of {len(turns)} node{'s' * (len(turns) != 1)}, one after the other, about {minutes(turns)} min:"
+        ]
     for number, turn in enumerate(turns, 1):
         first = f"{number:3}. {turn['node']:8} {minutes([turn]):2} min  "
-        lines += textwrap.wrap(work(turn, found[turn['node']]), WIDTH, initial_indent=first, subsequent_indent=' ' * len(first), break_long_words=False,
-                               break_on_hyphens=False)
+        lines += textwrap.wrap(
+            work(turn, found[turn['node']]),
+            WIDTH,
+            initial_indent=first,
+            subsequent_indent=' ' * len(first),
+            break_long_words=False,
+            break_on_hyphens=False,
+        )
     planned = {turn['node'] for turn in turns}
-    later = [host for host, state in found.items() if host not in planned and (state['packages'] or state['outdated'] or state['restart'])]
+    later = [
+        host
+        for host, state in found.items()
+        if host not in planned and (state['packages'] or state['outdated'] or state['restart'])
+    ]
     if later:
         lines.append('Not in this run, though there is something to do: {}.'.format(', '.join(later)))
-    waiting = [host for host, state in found.items() if state['reboot'] and not any(turn['node'] == host and turn['reboot'] for turn in turns)]
+    waiting = [
+        host
+        for host, state in found.items()
+        if state['reboot'] and not any(turn['node'] == host and turn['reboot'] for turn in turns)
+    ]
     if waiting:
         lines.append('They wait for a reboot: {}.'.format(', '.join(waiting)))
     kept = sorted({name for state in found.values() for name in state['kept_back']})

@@ -25,7 +25,9 @@ _PLACE = re.compile(r'(?P<name>.+?) \(\S+ port (?P<port>\d+)\): ')
 HEADS = ('DAYS', 'UNTIL (UTC)', 'FOR', 'SERVED BY')
 
 
-def report(asked: t.Mapping[str, t.Sequence[Answer | None]], ports: t.Mapping[str, int], authority: Answer | None = None) -> dict[str, t.Any]:
+def report(
+    asked: t.Mapping[str, t.Sequence[Answer | None]], ports: t.Mapping[str, int], authority: Answer | None = None
+) -> dict[str, t.Any]:
     """Put together what all hosts have seen.
 
     :param asked: ``{host that asked: [answer, or None where it did not]}``
@@ -34,7 +36,9 @@ def report(asked: t.Mapping[str, t.Sequence[Answer | None]], ports: t.Mapping[st
     :returns: ``{certificates: [certificate], the one that ends first before all others, unread: [unread], problems: [str], text: str}``; problems
         is empty where all is well
     """
-    services = {port: name.removeprefix('proxied_') for name, port in reversed(list(ports.items())) if isinstance(port, int)}
+    services = {
+        port: name.removeprefix('proxied_') for name, port in reversed(list(ports.items())) if isinstance(port, int)
+    }
     certificates: dict[str, dict[str, t.Any]] = {}
     unread: dict[tuple[str, int], dict[str, t.Any]] = {}
     general: list[str] = []
@@ -49,8 +53,10 @@ def report(asked: t.Mapping[str, t.Sequence[Answer | None]], ports: t.Mapping[st
                 place = (entry['name'], entry['port'])
                 service = services.get(entry['port'], f"port {entry['port']}")
                 if 'fingerprint' in entry:
-                    found = certificates.setdefault(entry['fingerprint'], {
-                        **{key: entry[key] for key in ('names', 'not_after', 'days_left')}, 'served': {}, 'wrong': []})
+                    found = certificates.setdefault(
+                        entry['fingerprint'],
+                        {**{key: entry[key] for key in ('names', 'not_after', 'days_left')}, 'served': {}, 'wrong': []},
+                    )
                     _add(found['served'].setdefault(entry['name'], []), [service])
                     _add(found['wrong'], wrong.get(place, []))
                 else:
@@ -59,9 +65,15 @@ def report(asked: t.Mapping[str, t.Sequence[Answer | None]], ports: t.Mapping[st
     general = list(dict.fromkeys(general))  # a host with two roles asks twice
     ordered = sorted(certificates.values(), key=lambda found: (found['not_after'], found['names']))
     problems = [f"{_served(found['served'])}: {sentence}" for found in ordered for sentence in found['wrong']]
-    problems += [f"{found['node']} {found['service']}: {sentence}" for found in unread.values() for sentence in found['wrong']] + general
-    return {'certificates': ordered, 'unread': list(unread.values()), 'problems': problems,
-            'text': _text(ordered, list(unread.values()), general, authority)}
+    problems += [
+        f"{found['node']} {found['service']}: {sentence}" for found in unread.values() for sentence in found['wrong']
+    ] + general
+    return {
+        'certificates': ordered,
+        'unread': list(unread.values()),
+        'problems': problems,
+        'text': _text(ordered, list(unread.values()), general, authority),
+    }
 
 
 def signer(found: Answer, now: datetime.datetime) -> dict[str, t.Any] | None:
@@ -72,7 +84,11 @@ def signer(found: Answer, now: datetime.datetime) -> dict[str, t.Any] | None:
     if not found.get('not_after'):
         return None
     end = datetime.datetime.strptime(found['not_after'], '%Y%m%d%H%M%SZ').replace(tzinfo=datetime.UTC)
-    return {'names': [found['subject'].get('commonName', 'the internal CA')], 'not_after': end.isoformat(), 'days_left': (end - now).days}
+    return {
+        'names': [found['subject'].get('commonName', 'the internal CA')],
+        'not_after': end.isoformat(),
+        'days_left': (end - now).days,
+    }
 
 
 def _add(there: list[str], more: t.Iterable[str]) -> None:
@@ -84,7 +100,9 @@ def _by_place(sentences: t.Iterable[str]) -> dict[tuple[str, int], list[str]]:
     found = collections.defaultdict(list)
     for sentence in sentences:
         place = _PLACE.match(sentence)
-        found[(place['name'], int(place['port'])) if place else ('', 0)].append(sentence[place.end():] if place else sentence)
+        found[(place['name'], int(place['port'])) if place else ('', 0)].append(
+            sentence[place.end() :] if place else sentence
+        )
     return found
 
 
@@ -96,20 +114,29 @@ def _served(served: t.Mapping[str, t.Sequence[str]]) -> str:
     return '; '.join(f'{enumerate_names(nodes)} ({services})' for services, nodes in together.items())
 
 
-def _text(certificates: t.Sequence[t.Mapping[str, t.Any]], unread: t.Sequence[t.Mapping[str, t.Any]], general: t.Sequence[str],
-          authority: Answer | None) -> str:
+def _text(
+    certificates: t.Sequence[t.Mapping[str, t.Any]],
+    unread: t.Sequence[t.Mapping[str, t.Any]],
+    general: t.Sequence[str],
+    authority: Answer | None,
+) -> str:
     """The table, and below it what is in none of its lines."""
     rows = [(found, _served(found['served']), found['wrong']) for found in certificates]
     if authority:
         rows.append((authority, "no node; it signs the nodes' certificates", []))
         rows.sort(key=lambda row: row[0]['not_after'])
-    cells = [HEADS] + [(str(found['days_left']), found['not_after'][:16].replace('T', ' '), _names(found['names']), served) for found, served, _wrong in rows]
+    cells = [HEADS] + [
+        (str(found['days_left']), found['not_after'][:16].replace('T', ' '), _names(found['names']), served)
+        for found, served, _wrong in rows
+    ]
     widths = [max(len(cell[column]) for cell in cells) for column in range(3)]
     lines = []
     for cell, wrong in zip(cells, [[]] + [wrong for _found, _served_by, wrong in rows], strict=True):
         lines.append(f'{cell[0]:>{widths[0]}}  {cell[1]:{widths[1]}}  {cell[2]:{widths[2]}}  {cell[3]}')
         lines += [f"{'':{widths[0]}}  WRONG: {sentence}" for sentence in wrong]
-    told = [f"{found['node']} {found['service']}, asked by {sentence}" for found in unread for sentence in found['wrong']] + list(general)
+    told = [
+        f"{found['node']} {found['service']}, asked by {sentence}" for found in unread for sentence in found['wrong']
+    ] + list(general)
     if told:
         lines += ['', 'NOT SEEN:'] + [f'  - {sentence}' for sentence in told]
     return '\n'.join(lines)

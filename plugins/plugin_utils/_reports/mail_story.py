@@ -18,7 +18,17 @@ Answer = t.Mapping[str, t.Any]
 
 # What became of a message for one recipient.
 DELIVERED, SENT_ON, WAITING, HELD, RETURNED, REFUSED, DISCARDED, DELETED, BROKEN_OFF, ACCEPTED = (
-    'delivered', 'sent on', 'waiting', 'on hold', 'returned', 'refused', 'discarded', 'deleted', 'broken off', 'accepted')
+    'delivered',
+    'sent on',
+    'waiting',
+    'on hold',
+    'returned',
+    'refused',
+    'discarded',
+    'deleted',
+    'broken off',
+    'accepted',
+)
 
 _SAVED = re.compile(r'250 .*?(?P<session>[^\s<>]+) Saved')
 # Of a refusal that may be over the next time; the sender's server tries again.
@@ -80,8 +90,12 @@ def stories(answers: t.Mapping[str, t.Sequence[Answer]]) -> list[Story]:
 
     :param answers: ``{node: [what mail_log_info returned]}``; a line may be in several of them
     """
-    lines = [Line(node, event) for node, some in answers.items() for line in dict.fromkeys(line for answer in some for line in answer['lines'])
-             if (event := mail_log.parse(line))]
+    lines = [
+        Line(node, event)
+        for node, some in answers.items()
+        for line in dict.fromkeys(line for answer in some for line in answer['lines'])
+        if (event := mail_log.parse(line))
+    ]
     lines.sort(key=lambda line: line.event.time)
     copies = _copies(lines, answers)
     groups: dict[str, list[Copy]] = {}
@@ -99,15 +113,26 @@ def question(answers: t.Mapping[str, Answer]) -> dict[str, t.Any]:
     :param answers: ``{node: what mail_log_info returned}``
     :returns: ``{ids, since}`` as mail_log_info takes them; ``ids`` is empty where there is nothing to ask for
     """
-    copies = _copies([Line(node, event) for node, answer in answers.items() for line in answer['lines'] if (event := mail_log.parse(line))],
-                     {node: [answer] for node, answer in answers.items()})
+    copies = _copies(
+        [
+            Line(node, event)
+            for node, answer in answers.items()
+            for line in answer['lines']
+            if (event := mail_log.parse(line))
+        ],
+        {node: [answer] for node, answer in answers.items()},
+    )
     ids: dict[str, None] = {}
     for copy in copies.values():
         name = _name(copy, copies)
         if name.startswith('<'):
             ids[name] = None
         else:
-            ids |= dict.fromkeys(session for event in copy.events if event.kind == 'attempt' and (session := _session(event.data['answer'])))
+            ids |= dict.fromkeys(
+                session
+                for event in copy.events
+                if event.kind == 'attempt' and (session := _session(event.data['answer']))
+            )
     begin = min((event.time for copy in copies.values() for event in copy.events), default=0.0)
     return {'ids': list(ids), 'since': f'@{int(begin) - mail_search.SLACK}'}
 
@@ -150,8 +175,13 @@ def _same(session: str, other: str) -> bool:
 
 def _deliveries(lines: t.Iterable[Line], groups: t.Mapping[str, t.Sequence[Copy]]) -> dict[str, list[Line]]:
     """Dovecot's lines by message."""
-    sessions = {session: name for name, copies in groups.items() for copy in copies for event in copy.events
-                if event.kind == 'attempt' and (session := _session(event.data['answer']))}
+    sessions = {
+        session: name
+        for name, copies in groups.items()
+        for copy in copies
+        for event in copy.events
+        if event.kind == 'attempt' and (session := _session(event.data['answer']))
+    }
     found: dict[str, list[Line]] = {}
     for line in lines:
         if line.event.program != 'dovecot':
@@ -159,30 +189,51 @@ def _deliveries(lines: t.Iterable[Line], groups: t.Mapping[str, t.Sequence[Copy]
         data = line.event.data
         name = data.get('message_id', '')
         if name not in groups:
-            name = next((of for session, of in sessions.items() if _same(data['session'], session)), name if name.startswith('<') else '')
+            name = next(
+                (of for session, of in sessions.items() if _same(data['session'], session)),
+                name if name.startswith('<') else '',
+            )
         if name:
             found.setdefault(name, []).append(line)
     return found
 
 
 def _story(name: str, copies: list[Copy], dovecot: list[Line]) -> Story:
-    events = sorted([Line(copy.node, event) for copy in copies for event in copy.events] + dovecot, key=lambda line: line.event.time)
+    events = sorted(
+        [Line(copy.node, event) for copy in copies for event in copy.events] + dovecot, key=lambda line: line.event.time
+    )
     entries = [copy.entry for copy in copies if copy.entry]
     times = [line.event.time for line in events] + [entry['arrived'] for entry in entries]
 
     def said(key: str, *kinds: str) -> str:
-        return next((line.event.data[key] for line in events if line.event.kind in kinds and key in line.event.data), '')
+        return next(
+            (line.event.data[key] for line in events if line.event.kind in kinds and key in line.event.data), ''
+        )
 
-    subjects = [line.event.data['value'] for line in events if line.event.kind == 'header' and line.event.data['name'].lower() == 'subject']
+    subjects = [
+        line.event.data['value']
+        for line in events
+        if line.event.kind == 'header' and line.event.data['name'].lower() == 'subject'
+    ]
     fates = [fate for copy in copies for fate in _fates(copy, dovecot)]
     if not copies:
-        fates = [fate for user in dict.fromkeys(line.event.data['user'] for line in dovecot)
-                 if (fate := _in_mailbox(user, [line for line in dovecot if line.event.data['user'] == user]))]
+        fates = [
+            fate
+            for user in dict.fromkeys(line.event.data['user'] for line in dovecot)
+            if (fate := _in_mailbox(user, [line for line in dovecot if line.event.data['user'] == user]))
+        ]
     return Story(
-        message_id=name if name.startswith('<') else '', sender=said('sender', 'queued', 'expired', 'refused', 'submitted') or next(
-            (entry['sender'] for entry in entries), ''),
-        login=said('login', 'arrived'), subject=mail_search.readable(subjects[0]) if subjects else '',
-        size=int(size) if (size := said('size', 'queued')) else None, begin=min(times), end=max(times), fates=fates, events=events)
+        message_id=name if name.startswith('<') else '',
+        sender=said('sender', 'queued', 'expired', 'refused', 'submitted')
+        or next((entry['sender'] for entry in entries), ''),
+        login=said('login', 'arrived'),
+        subject=mail_search.readable(subjects[0]) if subjects else '',
+        size=int(size) if (size := said('size', 'queued')) else None,
+        begin=min(times),
+        end=max(times),
+        fates=fates,
+        events=events,
+    )
 
 
 def _fates(copy: Copy, dovecot: t.Sequence[Line]) -> list[Fate]:
@@ -194,15 +245,25 @@ def _fates(copy: Copy, dovecot: t.Sequence[Line]) -> list[Fate]:
             last[data['recipient']] = _of_attempt(copy, event, dovecot)
         elif event.kind in ('refused', 'dropped'):
             state = REFUSED if event.kind == 'refused' else DISCARDED
-            last[data.get('recipient', '')] = Fate(data.get('recipient', ''), state, data['answer'], event.time, copy.node)
+            last[data.get('recipient', '')] = Fate(
+                data.get('recipient', ''), state, data['answer'], event.time, copy.node
+            )
         elif event.kind == 'expired':
             for fate in last.values():
                 if fate.state == WAITING:
-                    fate.state, fate.text, fate.time = RETURNED, f'it could not be delivered for too long; last: {fate.text}', event.time
+                    fate.state, fate.text, fate.time = (
+                        RETURNED,
+                        f'it could not be delivered for too long; last: {fate.text}',
+                        event.time,
+                    )
         elif event.kind == 'removed' and event.program.endswith('postsuper'):
             for fate in last.values():
                 if fate.state == WAITING:
-                    fate.state, fate.text, fate.time = DELETED, f'an administrator deleted it from the queue; last: {fate.text}', event.time
+                    fate.state, fate.text, fate.time = (
+                        DELETED,
+                        f'an administrator deleted it from the queue; last: {fate.text}',
+                        event.time,
+                    )
     if copy.entry:
         _wait(copy, copy.entry, last)
     return list(last.values()) or _without_recipient(copy)
@@ -226,12 +287,20 @@ def _of_attempt(copy: Copy, event: mail_log.Event, dovecot: t.Sequence[Line]) ->
     session = _session(data['answer'])
     if data['status'] == 'sent' and session:
         mine = [line for line in dovecot if _same(line.event.data['session'], session)] or [
-            line for line in dovecot if line.event.data['user'].lower() == data['recipient'].lower()]
-        again = [Line(copy.node, other) for other in copy.events if other.kind == 'repeated' and other.data['user'].lower() == data['recipient'].lower()]
+            line for line in dovecot if line.event.data['user'].lower() == data['recipient'].lower()
+        ]
+        again = [
+            Line(copy.node, other)
+            for other in copy.events
+            if other.kind == 'repeated' and other.data['user'].lower() == data['recipient'].lower()
+        ]
         found = _in_mailbox(data['recipient'], again or mine)
         if found:
             return dataclasses.replace(found, recipient=data['recipient'], original=fate.original)
-        fate.state, fate.text = DELIVERED, f"in the mailbox of {data['recipient']}; the log does not say in which folder"
+        fate.state, fate.text = (
+            DELIVERED,
+            f"in the mailbox of {data['recipient']}; the log does not say in which folder",
+        )
     elif data['status'] == 'sent':
         fate.state, fate.text = SENT_ON, f"{data['relay']} has taken it: {data['answer']}"
     elif data['status'] == 'deferred':
@@ -243,16 +312,25 @@ def _of_attempt(copy: Copy, event: mail_log.Event, dovecot: t.Sequence[Line]) ->
 
 def _in_mailbox(user: str, lines: t.Sequence[Line]) -> Fate | None:
     """What Dovecot and the filters of a user did; None where its lines do not say."""
-    told = {kind: [line for line in lines if line.event.kind == kind] for kind in ('stored', 'forwarded', 'rejected', 'discarded', 'failed', 'repeated')}
+    told = {
+        kind: [line for line in lines if line.event.kind == kind]
+        for kind in ('stored', 'forwarded', 'rejected', 'discarded', 'failed', 'repeated')
+    }
     folders = ', '.join(dict.fromkeys(line.event.data['folder'] for line in told['stored']))
     further = ', '.join(dict.fromkeys(line.event.data['recipient'] for line in told['forwarded']))
     for kind, state, text in (
-            ('repeated', DELIVERED, f'it was in the mailbox of {user} already, and was not stored twice'),
-            ('stored', DELIVERED, f'in the mailbox of {user}, folder {folders}' + (f'; a filter of {user} also sent it on to {further}' if further else '')),
-            ('forwarded', SENT_ON, f'a filter of {user} sent it on to {further}'),
-            ('rejected', REFUSED, f'a filter of {user} refused it'),
-            ('discarded', DISCARDED, f'a filter of {user} discarded it'),
-            ('failed', WAITING, f"{told['failed'][-1].event.data['text']}" if told['failed'] else '')):
+        ('repeated', DELIVERED, f'it was in the mailbox of {user} already, and was not stored twice'),
+        (
+            'stored',
+            DELIVERED,
+            f'in the mailbox of {user}, folder {folders}'
+            + (f'; a filter of {user} also sent it on to {further}' if further else ''),
+        ),
+        ('forwarded', SENT_ON, f'a filter of {user} sent it on to {further}'),
+        ('rejected', REFUSED, f'a filter of {user} refused it'),
+        ('discarded', DISCARDED, f'a filter of {user} discarded it'),
+        ('failed', WAITING, f"{told['failed'][-1].event.data['text']}" if told['failed'] else ''),
+    ):
         if told[kind]:
             return Fate(user, state, text, told[kind][-1].event.time, told[kind][-1].node)
     return None

@@ -16,13 +16,15 @@ MOST_FATES, MOST_EVENTS = 20, 15
 
 ADVICE = {
     'sender': 'The sender here is the one of the envelope. Shops, newsletters and mailing lists use another one than people see: search for a part of it '
-              '(the domain), or for the recipient.',
+    '(the domain), or for the recipient.',
     'recipient': 'An alias is found by its own address and by that of the mailbox behind it.',
     'subject': 'A message that was refused never got as far as its subject: search for the sender or for the recipient.',
     'message_id': 'The Message-ID is in the headers of the message, as its sender has it; a queue id is found too.',
 }
-NOWHERE = ("If it is in no log at all, it never came here. Then only the sender's server knows more: its log or its bounce names the server that it tried. "
-           'Look whether that is one of ours (MX record of the domain), and whether the firewall lets it in.')
+NOWHERE = (
+    "If it is in no log at all, it never came here. Then only the sender's server knows more: its log or its bounce names the server that it tried. "
+    'Look whether that is one of ours (MX record of the domain), and whether the firewall lets it in.'
+)
 
 
 # Of a client that postscreen names; each try has another.
@@ -34,14 +36,23 @@ def moment(time: float, day: bool = False) -> str:
     return datetime.datetime.fromtimestamp(time, datetime.UTC).strftime('%Y-%m-%d %H:%M:%S' if day else '%H:%M:%S')
 
 
-def screen(stories: t.Sequence[Story], search: t.Mapping[str, t.Any], searched: t.Mapping[str, t.Mapping[str, t.Any]], missing: t.Mapping[str, str]) -> str:
+def screen(
+    stories: t.Sequence[Story],
+    search: t.Mapping[str, t.Any],
+    searched: t.Mapping[str, t.Mapping[str, t.Any]],
+    missing: t.Mapping[str, str],
+) -> str:
     """All that was found, or what was searched and what else to try.
 
     :param search: ``{words: {name: text}, since: str, limit: int}``
     :param searched: ``{node: what mail_log_info returned}``. :param missing: ``{node: why it did not answer}``
     """
     words, limit = search['words'], search['limit']
-    where = f"in the logs of {enumerate_names(list(searched))} since {search['since']} (UTC)" if searched else 'anywhere, because no node has answered'
+    where = (
+        f"in the logs of {enumerate_names(list(searched))} since {search['since']} (UTC)"
+        if searched
+        else 'anywhere, because no node has answered'
+    )
     asked = ', '.join(f'{name} {word!r}' for name, word in words.items())
     more = len(stories) > limit or any(answer['more'] for answer in searched.values())
     if stories:
@@ -50,26 +61,52 @@ def screen(stories: t.Sequence[Story], search: t.Mapping[str, t.Any], searched: 
         for story in stories[:limit]:
             lines += ['', *_story(story)]
         if more:
-            lines += ['', f'There are more; these are the latest {count}. Add a word (sender, recipient, subject, message_id), or ask for more with '
-                          f'-e limit={5 * limit}.']
+            lines += [
+                '',
+                f'There are more; these are the latest {count}. Add a word (sender, recipient, subject, message_id), or ask for more with '
+                f'-e limit={5 * limit}.',
+            ]
     else:
         lines = [f'No message with {asked} {where}.']
     notes = [f'{node} is not in this: {reason}' for node, reason in missing.items()]
-    notes += [f"{node}: its log begins only at {moment(answer['begins'], day=True)}" for node, answer in searched.items() if answer.get('begins')]
+    notes += [
+        f"{node}: its log begins only at {moment(answer['begins'], day=True)}"
+        for node, answer in searched.items()
+        if answer.get('begins')
+    ]
     notes += [f'{node}: {problem}' for node, answer in searched.items() for problem in answer['problems']]
     if 'subject' in words and searched and not any(answer['subjects'] for answer in searched.values()):
-        notes.append('There is no subject in these logs, so none can be found: Postfix logs them only if header_checks says so.')
+        notes.append(
+            'There is no subject in these logs, so none can be found: Postfix logs them only if header_checks says so.'
+        )
     if notes:
         lines += ['', *(f'- {note}' for note in notes)]
     if not stories:
-        lines += ['', 'What else to try:', *(f'- {ADVICE[name]}' for name in words), "- A longer time: -e since='7 days ago'.", f'- {NOWHERE}']
+        lines += [
+            '',
+            'What else to try:',
+            *(f'- {ADVICE[name]}' for name in words),
+            "- A longer time: -e since='7 days ago'.",
+            f'- {NOWHERE}',
+        ]
     return '\n'.join(lines)
 
 
 def _story(story: Story) -> list[str]:
-    size = '' if story.size is None else f', {story.size / 1000:.0f} kB' if story.size >= 10000 else f', {story.size} bytes'
-    lines = [f"{moment(story.begin, day=True)}  from <{story.sender}>" + (f' (login {story.login})' if story.login else '')
-             + (f', "{story.subject}"' if story.subject else '') + size + (f', {story.message_id}' if story.message_id else '')]
+    size = (
+        ''
+        if story.size is None
+        else f', {story.size / 1000:.0f} kB'
+        if story.size >= 10000
+        else f', {story.size} bytes'
+    )
+    lines = [
+        f"{moment(story.begin, day=True)}  from <{story.sender}>"
+        + (f' (login {story.login})' if story.login else '')
+        + (f', "{story.subject}"' if story.subject else '')
+        + size
+        + (f', {story.message_id}' if story.message_id else '')
+    ]
     for fate in story.fates[:MOST_FATES]:
         lines.append(f'  {_who(fate)}{fate.state.upper()}: {fate.text}{_next(fate)}')
     if len(story.fates) > MOST_FATES:
@@ -112,7 +149,9 @@ def _events(story: Story) -> list[str]:
     result = []
     for line, text, count in found:
         other_day = moment(line.event.time, day=True)[:10] != day
-        result.append(f"{moment(line.event.time, other_day)} {line.node}  {text}{f' ({count} times)' if count > 1 else ''}")
+        result.append(
+            f"{moment(line.event.time, other_day)} {line.node}  {text}{f' ({count} times)' if count > 1 else ''}"
+        )
     return result
 
 
@@ -127,7 +166,10 @@ def _words(line: Line) -> str:
         return f"not delivered to {data['recipient']}: {data['answer']}"
     return {
         'arrived': lambda: f"came from {data['client']}, queued as {event.queue_id}",
-        'submitted': lambda: f'queued as {event.queue_id}' + (f", before that {data['origin']}" if 'origin' in data else ' by a program of this node'),
+        'submitted': lambda: (
+            f'queued as {event.queue_id}'
+            + (f", before that {data['origin']}" if 'origin' in data else ' by a program of this node')
+        ),
         'refused': lambda: f"refused {_PORT.sub(']', data['client'])} at {data['where']}",
         'dropped': lambda: f"discarded by a rule: {data['answer']}",
         'held': lambda: 'put on hold',

@@ -30,9 +30,12 @@ def screen(answers: t.Mapping[str, Answer], missing: t.Mapping[str, str]) -> str
     lines += [f'{node}: not seen, {reason}' for node, reason in missing.items()]
     total = sum(answer.get('queued', 0) for answer in answers.values())
     unseen = len(missing) + sum('queued' not in answer for answer in answers.values())
-    lines += ['', f"{total} {'message waits' if total == 1 else 'messages wait'} in all"
-              + (f', not counting {unseen} of {len(answers) + len(missing)} nodes' if unseen else '')
-              + ('. mail.ha.trace_message -e recipient=DOMAIN shows each of them.' if total else '.')]
+    lines += [
+        '',
+        f"{total} {'message waits' if total == 1 else 'messages wait'} in all"
+        + (f', not counting {unseen} of {len(answers) + len(missing)} nodes' if unseen else '')
+        + ('. mail.ha.trace_message -e recipient=DOMAIN shows each of them.' if total else '.'),
+    ]
     return '\n'.join(lines)
 
 
@@ -45,12 +48,18 @@ def _node(node: str, answer: Answer) -> list[str]:
         return [f'{node}: nothing waits', *problems]
     counts = ', '.join(f"{name} {queue['messages']}" for name, queue in queues.items())
     oldest = max(queue['oldest'] for queue in queues.values())
-    lines = [f"{node}: {answer['queued']} {'message' if answer['queued'] == 1 else 'messages'}, the oldest for {duration(oldest)} "
-             f'({counts})']
+    lines = [
+        f"{node}: {answer['queued']} {'message' if answer['queued'] == 1 else 'messages'}, the oldest for {duration(oldest)} "
+        f'({counts})'
+    ]
     for entry in answer['destinations']:
-        lines.append(f"  {entry['recipients']} for {entry['domain'] or 'local users'}, the oldest for {duration(entry['oldest'])}: "
-                     f"{entry['reason'] or 'no delivery has failed since it was last taken up'}")
+        lines.append(
+            f"  {entry['recipients']} for {entry['domain'] or 'local users'}, the oldest for {duration(entry['oldest'])}: "
+            f"{entry['reason'] or 'no delivery has failed since it was last taken up'}"
+        )
     further = answer['destinations_total'] - len(answer['destinations'])
     if further > 0:
-        lines.append(f"  ... and {further} more destinations (-e show_queues_destinations={answer['destinations_total']})")
+        lines.append(
+            f"  ... and {further} more destinations (-e show_queues_destinations={answer['destinations_total']})"
+        )
     return lines + problems

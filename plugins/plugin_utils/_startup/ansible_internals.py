@@ -25,8 +25,10 @@ def version_error() -> str:
     if release.__version__.startswith(f'{TESTED}.'):
         return ''
     command = shlex.join([sys.executable, '-m', 'pip', 'install', f'ansible-core=={TESTED}.*'])
-    return (f'Found ansible-core {release.__version__}, expected {TESTED}, the only version that mail.ha is tested '
-            f'with; install it: {command}')
+    return (
+        f'Found ansible-core {release.__version__}, expected {TESTED}, the only version that mail.ha is tested '
+        f'with; install it: {command}'
+    )
 
 
 # An ImportError would make Ansible skip the plugins that report the version, and run the playbook unchecked.

@@ -61,8 +61,11 @@ def _has_collection(name: str) -> bool:
 
 def missing_packages(packages: Iterable[str]) -> dict[str, str]:
     """``{package: command that installs it}`` for those Python packages that Ansible's interpreter lacks."""
-    return {name: shlex.join([sys.executable, '-m', 'pip', 'install', _requirement(name)])
-            for name in packages if importlib.util.find_spec(_MODULE_OF_PACKAGE.get(name, name)) is None}
+    return {
+        name: shlex.join([sys.executable, '-m', 'pip', 'install', _requirement(name)])
+        for name in packages
+        if importlib.util.find_spec(_MODULE_OF_PACKAGE.get(name, name)) is None
+    }
 
 
 def _requirement(package: str) -> str:

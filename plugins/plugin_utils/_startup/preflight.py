@@ -48,6 +48,7 @@ def before_inventory() -> None:
         callback_loader.add_directory(str(installation.PLAYBOOKS / 'callback_plugins'))
         # Imported late: it loads all inventory rules, which other commands do not need.
         from ansible_collections.mail.ha.plugins.plugin_utils._inventory import named  # noqa: PLC0415
+
         named.begin()
 
 
@@ -75,13 +76,17 @@ def _settings_error() -> str:
     """A site's settings are recognised by their variable precedence, which is not Ansible's default."""
     if constants.VARIABLE_PRECEDENCE[:1] == ['all_plugins_play']:
         return ''
-    candidates = [parent / 'ansible.cfg' for source in context.CLIARGS['inventory']
-                  for parent in pathlib.Path(source).parents]
-    path = next((str(path) for path in candidates if path.is_file() and str(path) != constants.CONFIG_FILE),
-                'SITE/ansible.cfg')
+    candidates = [
+        parent / 'ansible.cfg' for source in context.CLIARGS['inventory'] for parent in pathlib.Path(source).parents
+    ]
+    path = next(
+        (str(path) for path in candidates if path.is_file() and str(path) != constants.CONFIG_FILE), 'SITE/ansible.cfg'
+    )
     found = f'{constants.CONFIG_FILE} in use' if constants.CONFIG_FILE else 'no ansible.cfg'
-    return (f"Found {found}, expected the site's, as mail.ha.new_site writes it (precedence = all_plugins_play, ...); "
-            f"run from the site's directory, or set ANSIBLE_CONFIG={shlex.quote(path)}")
+    return (
+        f"Found {found}, expected the site's, as mail.ha.new_site writes it (precedence = all_plugins_play, ...); "
+        f"run from the site's directory, or set ANSIBLE_CONFIG={shlex.quote(path)}"
+    )
 
 
 def _refuse(error: str) -> None:

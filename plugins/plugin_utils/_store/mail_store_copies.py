@@ -30,7 +30,10 @@ def differences(copies: dict[str, dict[str, str]]) -> dict[str, dict[str, str]]:
     :param copies: {copy: {path: what it is}}, two or more.
     :returns: {path: {copy: what it is there, empty where it is missing}}
     """
-    found = {path: {copy: names.get(path, '') for copy, names in copies.items()} for path in sorted(set().union(*copies.values()))}
+    found = {
+        path: {copy: names.get(path, '') for copy, names in copies.items()}
+        for path in sorted(set().union(*copies.values()))
+    }
     return {path: states for path, states in found.items() if len(set(states.values())) > 1}
 
 
@@ -55,16 +58,32 @@ def compared(looks: dict[str, dict[str, t.Any]], before: dict[str, t.Any], read:
     :param now: seconds since 1970.
     """
     if not looks:
-        return _asked('names', [], False, now) | {'same': False, 'stuck': 0, 'since': now, 'waited': 0, 'bytes': 0, 'text': '', 'differences': []}
+        return _asked('names', [], False, now) | {
+            'same': False,
+            'stuck': 0,
+            'since': now,
+            'waited': 0,
+            'bytes': 0,
+            'text': '',
+            'differences': [],
+        }
     reads = before['reads']
     # Only the parts that were asked for are in it.
     parts = sorted(set().union(*(look['parts'] for look in looks.values())), key=int)
     apart = [part for part in parts if len({look['parts'].get(part) for look in looks.values()}) > 1]
 
     named = all(look['names'] is not None for look in looks.values())
-    found = {part: differences({copy: look['names'].get(part, {}) for copy, look in looks.items()}) for part in apart} if named else {}
+    found = (
+        {part: differences({copy: look['names'].get(part, {}) for copy, look in looks.items()}) for part in apart}
+        if named
+        else {}
+    )
     earlier = before.get('found', {})
-    lasting = {part: {path: states for path, states in found[part].items() if earlier[part].get(path) == states} for part in found if part in earlier}
+    lasting = {
+        part: {path: states for path, states in found[part].items() if earlier[part].get(path) == states}
+        for part in found
+        if part in earlier
+    }
     apart = [part for part in apart if lasting.get(part, True)]
 
     counts = {copy: look['entries'] for copy, look in looks.items()}
@@ -78,19 +97,29 @@ def compared(looks: dict[str, dict[str, t.Any]], before: dict[str, t.Any], read:
         'waited': 0 if moved else int(now - before['since']),
         'bytes': max(before['bytes'], *(look['bytes'] for look in looks.values())),
         'text': _text(counts, len(apart), reads),
-        'differences': [sentence(path, states) for path, states in sorted(item for paths in lasting.values() for item in paths.items())],
+        'differences': [
+            sentence(path, states)
+            for path, states in sorted(item for paths in lasting.values() for item in paths.items())
+        ],
     }
     if not apart:
         # Names and sizes are the same. What is in the files takes longer, so it is read at the end.
         return state | _asked(read, [], False, now)
     names = len(apart) <= FEW_PARTS or max(counts.values()) <= FEW_NAMES
-    return state | _asked(reads, apart, names, now) | {'found': found, 'least': [min(pair) for pair in zip(distance, least, strict=True)]}
+    return (
+        state
+        | _asked(reads, apart, names, now)
+        | {'found': found, 'least': [min(pair) for pair in zip(distance, least, strict=True)]}
+    )
 
 
 def _asked(reads: str, parts: list[str], names: bool, now: float) -> dict[str, t.Any]:
     """What the next look is asked."""
     chosen = [f"--parts={','.join(parts)}"] if parts else []
-    return {'reads': reads, 'arguments': [f'--before={int(now) - YOUNG}', f'--read={reads}', *chosen, *['--names'] * names]}
+    return {
+        'reads': reads,
+        'arguments': [f'--before={int(now) - YOUNG}', f'--read={reads}', *chosen, *['--names'] * names],
+    }
 
 
 def _text(counts: dict[str, int], apart: int, reads: str) -> str:

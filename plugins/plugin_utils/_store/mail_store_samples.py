@@ -26,8 +26,12 @@ def lacking(copy: dict[str, t.Any], others: list[dict[str, t.Any]]) -> tuple[int
     """
     fit = [other['files'] for other in others if other['since'] + MARGIN <= copy['at'] <= other['until'] - MARGIN]
     last = max(copy['files'], default='')
-    asked = {number for files in fit for number, there in files.items()
-             if there and (copy['all'] or number <= last) and sum(other.get(number, 0) for other in fit) > 1}
+    asked = {
+        number
+        for files in fit
+        for number, there in files.items()
+        if there and (copy['all'] or number <= last) and sum(other.get(number, 0) for other in fit) > 1
+    }
     return len(asked - set(copy['files'])), len(asked)
 
 
@@ -41,7 +45,9 @@ def verdict(found: dict[str, dict[str, t.Any]]) -> list[str]:
     for host, sample in sorted(samples.items()):
         missing, asked = lacking(sample, [other for name, other in samples.items() if name != host])
         if missing >= FEW:
-            told.append(f'{host}: its copy of the mail lacks {missing} of {asked} files that the other copies have, in a sample of all files, expected none. '
-                        'It is not whole, whatever GlusterFS says. While files wait to be healed, wait for that. Otherwise have it compared and filled, '
-                        'see "Verify a brick" in roles/mail_store/README.md.')
+            told.append(
+                f'{host}: its copy of the mail lacks {missing} of {asked} files that the other copies have, in a sample of all files, expected none. '
+                'It is not whole, whatever GlusterFS says. While files wait to be healed, wait for that. Otherwise have it compared and filled, '
+                'see "Verify a brick" in roles/mail_store/README.md.'
+            )
     return told

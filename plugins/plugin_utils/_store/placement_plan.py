@@ -20,8 +20,13 @@ def _names(names: Iterable[str]) -> str:
     return ', '.join(sorted(names))
 
 
-def plan(reports: Mapping[str, Report], seats: Mapping[str, Sequence[str]], mailservers: Sequence[str],
-         hosts: Collection[str], roles: Collection[str]) -> dict[str, t.Any]:
+def plan(
+    reports: Mapping[str, Report],
+    seats: Mapping[str, Sequence[str]],
+    mailservers: Sequence[str],
+    hosts: Collection[str],
+    roles: Collection[str],
+) -> dict[str, t.Any]:
     """Judge a run before it touches anything.
 
     :param reports: of every mailserver of the inventory
@@ -37,8 +42,11 @@ def plan(reports: Mapping[str, Report], seats: Mapping[str, Sequence[str]], mail
     placement = {'serial': stored.get('serial', 0), 'mailservers': sorted(mailservers), 'seats': dict(seats)}
     if placement != stored or not placement['serial']:
         placement['serial'] = stored.get('serial', 0) + 1
-    moves = {seat: {'old': old, 'new': list(seats[seat])} for seat, old in stored.get('seats', {}).items()
-             if seat in seats and list(seats[seat]) != old}
+    moves = {
+        seat: {'old': old, 'new': list(seats[seat])}
+        for seat, old in stored.get('seats', {}).items()
+        if seat in seats and list(seats[seat]) != old
+    }
     silent = [host for host in mailservers if 'applied' not in reports[host]]
     dsync = sorted(host for host, report in reports.items() if report.get('dsync'))
     converting = sorted(host for host, report in reports.items() if report.get('dsync') or report.get('converting'))
@@ -50,34 +58,49 @@ def plan(reports: Mapping[str, Report], seats: Mapping[str, Sequence[str]], mail
         refusals.append(
             f'Found no answer from {_names(silent)} and no stored placement on any other mailserver, expected one of '
             'the two: only a mailserver knows where the mailboxes are. Bring it back, or for a new site take it out '
-            f'of the inventory. {reasons}')
+            f'of the inventory. {reasons}'
+        )
     if places:
         refusals += _impossible(moves, seats, mailservers)
     if places and moves and converting:
         refusals.append(
             f'The placement of {_names(moves)} would change while {_names(converting)} still have to be converted to '
             'the one-way replicator, expected one step at a time. Undo the change of mailservers or holders, run '
-            'mail.ha.upgrade, then make the change.')
+            'mail.ha.upgrade, then make the change.'
+        )
     elif places and moves and (lacking := _left_out(mailservers, silent, hosts, roles, PLACING)):
         refusals.append(
             f'The placement of {_names(moves)} would change, but {lacking}. Expected a run that configures all '
             'mailservers together: run mail.ha.site without --limit and --tags while all are up, or undo the change of '
-            'mailservers or holders in the inventory.')
+            'mailservers or holders in the inventory.'
+        )
     if converts and dsync:
         # Once it has begun, a node that is down must not keep the others without replication.
-        begun = any(report.get('converting') or (report.get('applied') and not report['dsync'])
-                    for report in reports.values())
+        begun = any(
+            report.get('converting') or (report.get('applied') and not report['dsync']) for report in reports.values()
+        )
         if lacking := _left_out(dsync, [] if begun else silent, hosts, roles, CONVERTING):
             refusals.append(
                 f'Found the two-way replicator of an earlier version on {_names(dsync)}, which cannot work with the '
                 f'new one, and {lacking}. Expected all mailservers to be converted together: run mail.ha.upgrade first. '
-                'It needs all of them up; rebuild a lost one with the earlier version.')
-    return {'placement': placement, 'moves': moves if places else {}, 'dsync': dsync if converts else [],
-            'converting': converting if 'replicator' in roles else [], 'refusals': refusals}
+                'It needs all of them up; rebuild a lost one with the earlier version.'
+            )
+    return {
+        'placement': placement,
+        'moves': moves if places else {},
+        'dsync': dsync if converts else [],
+        'converting': converting if 'replicator' in roles else [],
+        'refusals': refusals,
+    }
 
 
-def _left_out(needed: Iterable[str], silent: Collection[str], hosts: Collection[str], roles: Collection[str],
-              needed_roles: Iterable[str]) -> str:
+def _left_out(
+    needed: Iterable[str],
+    silent: Collection[str],
+    hosts: Collection[str],
+    roles: Collection[str],
+    needed_roles: Iterable[str],
+) -> str:
     """Why a run is not complete, as a clause; '' if it is."""
     if silent:
         return f'{_names(silent)} gave no answer'
@@ -85,16 +108,21 @@ def _left_out(needed: Iterable[str], silent: Collection[str], hosts: Collection[
     return f'this run leaves out {_names(missing)}' if missing else ''
 
 
-def _impossible(moves: Mapping[str, t.Any], seats: Mapping[str, Sequence[str]],
-                mailservers: Collection[str]) -> list[str]:
+def _impossible(
+    moves: Mapping[str, t.Any], seats: Mapping[str, Sequence[str]], mailservers: Collection[str]
+) -> list[str]:
     refusals = [
         f"The mailboxes of {seat} are on {' and '.join(move['old'])} and would be on {' and '.join(move['new'])}, "
         'expected the primary or the replica to stay. Replace one at a time.'
-        for seat, move in moves.items() if not set(move['old']) & set(move['new'])]
+        for seat, move in moves.items()
+        if not set(move['old']) & set(move['new'])
+    ]
     return refusals + [
         f'mail_seats names {_names(leaving)} in the holders of {seat}, expected only mailservers that stay. Name '
         'another one and run mail.ha.site first.'
-        for seat, holders in seats.items() if (leaving := set(holders) - set(mailservers))]
+        for seat, holders in seats.items()
+        if (leaving := set(holders) - set(mailservers))
+    ]
 
 
 def unsynced(moves: Mapping[str, t.Any], nodes: Mapping[str, Mapping[str, t.Any]]) -> list[str]:
@@ -113,8 +141,10 @@ def unsynced(moves: Mapping[str, t.Any], nodes: Mapping[str, Mapping[str, t.Any]
         elif node['lost']:
             for seat, state in node['status']['seats'].items():
                 if state['peer'] in node['lost'] and not state['serving']:
-                    problems.append(f"{host} does not serve {seat}, whose peer {state['peer']} is not in the "
-                                    'inventory. Take a running mailserver out with mail.ha.remove_node.')
+                    problems.append(
+                        f"{host} does not serve {seat}, whose peer {state['peer']} is not in the "
+                        'inventory. Take a running mailserver out with mail.ha.remove_node.'
+                    )
                 elif state['peer'] not in node['lost'] and (state['copy'] != IN_SYNC or state.get('degraded')):
                     problems.append(f"{host}: {seat} is not in sync with {state['peer']}.")
     for seat, move in moves.items() if not problems else ():

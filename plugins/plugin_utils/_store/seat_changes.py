@@ -13,8 +13,12 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 Holders = tuple[str, ...]
 
 
-def adjusted(stored: Mapping[str, Sequence[str]], known: Collection[str], explicit: Mapping[str, Sequence[str]],
-             racks: Mapping[str, str]) -> dict[str, list[str]]:
+def adjusted(
+    stored: Mapping[str, Sequence[str]],
+    known: Collection[str],
+    explicit: Mapping[str, Sequence[str]],
+    racks: Mapping[str, str],
+) -> dict[str, list[str]]:
     """The holders of each seat. Every seat keeps one of its stored holders, unless both are gone or it is explicit.
 
     :param stored: holders by seat
@@ -57,8 +61,12 @@ class _Layout:
 
     def _cost(self, holders: Holders) -> tuple[int, ...]:
         """Of giving one more seat to these. Choosing the least loaded minimises the sum of the squared loads."""
-        return (self._same_rack(holders), self.served[holders[0]], sum(self.held[node] for node in holders),
-                self.together[holders])
+        return (
+            self._same_rack(holders),
+            self.served[holders[0]],
+            sum(self.held[node] for node in holders),
+            self.together[holders],
+        )
 
     def _completions(self, staying: Holders) -> Iterable[Holders]:
         nodes = sorted(self.racks)
@@ -88,17 +96,31 @@ class _Layout:
         :param movable: the seats that may change, each with the holders that have its mail now
         """
         share = len(self.holders) // len(self.racks)
-        while self.served[new] < share and (offers := [
-            ((-self.served[old[0]], new not in old, self.together[new, keeper], keeper != old[0], -self.together[old]),
-             seat, (new, keeper))
-            for seat, old, keeper in self._offers(new, movable) if self.served[old[0]] > self.served[new] + 1
-        ]):
+        while self.served[new] < share and (
+            offers := [
+                (
+                    (
+                        -self.served[old[0]],
+                        new not in old,
+                        self.together[new, keeper],
+                        keeper != old[0],
+                        -self.together[old],
+                    ),
+                    seat,
+                    (new, keeper),
+                )
+                for seat, old, keeper in self._offers(new, movable)
+                if self.served[old[0]] > self.served[new] + 1
+            ]
+        ):
             self.put(*min(offers, key=lambda offer: offer[0])[1:])
-        while self.held[new] < 2 * share and (replicas := [
-            ((-self.held[old[1]], self.together[keeper, new] - self.together[old]), seat, (keeper, new))
-            for seat, old, keeper in self._offers(new, movable)
-            if keeper == old[0] and new not in old and self.held[old[1]] > self.held[new] + 1
-        ]):
+        while self.held[new] < 2 * share and (
+            replicas := [
+                ((-self.held[old[1]], self.together[keeper, new] - self.together[old]), seat, (keeper, new))
+                for seat, old, keeper in self._offers(new, movable)
+                if keeper == old[0] and new not in old and self.held[old[1]] > self.held[new] + 1
+            ]
+        ):
             self.put(*min(replicas, key=lambda offer: offer[0])[1:])
 
     def _offers(self, new: str, movable: Mapping[str, Holders]) -> Iterable[tuple[str, Holders, str]]:

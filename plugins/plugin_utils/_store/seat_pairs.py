@@ -13,8 +13,12 @@ from ansible_collections.mail.ha.plugins.plugin_utils._store.seat_changes import
 Pair = tuple[int, int]
 
 
-def seat_pairs(seats: Sequence[Mapping[str, t.Any]], mailservers: Sequence[str], racks: Sequence[str],
-               stored: Mapping[str, t.Any] | None = None) -> list[dict[str, t.Any]]:
+def seat_pairs(
+    seats: Sequence[Mapping[str, t.Any]],
+    mailservers: Sequence[str],
+    racks: Sequence[str],
+    stored: Mapping[str, t.Any] | None = None,
+) -> list[dict[str, t.Any]]:
     """Give every seat two mailservers, the preferred one first.
 
     Each node serves as many seats as any other. When one is gone, all others serve equal shares of its seats (chained declustering; Hsiao and DeWitt, ICDE
@@ -28,7 +32,9 @@ def seat_pairs(seats: Sequence[Mapping[str, t.Any]], mailservers: Sequence[str],
     """
     if stored:
         explicit = {str(seat["name"]): list(seat.get("holders") or [])[:2] for seat in seats}
-        placed = adjusted(stored["seats"], stored["mailservers"], explicit, dict(zip(mailservers, map(str, racks), strict=True)))
+        placed = adjusted(
+            stored["seats"], stored["mailservers"], explicit, dict(zip(mailservers, map(str, racks), strict=True))
+        )
         pairs = [placed[seat["name"]] for seat in seats]
     else:
         pairs = [[mailservers[node] for node in pair] for pair in _pairs(len(seats), tuple(map(str, racks)))]
@@ -80,11 +86,15 @@ class _Layout:
         numbers = range(len(self.pairs))
         for _turn in range(len(self.pairs) // (new + 1)):
             # From who serves most, and from each as much as from the others. He keeps a copy.
-            _key, seat = max((self._to_serve(new, *self.pairs[seat]), -seat) for seat in numbers if self.pairs[seat][0] != new)
+            _key, seat = max(
+                (self._to_serve(new, *self.pairs[seat]), -seat) for seat in numbers if self.pairs[seat][0] != new
+            )
             self._put(-seat, (new, self.pairs[-seat][0]))
         for _turn in range(len(self.pairs) // (new + 1)):
             # Instead of who has most copies.
-            _key, seat = max((self._to_copy(new, *self.pairs[seat]), -seat) for seat in numbers if new not in self.pairs[seat])
+            _key, seat = max(
+                (self._to_copy(new, *self.pairs[seat]), -seat) for seat in numbers if new not in self.pairs[seat]
+            )
             self._put(-seat, (self.pairs[-seat][0], new))
 
     def _to_serve(self, new: int, first: int, second: int) -> tuple[int, ...]:
@@ -101,7 +111,11 @@ class _Layout:
         """
         found, together, copies = list(self.pairs), self.together.copy(), self.copies.copy()
         for seat, (first, second) in enumerate(found):
-            others = [(node not in before[seat], together[first, node], copies[node], node) for node in range(nodes) if self._apart(first, node)]
+            others = [
+                (node not in before[seat], together[first, node], copies[node], node)
+                for node in range(nodes)
+                if self._apart(first, node)
+            ]
             if others and not self._apart(first, second):
                 other = min(others)[-1]
                 found[seat] = (first, other)

@@ -36,15 +36,26 @@ def proxied_port(entry: Mapping[str, Any]) -> int:
     return int(entry.get("proxied_port") or int(entry["port"]) + PROXIED_ABOVE)
 
 
-def client_services(ours: Iterable[Mapping[str, Any]], further: Iterable[Mapping[str, Any]] = (), off: Sequence[str] = ()) -> list[Service]:
+def client_services(
+    ours: Iterable[Mapping[str, Any]], further: Iterable[Mapping[str, Any]] = (), off: Sequence[str] = ()
+) -> list[Service]:
     """All services of a site.
 
     :param ours: entries that every site has. :param further: entries of the site. :param off: names of those that the site does not want.
     """
     return [
-        {"daemon": PROTOCOLS[entry["protocol"]]["daemon"], "check": PROTOCOLS[entry["protocol"]]["check"], "from": USUAL_FROM, "limit": USUAL_LIMIT,
-         "check_certificate": True, **entry, "port": int(entry["port"]), "proxied_port": proxied_port(entry)}
-        for entry in [*ours, *further] if entry["name"] not in off
+        {
+            "daemon": PROTOCOLS[entry["protocol"]]["daemon"],
+            "check": PROTOCOLS[entry["protocol"]]["check"],
+            "from": USUAL_FROM,
+            "limit": USUAL_LIMIT,
+            "check_certificate": True,
+            **entry,
+            "port": int(entry["port"]),
+            "proxied_port": proxied_port(entry),
+        }
+        for entry in [*ours, *further]
+        if entry["name"] not in off
     ]
 
 
@@ -68,21 +79,35 @@ def client_flows(services: Iterable[Service]) -> list[dict[str, Any]]:
     for service in services:
         usual = service["from"] == USUAL_FROM and service["limit"] == USUAL_LIMIT
         name = "mail for clients" if usual else f"{service['name']} for clients"
-        flow = {"name": name, "from": service["from"], "to": ["loadbalancers"], "at": "service_vips", "limit": service["limit"], "ports": []}
+        flow = {
+            "name": name,
+            "from": service["from"],
+            "to": ["loadbalancers"],
+            "at": "service_vips",
+            "limit": service["limit"],
+            "ports": [],
+        }
         flows.setdefault(name, flow)["ports"].append(service["port"])
     return list(flows.values())
 
 
 def service_endpoints(services: Iterable[Service]) -> list[dict[str, Any]]:
     """Where a mailserver is asked for the certificate of the service, as ``endpoints`` takes ports."""
-    return [_endpoint(service["proxied_port"], service["protocol"], service["tls"] == "starttls") | {"proxy": True}
-            for service in services if service["check_certificate"]]
+    return [
+        _endpoint(service["proxied_port"], service["protocol"], service["tls"] == "starttls") | {"proxy": True}
+        for service in services
+        if service["check_certificate"]
+    ]
 
 
 def seat_endpoints(services: Iterable[Service], ports: Mapping[str, int]) -> list[dict[str, Any]]:
     """The same for what a seat serves to other mailservers. :param ports: ports by name"""
     offered = {service["protocol"] for service in services}
-    return [_endpoint(ports[name], protocol, starttls) for protocol, (name, starttls) in SEAT_PORTS.items() if protocol in offered]
+    return [
+        _endpoint(ports[name], protocol, starttls)
+        for protocol, (name, starttls) in SEAT_PORTS.items()
+        if protocol in offered
+    ]
 
 
 def _endpoint(port: int, protocol: str, starttls: bool) -> dict[str, Any]:
@@ -91,8 +116,14 @@ def _endpoint(port: int, protocol: str, starttls: bool) -> dict[str, Any]:
 
 def port_options(services: Iterable[Mapping[str, Any]], ports: Mapping[str, int]) -> list[str]:
     """How the program check-postfix is told what each port of a mailserver has to serve. :param services: those of Postfix. :param ports: ports by name"""
-    kinds = {("smtp", "starttls"): "smtp", ("submission", "starttls"): "submission", ("submission", "implicit"): "submissions"}
-    return [f"--{kinds[service['protocol'], service['tls']]}={ports['proxied_' + service['name']]}" for service in services]
+    kinds = {
+        ("smtp", "starttls"): "smtp",
+        ("submission", "starttls"): "submission",
+        ("submission", "implicit"): "submissions",
+    }
+    return [
+        f"--{kinds[service['protocol'], service['tls']]}={ports['proxied_' + service['name']]}" for service in services
+    ]
 
 
 def only_keys(entries: Iterable[Mapping[str, Any]], *keys: str) -> list[dict[str, Any]]:

@@ -29,9 +29,15 @@ def members(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Mapping[
             public = ipaddress.ip_address(str(variables["mail_public_address"]))
         except (KeyError, ValueError):
             continue  # check-inventory.yml reports it, and has to read the variables that depend on this list
-        result.append({"name": name, "address": str(address), "public_address": str(public),
-                       "tunnel_address": str(TUNNEL_NETWORK[address.packed[3]]),
-                       "mac": "02:00:" + address.packed.hex(":")})
+        result.append(
+            {
+                "name": name,
+                "address": str(address),
+                "public_address": str(public),
+                "tunnel_address": str(TUNNEL_NETWORK[address.packed[3]]),
+                "mac": "02:00:" + address.packed.hex(":"),
+            }
+        )
     return result
 
 

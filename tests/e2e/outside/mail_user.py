@@ -47,9 +47,13 @@ class User:
         return session
 
     def _message(self, subject, sender, kilobytes=0):
-        return (f"From: {sender}\r\nTo: {self.address}\r\nSubject: {subject}\r\n"
-                f"Message-ID: {email.utils.make_msgid(domain='tests.invalid')}\r\n\r\ntext\r\n"
-                + ("x" * 98 + "\r\n") * 10 * kilobytes).encode()
+        return (
+            f"From: {sender}\r\nTo: {self.address}\r\nSubject: {subject}\r\n"
+            f"Message-ID: {email.utils.make_msgid(domain='tests.invalid')}\r\n\r\ntext\r\n"
+            + ("x" * 98 + "\r\n")
+            * 10
+            * kilobytes
+        ).encode()
 
     def can_log_in(self):
         try:
@@ -86,8 +90,14 @@ class User:
         uidvalidity = int(self.session.response("UIDVALIDITY")[1][-1])
         parts = self.imap("fetch", "1:*", "(UID BODY.PEEK[HEADER.FIELDS (SUBJECT)])") if count else []
         self.imap("close")
-        return [uidvalidity, [[int(re.search(rb"UID (\d+)", part[0])[1]), part[1].decode("latin-1").partition(":")[2].strip()]
-                              for part in parts if isinstance(part, tuple)]]
+        return [
+            uidvalidity,
+            [
+                [int(re.search(rb"UID (\d+)", part[0])[1]), part[1].decode("latin-1").partition(":")[2].strip()]
+                for part in parts
+                if isinstance(part, tuple)
+            ],
+        ]
 
     def view(self):
         """``{folder: sorted subjects}`` of the folders that are not empty."""
@@ -96,6 +106,7 @@ class User:
 
     def everything(self):
         """All that a client can see of the folders: names as IMAP encodes them, and each message whole."""
+
         def names(lines):
             found = {}
             for line in filter(None, lines):
@@ -111,11 +122,23 @@ class User:
                 count = int(self.imap("select", self.session._quote(name), True)[0])
                 uidvalidity = int(self.session.response("UIDVALIDITY")[1][-1])
                 parts = self.imap("fetch", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])") if count else []
-                messages = [(*re.search(rb'UID (\d+) FLAGS \((.*?)\) INTERNALDATE "(.*?)"', part[0]).groups(), part[1])
-                            for part in parts if isinstance(part, tuple)]
-                found["folders"][name] = [uidvalidity, [
-                    [int(uid), sorted(set(flags.decode().split()) - {"\\Recent"}), date.decode(), text.decode("latin-1")]
-                    for uid, flags, date, text in messages]]
+                messages = [
+                    (*re.search(rb'UID (\d+) FLAGS \((.*?)\) INTERNALDATE "(.*?)"', part[0]).groups(), part[1])
+                    for part in parts
+                    if isinstance(part, tuple)
+                ]
+                found["folders"][name] = [
+                    uidvalidity,
+                    [
+                        [
+                            int(uid),
+                            sorted(set(flags.decode().split()) - {"\\Recent"}),
+                            date.decode(),
+                            text.decode("latin-1"),
+                        ]
+                        for uid, flags, date, text in messages
+                    ],
+                ]
         return found
 
     def try_to_fill(self, name, messages):
@@ -130,6 +153,7 @@ class User:
 
     def uidls(self):
         """Of POP3."""
+
         def attempt():
             client = mail_clients.POP3S(VIP, 995, NAME, TIMEOUT_SECONDS, CONTEXT)
             client.user(self.address)
@@ -142,6 +166,7 @@ class User:
 
     def receive(self, subject, sender="shop@foreign.test"):
         """A foreign server sends the user a message."""
+
         def attempt():
             client = mail_clients.SMTP(VIP, 25, NAME, TIMEOUT_SECONDS)
             client.ehlo(f"mx.{SITE['foreign_domain']}")
@@ -152,6 +177,7 @@ class User:
 
     def sieve(self, *commands):
         """One ManageSieve session (RFC 5804) -> the lines of each answer."""
+
         def ask(stream, command=""):
             if command:
                 stream.write(command.encode() + b"\r\n")

@@ -55,12 +55,23 @@ def read_account(address):
     user = User(address, SITE["passwords"][address])
     view = user.everything()
     user.log_out()
-    folders = {name: {"uidvalidity": uidvalidity, "messages": {
-        uid: {"flags": flags, "date": date, "sha256": hashlib.sha256(text.encode("latin-1")).hexdigest()}
-        for uid, flags, date, text in messages}} for name, (uidvalidity, messages) in view["folders"].items()}
+    folders = {
+        name: {
+            "uidvalidity": uidvalidity,
+            "messages": {
+                uid: {"flags": flags, "date": date, "sha256": hashlib.sha256(text.encode("latin-1")).hexdigest()}
+                for uid, flags, date, text in messages
+            },
+        }
+        for name, (uidvalidity, messages) in view["folders"].items()
+    }
     assert all(folders[name]["messages"] for name in ("INBOX", *FOLDERS)), f"{address} has an empty folder"
-    return {"folders": folders, "subscribed": view["subscribed"], "pop3_uidls": user.uidls(),
-            "sieve": user.sieve("LISTSCRIPTS", 'GETSCRIPT "rules"')}
+    return {
+        "folders": folders,
+        "subscribed": view["subscribed"],
+        "pop3_uidls": user.uidls(),
+        "sieve": user.sieve("LISTSCRIPTS", 'GETSCRIPT "rules"'),
+    }
 
 
 def read():

@@ -40,7 +40,9 @@ class Person:
         """Log in by the service VIPs in turn; whether that worked."""
         client = None
         try:
-            client = mail_clients.IMAPS(self.site.address(len(self.seen["refused"])), 993, self.site.name, 20, self.site.context)
+            client = mail_clients.IMAPS(
+                self.site.address(len(self.seen["refused"])), 993, self.site.name, 20, self.site.context
+            )
             client.login(self.who["user"], self.who["password"])
             client.select("INBOX")
         except GONE as error:
@@ -76,7 +78,9 @@ class Person:
         if self.client:
             self.seen["folders"] = [line.decode().rsplit(" ", 1)[-1].strip('"') for line in self.client.list()[1]]
             for message_id in self.seen["sent"]:
-                self.seen["found"][message_id] = len(self.client.uid("SEARCH", "HEADER", "Message-ID", message_id)[1][0].split())
+                self.seen["found"][message_id] = len(
+                    self.client.uid("SEARCH", "HEADER", "Message-ID", message_id)[1][0].split()
+                )
             self.client.logout()
 
 

@@ -45,8 +45,9 @@ def test_pop3_retrieves(site):
 
 def test_append_over_quota_is_refused(site):
     with site.imap("tiny@beta.test") as client:
-        status, answer = client.append("INBOX", "", imaplib.Time2Internaldate(time.time()),
-                                       b"Subject: big\r\n\r\n" + b"x" * 76 * 20000)
+        status, answer = client.append(
+            "INBOX", "", imaplib.Time2Internaldate(time.time()), b"Subject: big\r\n\r\n" + b"x" * 76 * 20000
+        )
     assert status == "NO" and b"OVERQUOTA" in answer[0]
 
 
@@ -108,7 +109,9 @@ class ManageSieve:
 
 def test_sieve_script_is_uploaded_and_obeyed(site):
     user = "ben@alpha.test"
-    script = b'require ["fileinto","mailbox"];\r\nif header :contains "subject" "sorted" { fileinto :create "Sorted"; }\r\n'
+    script = (
+        b'require ["fileinto","mailbox"];\r\nif header :contains "subject" "sorted" { fileinto :create "Sorted"; }\r\n'
+    )
     sieve = ManageSieve(site, user)
     sieve.command(b'PUTSCRIPT "tests" {%d+}\r\n' % len(script) + script)
     sieve.command(b'SETACTIVE "tests"')
@@ -129,8 +132,10 @@ def test_sieve_script_is_uploaded_and_obeyed(site):
 
 def test_whoever_is_away_answers_to_all_his_addresses_and_filters_know_them(site):
     user, sender = "anna@alpha.test", f"customer{time.time_ns()}@{site.foreign_domain}"
-    script = (b'require ["vacation", "envelope", "fileinto"];\r\nvacation "I am away.";\r\n'
-              b'if envelope "to" "sales@alpha.test" { fileinto "Sales"; }\r\n')
+    script = (
+        b'require ["vacation", "envelope", "fileinto"];\r\nvacation "I am away.";\r\n'
+        b'if envelope "to" "sales@alpha.test" { fileinto "Sales"; }\r\n'
+    )
     sieve = ManageSieve(site, user)
     sieve.command(b'PUTSCRIPT "away" {%d+}\r\n' % len(script) + script)
     sieve.command(b'SETACTIVE "away"')
@@ -142,8 +147,11 @@ def test_whoever_is_away_answers_to_all_his_addresses_and_filters_know_them(site
         deadline = time.monotonic() + TIMEOUT
         answers = []
         while not answers and time.monotonic() < deadline:
-            answers = [path for path in pathlib.Path("/var/mail/foreign/new").glob("*")
-                       if sender in (text := path.read_text(errors="replace")) and "I am away." in text]
+            answers = [
+                path
+                for path in pathlib.Path("/var/mail/foreign/new").glob("*")
+                if sender in (text := path.read_text(errors="replace")) and "I am away." in text
+            ]
             time.sleep(0.2)
         assert answers, "no answer reached the sender"
         # The folder is made by the filter, and shown by programs that list what they are subscribed to.

@@ -149,7 +149,9 @@ def test_a_full_mailbox_can_be_emptied_by_way_of_the_trash(site):
 
 
 def test_what_somebody_deleted_is_found_again(site):
-    message = make_message(foreign(site), "tiny@beta.test", body=("x" * 76 + "\n") * 9000)  # of 1 MB that the mailbox holds
+    message = make_message(
+        foreign(site), "tiny@beta.test", body=("x" * 76 + "\n") * 9000
+    )  # of 1 MB that the mailbox holds
     with site.smtp() as client:
         client.send_message(message)
     assert site.wait_for("tiny@beta.test", message["Message-ID"])

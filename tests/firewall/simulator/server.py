@@ -15,12 +15,12 @@ class Faults:
     """What goes wrong; each is an expression for the command that it befalls, or None."""
 
     def __init__(self):
-        self.drop_at = None      # the line is cut before the command is carried out
-        self.slow_at = None      # the answer takes slow_seconds
+        self.drop_at = None  # the line is cut before the command is carried out
+        self.slow_at = None  # the answer takes slow_seconds
         self.slow_seconds = 0
-        self.garble_at = None    # the answer is noise
+        self.garble_at = None  # the answer is noise
         self.truncate_at = None  # the answer ends in the middle, without a prompt
-        self.refuse_at = None    # the command is answered as unknown
+        self.refuse_at = None  # the command is answered as unknown
         self.login_refused = False
 
     def hits(self, name, command):
@@ -65,7 +65,11 @@ class Terminal:
         while True:
             match = re.search(rb"[\r\n\x04]", self.waiting)
             if match:
-                line, end, self.waiting = self.waiting[:match.start()], self.waiting[match.start():match.end()], self.waiting[match.end():]
+                line, end, self.waiting = (
+                    self.waiting[: match.start()],
+                    self.waiting[match.start() : match.end()],
+                    self.waiting[match.end() :],
+                )
                 if end == b"\r" and self.waiting.startswith(b"\n"):
                     self.waiting = self.waiting[1:]
                 text = line.decode()
@@ -92,7 +96,7 @@ class Device:
         self.alive = True
         self.logins = 0
         self.heard = []  # every command, for tests that nothing was sent
-        self.ahead = 0   # seconds that the device's clock was put forward by a test
+        self.ahead = 0  # seconds that the device's clock was put forward by a test
         self.address, self.key, self._socket = None, paramiko.ECDSAKey.generate(), None
 
     # ---- what a subclass fills in

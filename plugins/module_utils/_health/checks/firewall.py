@@ -14,6 +14,8 @@ def line(found: dict[str, Any]) -> str:
     facts = {host: member['facts'] for host, member in found.items()}
     roles = ', '.join(f"{host} {fact['role']}" for host, fact in facts.items())
     most = max(fact['sessions'] or 0 for fact in facts.values())
-    text = f"{roles}; {sum(fact['in_sync'] for fact in facts.values())} of {len(facts)} in sync, at most {most} sessions"
+    text = (
+        f"{roles}; {sum(fact['in_sync'] for fact in facts.values())} of {len(facts)} in sync, at most {most} sessions"
+    )
     providers = [provider['alive'] for fact in facts.values() for provider in fact['providers']]
     return text + (f'; {sum(providers)} of {len(providers)} provider probes succeed' if providers else '')

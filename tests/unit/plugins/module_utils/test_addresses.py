@@ -16,29 +16,34 @@ def test_a_good_inventory_has_no_errors():
     assert addresses.check_directory(DOMAINS, ACCOUNTS, ALIASES, ['seat01']) == []
 
 
-@pytest.mark.parametrize('name', ['example.org', 'a.b.c.example', 'xn--bcher-kva.example', '3com.example', 'a-b.test', 'a.' + 'b' * 63])
+@pytest.mark.parametrize(
+    'name', ['example.org', 'a.b.c.example', 'xn--bcher-kva.example', '3com.example', 'a-b.test', 'a.' + 'b' * 63]
+)
 def test_good_domains(name):
     assert addresses.check_domain(name) == []
 
 
-@pytest.mark.parametrize(('name', 'part'), [
-    ('Example.org', 'lower case: example.org'),
-    ('localhost', 'at least two labels'),
-    ('example..org', 'is empty'),
-    ('.example.org', 'is empty'),
-    ('example.org.', 'is empty'),
-    ('-a.org', 'inner hyphens'),
-    ('a_b.org', 'inner hyphens'),
-    ('a b.org', 'inner hyphens'),
-    ('bücher.example', 'xn--'),
-    ('10.0.0.1', 'last label is a number'),
-    ('a.' + 'b' * 64, 'at most 63'),
-    ('.'.join(['abcdefghi'] * 26), 'at most 253'),
-    ('a.org\n', 'inner hyphens'),
-    ('', 'is no domain'),
-    (None, 'is no domain'),
-    (7, 'is no domain'),
-])
+@pytest.mark.parametrize(
+    ('name', 'part'),
+    [
+        ('Example.org', 'lower case: example.org'),
+        ('localhost', 'at least two labels'),
+        ('example..org', 'is empty'),
+        ('.example.org', 'is empty'),
+        ('example.org.', 'is empty'),
+        ('-a.org', 'inner hyphens'),
+        ('a_b.org', 'inner hyphens'),
+        ('a b.org', 'inner hyphens'),
+        ('bücher.example', 'xn--'),
+        ('10.0.0.1', 'last label is a number'),
+        ('a.' + 'b' * 64, 'at most 63'),
+        ('.'.join(['abcdefghi'] * 26), 'at most 253'),
+        ('a.org\n', 'inner hyphens'),
+        ('', 'is no domain'),
+        (None, 'is no domain'),
+        (7, 'is no domain'),
+    ],
+)
 def test_bad_domains(name, part):
     errors = addresses.check_domain(name)
     assert len(errors) == 1
@@ -51,26 +56,29 @@ def test_good_addresses(address):
     assert addresses.check_address(address) == []
 
 
-@pytest.mark.parametrize(('address', 'part'), [
-    ('anna', "exactly one '@'"),
-    ('a@b@c.test', "exactly one '@'"),
-    ('Anna@b.test', 'lower case: anna@b.test'),
-    ('@b.test', "before the '@'"),
-    ('.a@b.test', "before the '@'"),
-    ('a..b@b.test', "before the '@'"),
-    ('a.@b.test', "before the '@'"),
-    ('../x@b.test', "before the '@'"),
-    ('a/b@b.test', "before the '@'"),
-    ("o'neil@b.test", "before the '@'"),
-    ('a b@b.test', "before the '@'"),
-    ('a+b@b.test', 'subaddress'),
-    ('a@b.test\n', 'inner hyphens'),
-    ('é@b.test', "before the '@'"),
-    ('x' * 65 + '@b.test', 'at most 64'),
-    ('a@b', 'two labels'),
-    ('', 'is no mail address'),
-    (None, 'is no mail address'),
-])
+@pytest.mark.parametrize(
+    ('address', 'part'),
+    [
+        ('anna', "exactly one '@'"),
+        ('a@b@c.test', "exactly one '@'"),
+        ('Anna@b.test', 'lower case: anna@b.test'),
+        ('@b.test', "before the '@'"),
+        ('.a@b.test', "before the '@'"),
+        ('a..b@b.test', "before the '@'"),
+        ('a.@b.test', "before the '@'"),
+        ('../x@b.test', "before the '@'"),
+        ('a/b@b.test', "before the '@'"),
+        ("o'neil@b.test", "before the '@'"),
+        ('a b@b.test', "before the '@'"),
+        ('a+b@b.test', 'subaddress'),
+        ('a@b.test\n', 'inner hyphens'),
+        ('é@b.test', "before the '@'"),
+        ('x' * 65 + '@b.test', 'at most 64'),
+        ('a@b', 'two labels'),
+        ('', 'is no mail address'),
+        (None, 'is no mail address'),
+    ],
+)
 def test_bad_addresses(address, part):
     errors = addresses.check_address(address)
     assert len(errors) == 1
@@ -84,10 +92,23 @@ def test_destinations_may_be_what_accounts_may_not():
     assert addresses.check_destination('"a b"@b.test')
 
 
-@pytest.mark.parametrize(('text', 'size'), [
-    ('0', 0), (0, 0), ('1', 1), (5000, 5000), ('1KB', 1024), ('1k', 1024), ('1 KiB', 1024), ('2MB', 2097152), ('1GB', 2 ** 30),
-    ('1.5gb', 3 * 2 ** 29), ('1TB', 2 ** 40), (' 7B ', 7),
-])
+@pytest.mark.parametrize(
+    ('text', 'size'),
+    [
+        ('0', 0),
+        (0, 0),
+        ('1', 1),
+        (5000, 5000),
+        ('1KB', 1024),
+        ('1k', 1024),
+        ('1 KiB', 1024),
+        ('2MB', 2097152),
+        ('1GB', 2**30),
+        ('1.5gb', 3 * 2**29),
+        ('1TB', 2**40),
+        (' 7B ', 7),
+    ],
+)
 def test_quota(text, size):
     assert addresses.parse_quota(text) == size
     assert addresses.check_quota(text) == []
@@ -104,36 +125,131 @@ def test_quota_too_large():
     assert '2^63' in addresses.check_quota('9999999TB')[0]
 
 
-@pytest.mark.parametrize(('domains', 'accounts', 'aliases', 'part'), [
-    ([*DOMAINS, {'name': 'beta.test'}], ACCOUNTS, [], 'mail_domains[2] (beta.test) is there twice (also mail_domains[1])'),
-    ([*DOMAINS, {'name': 'Beta.test'}], ACCOUNTS, [], 'mail_domains[2] (Beta.test) is there twice'),
-    ([{'name': 'alpha.test', 'catchall': 'x'}, *DOMAINS[1:]], ACCOUNTS, [], 'unknown key catchall; known are name, catch_all'),
-    ([{'name': 'alpha.test', 'catch_all': 'anna'}, *DOMAINS[1:]], ACCOUNTS, [], "catch_all 'anna' is no mail address"),
-    ([{'name': 'alpha.test', 'catch_all': 'typo@alpha.test'}, *DOMAINS[1:]], ACCOUNTS, [], 'catch_all of alpha.test runs into a loop'),
-    ([{'name': 'alpha.test', 'catch_all': 'typo@beta.test'}, *DOMAINS[1:]], ACCOUNTS, [], "catch_all of alpha.test delivers to 'typo@beta.test'"),
-    ({}, [], [], 'mail_domains must be a list, found dict'),
-    (['alpha.test'], [], [], 'mail_domains[0] must be a mapping with the key name, found str'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'anna@alpha.test'}], [], 'mail_accounts[2] (anna@alpha.test) is there twice'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@gamma.test'}], [], "the domain 'gamma.test' is not in mail_domains"),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'quota': '1XB'}], [], "quota '1XB' is no size"),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'seat': 'seat9'}], [], "seat 'seat9' does not exist; there are seat01"),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password_hash': '{ROT13}secret'}], [], 'unknown or too weak scheme ROT13'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password_hash': 'secret'}], [], 'names no scheme'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password': 'secret', 'password_hash': '{ROT13}secret'}], [], 'either password or password_hash'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password': 12345}], [], 'non-empty text in quotes'),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'enabled': 'maybe'}], [], "enabled must be true or false, found 'maybe'"),
-    (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'state': 'gone'}], [], "state must be present or absent, found 'gone'"),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@gamma.test', 'destinations': ['ben@beta.test']}], "the domain 'gamma.test' is not in mail_domains"),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test'}], 'destinations must be a list of at least one address'),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': 'ben@beta.test'}], 'destinations must be a list'),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': ['ben']}], "destination 'ben' is no mail address"),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': ['ben@beta.test'] * 2}], "destination 'ben@beta.test' is there twice"),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': ['typo@beta.test']}], 'neither an account nor an alias of that domain'),
-    (DOMAINS, ACCOUNTS, [{'address': 'ben@beta.test', 'destinations': ['anna@alpha.test']}], 'would take its mail away'),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': ['x@beta.test']}], '(x@beta.test -> x@beta.test)'),
-    (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test', 'destinations': ['y@beta.test']}, {'address': 'y@beta.test', 'destinations': ['x+z@beta.test']}],
-     'alias y@beta.test runs into a loop'),
-])
+@pytest.mark.parametrize(
+    ('domains', 'accounts', 'aliases', 'part'),
+    [
+        (
+            [*DOMAINS, {'name': 'beta.test'}],
+            ACCOUNTS,
+            [],
+            'mail_domains[2] (beta.test) is there twice (also mail_domains[1])',
+        ),
+        ([*DOMAINS, {'name': 'Beta.test'}], ACCOUNTS, [], 'mail_domains[2] (Beta.test) is there twice'),
+        (
+            [{'name': 'alpha.test', 'catchall': 'x'}, *DOMAINS[1:]],
+            ACCOUNTS,
+            [],
+            'unknown key catchall; known are name, catch_all',
+        ),
+        (
+            [{'name': 'alpha.test', 'catch_all': 'anna'}, *DOMAINS[1:]],
+            ACCOUNTS,
+            [],
+            "catch_all 'anna' is no mail address",
+        ),
+        (
+            [{'name': 'alpha.test', 'catch_all': 'typo@alpha.test'}, *DOMAINS[1:]],
+            ACCOUNTS,
+            [],
+            'catch_all of alpha.test runs into a loop',
+        ),
+        (
+            [{'name': 'alpha.test', 'catch_all': 'typo@beta.test'}, *DOMAINS[1:]],
+            ACCOUNTS,
+            [],
+            "catch_all of alpha.test delivers to 'typo@beta.test'",
+        ),
+        ({}, [], [], 'mail_domains must be a list, found dict'),
+        (['alpha.test'], [], [], 'mail_domains[0] must be a mapping with the key name, found str'),
+        (DOMAINS, [*ACCOUNTS, {'address': 'anna@alpha.test'}], [], 'mail_accounts[2] (anna@alpha.test) is there twice'),
+        (DOMAINS, [*ACCOUNTS, {'address': 'x@gamma.test'}], [], "the domain 'gamma.test' is not in mail_domains"),
+        (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'quota': '1XB'}], [], "quota '1XB' is no size"),
+        (
+            DOMAINS,
+            [*ACCOUNTS, {'address': 'x@beta.test', 'seat': 'seat9'}],
+            [],
+            "seat 'seat9' does not exist; there are seat01",
+        ),
+        (
+            DOMAINS,
+            [*ACCOUNTS, {'address': 'x@beta.test', 'password_hash': '{ROT13}secret'}],
+            [],
+            'unknown or too weak scheme ROT13',
+        ),
+        (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password_hash': 'secret'}], [], 'names no scheme'),
+        (
+            DOMAINS,
+            [*ACCOUNTS, {'address': 'x@beta.test', 'password': 'secret', 'password_hash': '{ROT13}secret'}],
+            [],
+            'either password or password_hash',
+        ),
+        (DOMAINS, [*ACCOUNTS, {'address': 'x@beta.test', 'password': 12345}], [], 'non-empty text in quotes'),
+        (
+            DOMAINS,
+            [*ACCOUNTS, {'address': 'x@beta.test', 'enabled': 'maybe'}],
+            [],
+            "enabled must be true or false, found 'maybe'",
+        ),
+        (
+            DOMAINS,
+            [*ACCOUNTS, {'address': 'x@beta.test', 'state': 'gone'}],
+            [],
+            "state must be present or absent, found 'gone'",
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@gamma.test', 'destinations': ['ben@beta.test']}],
+            "the domain 'gamma.test' is not in mail_domains",
+        ),
+        (DOMAINS, ACCOUNTS, [{'address': 'x@beta.test'}], 'destinations must be a list of at least one address'),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@beta.test', 'destinations': 'ben@beta.test'}],
+            'destinations must be a list',
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@beta.test', 'destinations': ['ben']}],
+            "destination 'ben' is no mail address",
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@beta.test', 'destinations': ['ben@beta.test'] * 2}],
+            "destination 'ben@beta.test' is there twice",
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@beta.test', 'destinations': ['typo@beta.test']}],
+            'neither an account nor an alias of that domain',
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'ben@beta.test', 'destinations': ['anna@alpha.test']}],
+            'would take its mail away',
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [{'address': 'x@beta.test', 'destinations': ['x@beta.test']}],
+            '(x@beta.test -> x@beta.test)',
+        ),
+        (
+            DOMAINS,
+            ACCOUNTS,
+            [
+                {'address': 'x@beta.test', 'destinations': ['y@beta.test']},
+                {'address': 'y@beta.test', 'destinations': ['x+z@beta.test']},
+            ],
+            'alias y@beta.test runs into a loop',
+        ),
+    ],
+)
 def test_bad_inventories(domains, accounts, aliases, part):
     errors = addresses.check_directory(domains, accounts, aliases, ['seat01'])
     assert any(part in sentence for sentence in errors), errors

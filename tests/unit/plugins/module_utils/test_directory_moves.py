@@ -18,10 +18,16 @@ def account(mailbox, **more):
 CURRENT = {
     'seats': ['seat01', 'seat02'],
     'domains': {'a.test': {'catch_all': None, 'enabled': True}, 'b.test': {'catch_all': None, 'enabled': True}},
-    'accounts': {'anna@a.test': account('a.test/anna', forward=['x@elsewhere.example']), 'ben@a.test': account('a.test/ben+2')},
+    'accounts': {
+        'anna@a.test': account('a.test/anna', forward=['x@elsewhere.example']),
+        'ben@a.test': account('a.test/ben+2'),
+    },
     'aliases': {'info@a.test': {'destinations': ['anna@a.test']}, 'smith@a.test': {'destinations': ['anna@a.test']}},
-    'mailboxes': {'a.test/ben+3': {'address': 'ben@a.test', 'kept': True}, 'a.test/ben': {'address': 'ben@a.test', 'kept': True},
-                  'a.test/dora': {'address': 'dora@a.test', 'kept': True}},
+    'mailboxes': {
+        'a.test/ben+3': {'address': 'ben@a.test', 'kept': True},
+        'a.test/ben': {'address': 'ben@a.test', 'kept': True},
+        'a.test/dora': {'address': 'dora@a.test', 'kept': True},
+    },
 }
 RENAME = {'address': 'smith@a.test', 'renamed_from': 'anna@a.test'}
 
@@ -40,22 +46,32 @@ def after(changes, kind='account'):
 
 # ---- another address -----------------------------------------------------------------------------------------------------
 
+
 def test_all_stays_when_an_account_is_renamed_and_the_old_address_leads_to_it():
     changes, errors, disturbed = plan([RENAME])
     assert errors == []
     # The alias that had the new address led to the old one; a trigger refuses an account beside it.
     assert [(change['kind'], change['name'], change['after']) for change in changes] == [
-        ('alias', 'smith@a.test', None), ('account', 'smith@a.test', {'address': 'smith@a.test'}),
-        ('alias', 'anna@a.test', {'destinations': ['smith@a.test'], 'login': True})]
-    assert directory.statements(changes[1]) == [('UPDATE mail.accounts SET address = %s WHERE address = %s', ('smith@a.test', 'anna@a.test'))]
-    assert disturbed == [{'address': 'anna@a.test', 'mailbox': 'a.test/anna', 'new_address': 'smith@a.test', 'seat': 'seat01'}]
+        ('alias', 'smith@a.test', None),
+        ('account', 'smith@a.test', {'address': 'smith@a.test'}),
+        ('alias', 'anna@a.test', {'destinations': ['smith@a.test'], 'login': True}),
+    ]
+    assert directory.statements(changes[1]) == [
+        ('UPDATE mail.accounts SET address = %s WHERE address = %s', ('smith@a.test', 'anna@a.test'))
+    ]
+    assert disturbed == [
+        {'address': 'anna@a.test', 'mailbox': 'a.test/anna', 'new_address': 'smith@a.test', 'seat': 'seat01'}
+    ]
 
 
 def renamed(current=None):
     """The directory after RENAME."""
     state = copy.deepcopy(current or CURRENT)
     state['accounts']['smith@a.test'] = state['accounts'].pop('anna@a.test')
-    state['aliases'] = {'info@a.test': {'destinations': ['anna@a.test']}, 'anna@a.test': {'destinations': ['smith@a.test'], 'login': True}}
+    state['aliases'] = {
+        'info@a.test': {'destinations': ['anna@a.test']},
+        'anna@a.test': {'destinations': ['smith@a.test'], 'login': True},
+    }
     return state
 
 
@@ -78,7 +94,9 @@ def test_the_old_address_goes_to_somebody_else_at_once():
 
 
 def test_the_old_address_ends_if_that_is_wanted():
-    changes, errors, _disturbed = plan([{**RENAME, 'keep_old_address': False}], aliases=[{'address': 'info@a.test', 'destinations': ['smith@a.test']}])
+    changes, errors, _disturbed = plan(
+        [{**RENAME, 'keep_old_address': False}], aliases=[{'address': 'info@a.test', 'destinations': ['smith@a.test']}]
+    )
     assert errors == []
     assert 'anna@a.test' not in after(changes, 'alias')
     _changes, errors, _disturbed = plan([{**RENAME, 'keep_old_address': False}])
@@ -88,35 +106,62 @@ def test_the_old_address_ends_if_that_is_wanted():
 def test_who_is_renamed_twice_logs_in_with_the_first_name_too():
     changes, errors, _disturbed = plan([{'address': 'jones@b.test', 'renamed_from': 'smith@a.test'}], renamed())
     assert errors == []
-    assert after(changes, 'alias') == {name: {'destinations': ['jones@b.test'], 'login': True} for name in ('anna@a.test', 'smith@a.test')}
+    assert after(changes, 'alias') == {
+        name: {'destinations': ['jones@b.test'], 'login': True} for name in ('anna@a.test', 'smith@a.test')
+    }
 
 
 def test_nobody_logs_in_with_an_alias_that_leads_elsewhere_now():
-    changes, _errors, _disturbed = plan([], renamed(), aliases=[{'address': 'anna@a.test', 'destinations': ['ben@a.test']}])
+    changes, _errors, _disturbed = plan(
+        [], renamed(), aliases=[{'address': 'anna@a.test', 'destinations': ['ben@a.test']}]
+    )
     assert after(changes, 'alias') == {'anna@a.test': {'destinations': ['ben@a.test']}}
     assert plan([], renamed(), aliases=[{'address': 'anna@a.test', 'destinations': ['smith@a.test']}]) == ([], [], [])
 
 
 def test_a_chain_is_done_from_its_end_and_only_once():
-    chain = [{'address': 'ben@a.test', 'renamed_from': 'anna@a.test'}, {'address': 'carl@a.test', 'renamed_from': 'ben@a.test'}]
+    chain = [
+        {'address': 'ben@a.test', 'renamed_from': 'anna@a.test'},
+        {'address': 'carl@a.test', 'renamed_from': 'ben@a.test'},
+    ]
     changes, errors, disturbed = plan(chain)
     assert errors == []
     assert [(change['renamed_from'], change['name']) for change in changes if change.get('renamed_from')] == [
-        ('ben@a.test', 'carl@a.test'), ('anna@a.test', 'ben@a.test')]
-    assert [(entry['address'], entry['mailbox']) for entry in disturbed] == [('ben@a.test', 'a.test/ben+2'), ('anna@a.test', 'a.test/anna')]
+        ('ben@a.test', 'carl@a.test'),
+        ('anna@a.test', 'ben@a.test'),
+    ]
+    assert [(entry['address'], entry['mailbox']) for entry in disturbed] == [
+        ('ben@a.test', 'a.test/ben+2'),
+        ('anna@a.test', 'a.test/anna'),
+    ]
     state = copy.deepcopy(CURRENT)
-    state['accounts'] = {'ben@a.test': account('a.test/anna', forward=['x@elsewhere.example']), 'carl@a.test': account('a.test/ben+2')}
+    state['accounts'] = {
+        'ben@a.test': account('a.test/anna', forward=['x@elsewhere.example']),
+        'carl@a.test': account('a.test/ben+2'),
+    }
     state['aliases'] = {}
     assert plan(chain, state) == ([], [], [])
 
 
-@pytest.mark.parametrize(('accounts', 'part'), [
-    ([{'address': 'smith@b.test', 'renamed_from': 'ana@a.test'}], 'there is no account ana@a.test that could be renamed'),
-    ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test', 'password_hash': '{X}x'}], 'ben@a.test: '),
-    ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test'}, {'address': 'anna@a.test', 'renamed_from': 'ben@a.test'}], 'are to swap addresses'),
-    ([{'address': 'smith@c.test', 'renamed_from': 'anna@a.test'}], "the domain 'c.test' does not exist"),
-    ([{'address': 'info@a.test', 'renamed_from': 'ben@a.test'}], 'there is an alias of that address'),
-])
+@pytest.mark.parametrize(
+    ('accounts', 'part'),
+    [
+        (
+            [{'address': 'smith@b.test', 'renamed_from': 'ana@a.test'}],
+            'there is no account ana@a.test that could be renamed',
+        ),
+        ([{'address': 'ben@a.test', 'renamed_from': 'anna@a.test', 'password_hash': '{X}x'}], 'ben@a.test: '),
+        (
+            [
+                {'address': 'ben@a.test', 'renamed_from': 'anna@a.test'},
+                {'address': 'anna@a.test', 'renamed_from': 'ben@a.test'},
+            ],
+            'are to swap addresses',
+        ),
+        ([{'address': 'smith@c.test', 'renamed_from': 'anna@a.test'}], "the domain 'c.test' does not exist"),
+        ([{'address': 'info@a.test', 'renamed_from': 'ben@a.test'}], 'there is an alias of that address'),
+    ],
+)
 def test_what_cannot_be_renamed(accounts, part):
     _changes, errors, _disturbed = plan(accounts)
     assert any(part in sentence for sentence in errors), errors
@@ -126,8 +171,10 @@ def test_two_people_are_not_one():
     state = copy.deepcopy(CURRENT)
     state['accounts']['smith@b.test'] = account('b.test/smith')
     _changes, errors, _disturbed = plan([{'address': 'smith@b.test', 'renamed_from': 'anna@a.test'}], state)
-    assert errors == ['account smith@b.test: it exists, and so does anna@a.test, whose new address it is to be; remove one of the two, '
-                      'or take renamed_from out']
+    assert errors == [
+        'account smith@b.test: it exists, and so does anna@a.test, whose new address it is to be; remove one of the two, '
+        'or take renamed_from out'
+    ]
 
 
 def test_a_directory_that_is_made_anew_takes_the_list_as_it_is():
@@ -139,6 +186,7 @@ def test_a_directory_that_is_made_anew_takes_the_list_as_it_is():
 
 # ---- a mailbox that comes back -------------------------------------------------------------------------------------------
 
+
 def test_the_last_mailbox_of_an_address_comes_back_once():
     changes, errors, disturbed = plan([{'address': 'ben@a.test', 'mailbox': 'previous'}])
     assert errors == []
@@ -146,7 +194,10 @@ def test_the_last_mailbox_of_an_address_comes_back_once():
     assert disturbed[0]['mailbox'] == 'a.test/ben+2'
     state = copy.deepcopy(CURRENT)
     state['accounts']['ben@a.test']['mailbox'] = 'a.test/ben+3'
-    state['mailboxes'] = {'a.test/ben+2': {'address': 'ben@a.test', 'kept': True}, 'a.test/ben+3': {'address': 'ben@a.test', 'kept': False}}
+    state['mailboxes'] = {
+        'a.test/ben+2': {'address': 'ben@a.test', 'kept': True},
+        'a.test/ben+3': {'address': 'ben@a.test', 'kept': False},
+    }
     assert plan([{'address': 'ben@a.test', 'mailbox': 'previous'}], state) == ([], [], [])
 
 
@@ -174,18 +225,32 @@ def test_a_new_account_gets_the_seat_that_has_its_mailbox():
 
 
 def test_any_removed_mailbox_can_be_named():
-    changes, errors, disturbed = plan([{'address': 'eve@b.test', 'mailbox': 'a.test/dora', 'password_hash': '{SSHA512}' + 'a' * 96}])
+    changes, errors, disturbed = plan(
+        [{'address': 'eve@b.test', 'mailbox': 'a.test/dora', 'password_hash': '{SSHA512}' + 'a' * 96}]
+    )
     assert errors == [] and disturbed == [], 'nobody uses it'
     assert after(changes)['eve@b.test']['mailbox'] == 'a.test/dora'
     assert directory.describe(changes[0])['after']['mailbox'] == 'a.test/dora'
     assert plan([{'address': 'ben@a.test', 'mailbox': 'a.test/ben+2'}]) == ([], [], [])
 
 
-@pytest.mark.parametrize(('accounts', 'part'), [
-    ([{'address': 'anna@a.test', 'mailbox': 'previous'}], 'there is no earlier mailbox of this address to be given back. See mail.removed_mailboxes'),
-    ([{'address': 'ben@a.test', 'mailbox': 'a.test/anna'}], "there is no removed mailbox 'a.test/anna' to be given back; there is a.test/ben+3, a.test/ben."),
-    ([{'address': address, 'mailbox': 'a.test/dora'} for address in ('anna@a.test', 'ben@a.test')], "there is no removed mailbox 'a.test/dora'"),
-])
+@pytest.mark.parametrize(
+    ('accounts', 'part'),
+    [
+        (
+            [{'address': 'anna@a.test', 'mailbox': 'previous'}],
+            'there is no earlier mailbox of this address to be given back. See mail.removed_mailboxes',
+        ),
+        (
+            [{'address': 'ben@a.test', 'mailbox': 'a.test/anna'}],
+            "there is no removed mailbox 'a.test/anna' to be given back; there is a.test/ben+3, a.test/ben.",
+        ),
+        (
+            [{'address': address, 'mailbox': 'a.test/dora'} for address in ('anna@a.test', 'ben@a.test')],
+            "there is no removed mailbox 'a.test/dora'",
+        ),
+    ],
+)
 def test_what_cannot_come_back(accounts, part):
     _changes, errors, _disturbed = plan(accounts)
     assert len(errors) == 1 and part in errors[0]
@@ -193,15 +258,40 @@ def test_what_cannot_come_back(accounts, part):
 
 # ---- whom changes disturb ------------------------------------------------------------------------------------------------
 
-@pytest.mark.parametrize(('lists', 'expected'), [
-    ({'accounts': [{'address': 'anna@a.test', 'seat': 'seat02'}]}, [('anna@a.test', 'seat02')]),
-    ({'accounts': [{'address': 'anna@a.test', 'enabled': False}]}, [('anna@a.test', None)]),
-    ({'accounts': [{'address': 'anna@a.test', 'state': 'absent'}], 'aliases': [{'address': 'info@a.test', 'state': 'absent'},
-                                                                               {'address': 'smith@a.test', 'state': 'absent'}]}, [('anna@a.test', None)]),
-    ({'domains': [{'name': 'a.test', 'enabled': False}]}, [('anna@a.test', None), ('ben@a.test', None)]),
-    ({'accounts': [{'address': 'anna@a.test', 'quota': '9GB', 'forward': [], 'send_as': ['x@a.test'], 'password_hash': '{SSHA512}' + 'b' * 96}]}, []),
-    ({'aliases': [{'address': 'new@a.test', 'destinations': ['anna@a.test']}]}, []),
-])
+
+@pytest.mark.parametrize(
+    ('lists', 'expected'),
+    [
+        ({'accounts': [{'address': 'anna@a.test', 'seat': 'seat02'}]}, [('anna@a.test', 'seat02')]),
+        ({'accounts': [{'address': 'anna@a.test', 'enabled': False}]}, [('anna@a.test', None)]),
+        (
+            {
+                'accounts': [{'address': 'anna@a.test', 'state': 'absent'}],
+                'aliases': [
+                    {'address': 'info@a.test', 'state': 'absent'},
+                    {'address': 'smith@a.test', 'state': 'absent'},
+                ],
+            },
+            [('anna@a.test', None)],
+        ),
+        ({'domains': [{'name': 'a.test', 'enabled': False}]}, [('anna@a.test', None), ('ben@a.test', None)]),
+        (
+            {
+                'accounts': [
+                    {
+                        'address': 'anna@a.test',
+                        'quota': '9GB',
+                        'forward': [],
+                        'send_as': ['x@a.test'],
+                        'password_hash': '{SSHA512}' + 'b' * 96,
+                    }
+                ]
+            },
+            [],
+        ),
+        ({'aliases': [{'address': 'new@a.test', 'destinations': ['anna@a.test']}]}, []),
+    ],
+)
 def test_whose_sessions_end(lists, expected):
     _changes, errors, disturbed = plan(lists.pop('accounts', []), **lists)
     assert errors == []
@@ -217,7 +307,11 @@ def test_who_could_not_log_in_is_not_disturbed_by_being_let_in():
 
 def test_thousands_of_unchanged_accounts_cost_little():
     """What is new in each run is looked at once for each account: 2000 take a few hundredths of a second, and a minute would mean a loop in a loop."""
-    state = {**CURRENT, 'aliases': {}, 'accounts': {f'u{number}@a.test': account(f'a.test/u{number}') for number in range(2000)}}
+    state = {
+        **CURRENT,
+        'aliases': {},
+        'accounts': {f'u{number}@a.test': account(f'a.test/u{number}') for number in range(2000)},
+    }
     wanted = [{'address': address, 'renamed_from': f'old-{address}', 'quota': 5} for address in state['accounts']]
     begun = time.process_time()
     assert plan(wanted, state) == ([], [], [])
@@ -226,14 +320,18 @@ def test_thousands_of_unchanged_accounts_cost_little():
 
 # ---- entries -------------------------------------------------------------------------------------------------------------
 
-@pytest.mark.parametrize(('entry', 'part'), [
-    ({'renamed_from': 'Anna@a.test'}, 'renamed_from '),
-    ({'renamed_from': 'x@a.test'}, 'renamed_from is its own address'),
-    ({'renamed_from': 'y@a.test', 'keep_old_address': 'no'}, "keep_old_address must be true or false, found 'no'"),
-    ({'keep_old_address': False}, 'name it in renamed_from'),
-    ({'mailbox': '../../etc'}, "mailbox '../../etc' is none"),
-    ({'mailbox': True}, 'mailbox True is none'),
-])
+
+@pytest.mark.parametrize(
+    ('entry', 'part'),
+    [
+        ({'renamed_from': 'Anna@a.test'}, 'renamed_from '),
+        ({'renamed_from': 'x@a.test'}, 'renamed_from is its own address'),
+        ({'renamed_from': 'y@a.test', 'keep_old_address': 'no'}, "keep_old_address must be true or false, found 'no'"),
+        ({'keep_old_address': False}, 'name it in renamed_from'),
+        ({'mailbox': '../../etc'}, "mailbox '../../etc' is none"),
+        ({'mailbox': True}, 'mailbox True is none'),
+    ],
+)
 def test_entries_are_checked_before_anything_is_touched(entry, part):
     domains, accounts = [{'name': 'a.test'}], [{'address': 'x@a.test', **entry}]
     told = addresses.check_directory(domains, accounts, [])
@@ -246,4 +344,6 @@ def test_aliases_of_a_list_may_lead_to_the_old_address():
     assert addresses.check_directory(domains, [RENAME], aliases) == []
     assert len(addresses.check_directory(domains, [{**RENAME, 'keep_old_address': False}], aliases)) == 2
     twice = [RENAME, {'address': 'z@a.test', 'renamed_from': 'anna@a.test'}]
-    assert addresses.check_directory(domains, twice, aliases) == ["mail_accounts: 'anna@a.test' is in renamed_from of two accounts; keep it where it belongs"]
+    assert addresses.check_directory(domains, twice, aliases) == [
+        "mail_accounts: 'anna@a.test' is in renamed_from of two accounts; keep it where it belongs"
+    ]

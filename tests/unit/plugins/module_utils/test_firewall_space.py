@@ -16,7 +16,14 @@ SIDE, SIDES = 4, 3
 
 def rule(**change):
     """From everybody to the dmz, over IPv4."""
-    return {'from': 'wan', 'to': 'dmz', 'protocol': 'tcp', 'ports': ['25', '80-90'], 'families': [{'version': 4, 'sources': [], 'destinations': []}], **change}
+    return {
+        'from': 'wan',
+        'to': 'dmz',
+        'protocol': 'tcp',
+        'ports': ['25', '80-90'],
+        'families': [{'version': 4, 'sources': [], 'destinations': []}],
+        **change,
+    }
 
 
 def points(box):
@@ -30,13 +37,17 @@ def random_box(dice):
 
 
 def test_a_rule_as_boxes():
-    dmz = (0xcb007100, 0xcb0071ff)
+    dmz = (0xCB007100, 0xCB0071FF)
     assert firewall_space.boxes(rule(), ZONES) == [
-        ((4, 4), (6, 6), (0, 2 ** 32 - 1), dmz, (25, 25)), ((4, 4), (6, 6), (0, 2 ** 32 - 1), dmz, (80, 90))]
+        ((4, 4), (6, 6), (0, 2**32 - 1), dmz, (25, 25)),
+        ((4, 4), (6, 6), (0, 2**32 - 1), dmz, (80, 90)),
+    ]
     six = {'version': 6, 'sources': ['2001:db8:9::1/128'], 'destinations': []}
-    (version, protocol, source, destination, ports), = firewall_space.boxes(rule(protocol='any', ports=[], families=[six]), ZONES)
+    ((version, protocol, source, destination, ports),) = firewall_space.boxes(
+        rule(protocol='any', ports=[], families=[six]), ZONES
+    )
     assert (version, protocol, ports) == ((6, 6), (0, 255), (0, 65535)) and source[0] == source[1]
-    assert destination == (0x20010db8000100000000000000000000, 0x20010db800010000ffffffffffffffff)
+    assert destination == (0x20010DB8000100000000000000000000, 0x20010DB800010000FFFFFFFFFFFFFFFF)
 
 
 def test_what_is_left_is_left_by_all_others_and_nothing_is_overlooked():

@@ -13,8 +13,11 @@ from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_hea
 FIXTURES = pathlib.Path(__file__).parent / 'fixtures/cluster'
 GROUPS = {'lb': ['loadbalancers'], 'mail': ['mailservers', 'databases'], 'ops': ['monitors']}
 NODES = {
-    host: {'groups': GROUPS[host[:-1]], 'address': f'10.77.1.{number}',
-           'checks': group_checks.health_checks(GROUPS[host[:-1]])}
+    host: {
+        'groups': GROUPS[host[:-1]],
+        'address': f'10.77.1.{number}',
+        'checks': group_checks.health_checks(GROUPS[host[:-1]]),
+    }
     for host, number in {'lb1': 11, 'lb2': 12, 'mail1': 21, 'mail2': 22, 'mail3': 23, 'ops1': 31}.items()
 }
 
@@ -33,24 +36,34 @@ def verdict_on(reports):
     return cluster_health.verdict(cluster)
 
 
-@pytest.mark.parametrize('case, condition', [
-    ('healthy', {}),
-    ('ops1_hangs', {'may_lose': 'ops1'}),
-    ('ops1_hangs', {'well': 'mail1'}),
-    ('mail3_drained', {'unused': 'mail3'}),
-    ('healthy', {'may_lose': 'lb1', 'unused': 'lb1'}),
-])
+@pytest.mark.parametrize(
+    'case, condition',
+    [
+        ('healthy', {}),
+        ('ops1_hangs', {'may_lose': 'ops1'}),
+        ('ops1_hangs', {'well': 'mail1'}),
+        ('mail3_drained', {'unused': 'mail3'}),
+        ('healthy', {'may_lose': 'lb1', 'unused': 'lb1'}),
+    ],
+)
 def test_the_gate_opens(case, condition):
     assert gate.decision(verdict_on(recorded(case)), NODES, **condition) == {'open': True, 'refusal': ''}
 
 
-@pytest.mark.parametrize('case, condition, refusal', [
-    ('mail3_drained', {}, 'The cluster is not fully redundant (degraded): '),
-    ('vip1_twice', {'may_lose': 'ops1'}, 'The cluster cannot do without ops1 now: vip1: not exactly one VRRP master.'),
-    ('healthy', {'unused': 'lb1'}, 'lb1 is still in use: it holds vip1.'),
-    ('ops1_hangs', {'unused': 'ops1'}, 'ops1 is still in use: no answer from ops1.'),
-    ('store_lost', {'well': 'mail2'}, 'mail2 is unhealthy: '),
-])
+@pytest.mark.parametrize(
+    'case, condition, refusal',
+    [
+        ('mail3_drained', {}, 'The cluster is not fully redundant (degraded): '),
+        (
+            'vip1_twice',
+            {'may_lose': 'ops1'},
+            'The cluster cannot do without ops1 now: vip1: not exactly one VRRP master.',
+        ),
+        ('healthy', {'unused': 'lb1'}, 'lb1 is still in use: it holds vip1.'),
+        ('ops1_hangs', {'unused': 'ops1'}, 'ops1 is still in use: no answer from ops1.'),
+        ('store_lost', {'well': 'mail2'}, 'mail2 is unhealthy: '),
+    ],
+)
 def test_the_gate_refuses(case, condition, refusal):
     decision = gate.decision(verdict_on(recorded(case)), NODES, **condition)
     assert not decision['open'] and decision['refusal'].startswith(refusal)
@@ -63,11 +76,16 @@ def test_missing_evidence_blocks_every_other_node(seed):
     for host in sorted(damaged):
         report, check = reports[host], rng.choice(NODES[host]['checks'])
         results = [None, {}, {'skipped': True}, {**report['checks'][check], 'failed': True}]
-        reports[host] = rng.choice([
-            None, 'text', {'unreachable': True, 'msg': 'No route to host'},
-            {**report, 'round': 'earlier'}, {**report, 'checks': {}},
-            *({**report, 'checks': {**report['checks'], check: result}} for result in results),
-        ])
+        reports[host] = rng.choice(
+            [
+                None,
+                'text',
+                {'unreachable': True, 'msg': 'No route to host'},
+                {**report, 'round': 'earlier'},
+                {**report, 'checks': {}},
+                *({**report, 'checks': {**report['checks'], check: result}} for result in results),
+            ]
+        )
     verdict = verdict_on(reports)
     assert not gate.decision(verdict, NODES)['open']
     assert not any(gate.decision(verdict, NODES, well=host)['open'] for host in damaged)

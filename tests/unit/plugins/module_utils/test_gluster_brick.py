@@ -58,16 +58,40 @@ class Node:
         elif words[0] == 'umount':
             self.heard.append((os.getxattr(words[1], gluster_brick.EMPTY), gluster_brick.mark(self.path)))
         elif words[1:3] == ['volume', 'status']:
-            return 0, OK % ''.join(f'<node><hostname>{member}</hostname><path>{self.path}</path><status>{int(there)}</status></node>'
-                                   for member, there in self.running.items()), ''
+            return (
+                0,
+                OK
+                % ''.join(
+                    f'<node><hostname>{member}</hostname><path>{self.path}</path><status>{int(there)}</status></node>'
+                    for member, there in self.running.items()
+                ),
+                '',
+            )
         elif words[1:] == ['volume', 'start', 'mail', 'force']:
-            self.running[MEMBERS[2]] = gluster_brick.mark(self.path) == MARK and os.path.isdir(os.path.join(self.path, '.glusterfs'))
+            self.running[MEMBERS[2]] = gluster_brick.mark(self.path) == MARK and os.path.isdir(
+                os.path.join(self.path, '.glusterfs')
+            )
         return 0, OK % '', ''
 
     def check(self, renew=True, size=0, check_mode=False):
         """What the module does about the brick; the steps."""
-        volume = Volume({'name': 'mail', 'address': MEMBERS[2], 'members': MEMBERS, 'brick_members': MEMBERS, 'brick_path': self.path, 'options': {},
-                         'timeout': 10, 'renew_brick': renew, 'brick_size': size}, check_mode, self.run, clock=lambda: self.now, sleep=self.sleep)
+        volume = Volume(
+            {
+                'name': 'mail',
+                'address': MEMBERS[2],
+                'members': MEMBERS,
+                'brick_members': MEMBERS,
+                'brick_path': self.path,
+                'options': {},
+                'timeout': 10,
+                'renew_brick': renew,
+                'brick_size': size,
+            },
+            check_mode,
+            self.run,
+            clock=lambda: self.now,
+            sleep=self.sleep,
+        )
         volume.check_brick({'id': ID})
         return volume.done
 
@@ -88,6 +112,7 @@ def test_the_others_hear_of_an_empty_copy_before_it_starts(node):
 def test_a_run_that_was_killed_is_finished_by_the_next(node, monkeypatch):
     def killed(*dummy):
         raise KeyboardInterrupt
+
     with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
         patch.setattr(Volume, 'start_brick', killed)
         node.check()
@@ -100,7 +125,9 @@ def test_check_mode_says_so_and_changes_nothing(node):
 
 
 def test_nobody_asked_for_it(node):
-    with pytest.raises(gluster.GlusterError, match=r'does not carry the mark of volume "mail".*mail_store_renew_copy=true'):
+    with pytest.raises(
+        gluster.GlusterError, match=r'does not carry the mark of volume "mail".*mail_store_renew_copy=true'
+    ):
         node.check(renew=False)
     assert os.listxattr(node.path) == [] and node.asked == []
 
@@ -111,9 +138,14 @@ def test_what_is_refused(node, tmp_path):
             node.check(**options)
         assert gluster_brick.mark(node.path) in ('', 'ff') and not node.mounts
 
-    refused('has disk space for [0-9]+ MB, and the other copies take 9000000000000 MB. This copy of the mail is not rebuilt', size=9 * 10**18)
+    refused(
+        'has disk space for [0-9]+ MB, and the other copies take 9000000000000 MB. This copy of the mail is not rebuilt',
+        size=9 * 10**18,
+    )
     node.running[MEMBERS[0]] = False
-    refused('only while all of them run. Expected 192.0.2.21:.* and 192.0.2.22:.*, which did not all come online within 10 s')
+    refused(
+        'only while all of them run. Expected 192.0.2.21:.* and 192.0.2.22:.*, which did not all come online within 10 s'
+    )
     node.running[MEMBERS[0]] = True
     for name in ('lost+found', 'alpha.test', 'b', 'c', 'd'):
         (tmp_path / 'brick' / name).mkdir()
@@ -126,14 +158,26 @@ def test_what_is_refused(node, tmp_path):
 
 def test_a_volume_that_cannot_be_mounted_is_no_success(node, monkeypatch):
     monkeypatch.setattr(os.path, 'ismount', lambda place: False)
-    with pytest.raises(gluster.GlusterError, match=r'did not learn that this one is empty within 10 s .gluster says: the volume could not be mounted: see'):
+    with pytest.raises(
+        gluster.GlusterError,
+        match=r'did not learn that this one is empty within 10 s .gluster says: the volume could not be mounted: see',
+    ):
         node.check()
     assert gluster_brick.mark(node.path) == '' and node.heard == []
 
 
-@pytest.mark.parametrize('path, place', [
-    ('/var/lib/ha-mail/brick', '/var/lib/ha-mail'), ('/var/lib/ha-mail', '/var/lib/ha-mail'), ('/var/lib/ha-mail2', '/var'), ('/srv', '')])
+@pytest.mark.parametrize(
+    'path, place',
+    [
+        ('/var/lib/ha-mail/brick', '/var/lib/ha-mail'),
+        ('/var/lib/ha-mail', '/var/lib/ha-mail'),
+        ('/var/lib/ha-mail2', '/var'),
+        ('/srv', ''),
+    ],
+)
 def test_the_file_system_that_fstab_expects(path, place):
-    fstab = ('UUID=1 / ext4 defaults 0 1\n/dev/sdb1 /var ext4 defaults 0 2\n\n /dev/sdb2\t/var/lib/ha-mail/\txfs noauto 0 0\n'
-             '#/dev/sdc /srv xfs\nUUID=2 none swap sw 0 0\n')
+    fstab = (
+        'UUID=1 / ext4 defaults 0 1\n/dev/sdb1 /var ext4 defaults 0 2\n\n /dev/sdb2\t/var/lib/ha-mail/\txfs noauto 0 0\n'
+        '#/dev/sdc /srv xfs\nUUID=2 none swap sw 0 0\n'
+    )
     assert gluster_brick.expected_mount(path, fstab) == place

@@ -8,8 +8,12 @@ import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives.haproxy_limits import LimitError, limits
 
-SERVICES = [{'name': 'smtp', 'check': 'postfix'}, {'name': 'submission', 'check': 'submission'}, {'name': 'imaps', 'check': 'dovecot'},
-            {'name': 'sieve', 'check': 'dovecot', 'protocol': 'sieve'}]
+SERVICES = [
+    {'name': 'smtp', 'check': 'postfix'},
+    {'name': 'submission', 'check': 'submission'},
+    {'name': 'imaps', 'check': 'dovecot'},
+    {'name': 'sieve', 'check': 'dovecot', 'protocol': 'sieve'},
+]
 
 
 @pytest.mark.parametrize('sessions', [100, 333, 8000, 100_000])

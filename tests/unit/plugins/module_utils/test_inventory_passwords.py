@@ -15,9 +15,17 @@ def findings(**keys):
     return check_accounts({'mail_domains': [{'name': 'example.org'}], 'mail_accounts': accounts}, {}, None)
 
 
-@pytest.mark.parametrize('password, found', [
-    (None, 'mail.ha.accounts generates one'), ('hunter\u00a02', 'invisible'), ('hunter\u200b2', 'invisible'),
-    ('hunter\t2', 'invisible'), ('hunter2 ', 'ends with a space'), ('hunter2e\u0301', 'accent')])
+@pytest.mark.parametrize(
+    'password, found',
+    [
+        (None, 'mail.ha.accounts generates one'),
+        ('hunter\u00a02', 'invisible'),
+        ('hunter\u200b2', 'invisible'),
+        ('hunter\t2', 'invisible'),
+        ('hunter2 ', 'ends with a space'),
+        ('hunter2e\u0301', 'accent'),
+    ],
+)
 def test_a_doubtful_password_gets_one_warning_that_does_not_quote_it(password, found):
     [finding] = findings(password=password)
     assert finding['severity'] == WARNING and found in finding['found'] and 'hunter' not in str(finding)

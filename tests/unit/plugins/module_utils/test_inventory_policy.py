@@ -19,29 +19,50 @@ def told(*rules, members=('fw1', 'fw2'), **changes):
     hosts['mail1'] = {'groups': ['mailservers'], 'mail_address': '192.0.2.21'}
     groups.update(mailservers=['mail1'], firewalls=list(members))
     values['mail_firewall']['rules'] = list(rules)
-    values.update({'mail_nameservers': ['198.18.5.53'], 'mail_admin_networks': ['198.51.100.0/24'],
-                   CATALOGUE: [{'name': 'outbound mail', 'from': ['mailservers'], 'to': ['any'], 'ports': [25]}]}, **changes)
+    values.update(
+        {
+            'mail_nameservers': ['198.18.5.53'],
+            'mail_admin_networks': ['198.51.100.0/24'],
+            CATALOGUE: [{'name': 'outbound mail', 'from': ['mailservers'], 'to': ['any'], 'ports': [25]}],
+        },
+        **changes,
+    )
     return [item['message'] for item in check_policy(hosts, groups, values)]
 
 
-@pytest.mark.parametrize('rules, changes', [
-    ([UDP, TCP], {}),
-    ([], {'mail_nameservers': []}),
-    ([], {'mail_nameservers': ['192.0.2.53']}),  # in the same zone
-    ([], {'members': []}),
-    ([UDP], {'mail_nameservers': ['2001:db8::53']}),  # nobody has an address from which to ask it
-])
+@pytest.mark.parametrize(
+    'rules, changes',
+    [
+        ([UDP, TCP], {}),
+        ([], {'mail_nameservers': []}),
+        ([], {'mail_nameservers': ['192.0.2.53']}),  # in the same zone
+        ([], {'members': []}),
+        ([UDP], {'mail_nameservers': ['2001:db8::53']}),  # nobody has an address from which to ask it
+    ],
+)
 def test_right(rules, changes):
     assert told(*rules, **changes) == []
 
 
-@pytest.mark.parametrize('rules, sentence', [
-    ([UDP], 'mail_firewall.rules: mailservers cannot ask 198.18.5.53 over TCP, expected port 53 open to it over UDP, and over TCP for large answers; '
-            'add a rule.'),
-    ([], 'mail_firewall.rules: mailservers cannot ask 198.18.5.53 over UDP and TCP, expected port 53 open to it over UDP, and over TCP for large answers; '
-         'add a rule.'),
-    ([{**UDP, 'from': ['moon']}], "rule 'names': found 'moon' in \"from\", expected a zone (dmz, management, wan), a group of the inventory, an address or "
-                                  'network, any, admin or all.'),
-])
+@pytest.mark.parametrize(
+    'rules, sentence',
+    [
+        (
+            [UDP],
+            'mail_firewall.rules: mailservers cannot ask 198.18.5.53 over TCP, expected port 53 open to it over UDP, and over TCP for large answers; '
+            'add a rule.',
+        ),
+        (
+            [],
+            'mail_firewall.rules: mailservers cannot ask 198.18.5.53 over UDP and TCP, expected port 53 open to it over UDP, and over TCP for large answers; '
+            'add a rule.',
+        ),
+        (
+            [{**UDP, 'from': ['moon']}],
+            "rule 'names': found 'moon' in \"from\", expected a zone (dmz, management, wan), a group of the inventory, an address or "
+            'network, any, admin or all.',
+        ),
+    ],
+)
 def test_wrong(rules, sentence):
     assert told(*rules) == [sentence]

@@ -73,13 +73,20 @@ def test_two_runs_never_hold_the_lock_together():
         assert len(world.winners) > 1, seed
 
 
-@pytest.mark.parametrize("now, options, status", [
-    (("boot", 1599, 10**6), {}, "refused"), (("boot", 1600, 0), {}, "held"),
-    (("next boot", 599, 0), {}, "refused"), (("next boot", 600, 0), {}, "held"),
-    (("next boot", 5, 5599), {}, "refused"), (("next boot", 5, 5600), {}, "held"),
-    (("boot", 1001, 0), {"force": True}, "held"),
-    (("boot", 1001, 0), {"replaces": "first"}, "held"), (("boot", 1001, 0), {"replaces": "third"}, "refused"),
-])
+@pytest.mark.parametrize(
+    "now, options, status",
+    [
+        (("boot", 1599, 10**6), {}, "refused"),
+        (("boot", 1600, 0), {}, "held"),
+        (("next boot", 599, 0), {}, "refused"),
+        (("next boot", 600, 0), {}, "held"),
+        (("next boot", 5, 5599), {}, "refused"),
+        (("next boot", 5, 5600), {}, "held"),
+        (("boot", 1001, 0), {"force": True}, "held"),
+        (("boot", 1001, 0), {"replaces": "first"}, "held"),
+        (("boot", 1001, 0), {"replaces": "third"}, "refused"),
+    ],
+)
 def test_when_a_lease_is_replaced(now, options, status):
     first = lease.apply(None, request("acquired", "first"), lease.Clock("boot", 1000, 5000))[0]
     assert lease.apply(first, request("acquired", "second", **options), lease.Clock(*now))[1]["status"] == status

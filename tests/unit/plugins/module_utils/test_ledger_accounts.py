@@ -29,22 +29,36 @@ def test_who_takes_mail():
     assert refusals(['anna@alpha.test']) == []
 
 
-@pytest.mark.parametrize('address, reason', [
-    ('left@alpha.test', 'mail_accounts has it with state: absent'), ('ill@alpha.test', 'mail_accounts has it with enabled: false'),
-    ('ben@off.test', 'mail_domains has off.test with enabled: false'), ('cora@gone.test', 'mail_domains has gone.test with state: absent')])
+@pytest.mark.parametrize(
+    'address, reason',
+    [
+        ('left@alpha.test', 'mail_accounts has it with state: absent'),
+        ('ill@alpha.test', 'mail_accounts has it with enabled: false'),
+        ('ben@off.test', 'mail_domains has off.test with enabled: false'),
+        ('cora@gone.test', 'mail_domains has gone.test with state: absent'),
+    ],
+)
 def test_who_does_not_is_named_once(address, reason):
-    assert refusals(['anna@alpha.test', address], address) == [f'{address} takes no mail, for {reason}; name other accounts.']
+    assert refusals(['anna@alpha.test', address], address) == [
+        f'{address} takes no mail, for {reason}; name other accounts.'
+    ]
 
 
 def test_other_reasons():
     assert refusals(['anna@alpha.test'], 'anna@alpha.test') == [
-        'No password is kept for anna@alpha.test in /secrets/accounts; run mail.ha.accounts first, or name other accounts.']
+        'No password is kept for anna@alpha.test in /secrets/accounts; run mail.ha.accounts first, or name other accounts.'
+    ]
     assert 'There is no account to send to' in refusals([])[0]
     assert "found 'anna@alpha.test', expected a list of addresses" in refusals('anna@alpha.test')[0]
 
 
 def test_a_probe_takes_accounts_with_a_quota_or_a_password_last():
-    unsuitable = [{'address': 'hash@alpha.test', 'password_hash': '{PLAIN}x'},
-                  {'address': 'away@alpha.test', 'forward': ['anna@alpha.test']}]
+    unsuitable = [
+        {'address': 'hash@alpha.test', 'password_hash': '{PLAIN}x'},
+        {'address': 'away@alpha.test', 'forward': ['anna@alpha.test']},
+    ]
     assert ledger_accounts.for_probe(unsuitable + ACCOUNTS[::-1], DOMAINS) == [
-        'anna@alpha.test', 'own@alpha.test', 'tiny@alpha.test']
+        'anna@alpha.test',
+        'own@alpha.test',
+        'tiny@alpha.test',
+    ]

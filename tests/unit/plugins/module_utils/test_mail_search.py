@@ -20,7 +20,9 @@ CHARACTERS = string.ascii_letters + string.digits + string.punctuation + ' äß�
 def test_a_word_is_no_expression(seed):
     draw = random.Random(seed)
     for _turn in range(50):
-        word, other = (''.join(draw.choice(CHARACTERS) for _character in range(draw.randint(1, 12))) for _text in range(2))
+        word, other = (
+            ''.join(draw.choice(CHARACTERS) for _character in range(draw.randint(1, 12))) for _text in range(2)
+        )
         assert re.fullmatch(mail_search.pattern([word, other]), word)
         assert bool(re.fullmatch(mail_search.literal(word), other)) == (word == other)
 
@@ -34,13 +36,18 @@ def test_no_letter_or_digit_is_escaped():
 def test_subjects_are_found_as_people_read_them(seed):
     """Encoded in one of two ways, folded, and cut after 200 bytes as Postfix does it."""
     draw = random.Random(seed)
-    words = [''.join(draw.choice('aeiouäöüßéñçшж中nrst') for _letter in range(draw.randint(2, 9))) for _word in range(draw.randint(3, 30))]
+    words = [
+        ''.join(draw.choice('aeiouäöüßéñçшж中nrst') for _letter in range(draw.randint(2, 9)))
+        for _word in range(draw.randint(3, 30))
+    ]
     subject = ' '.join(words)
     charset = email.charset.Charset('utf-8')
     charset.header_encoding = draw.choice([email.charset.BASE64, email.charset.QP])
     sent = 'Subject: ' + email.header.Header(subject, charset, header_name='Subject').encode()
     logged = sent.replace('\n', '?')[:200]
-    event = mail_log.parse(f'1.5 postfix/cleanup[7]: 4jYxc83mCkzFKVv: info: header {logged} from mx.test[192.0.2.9]; from=<a@b> to=<c@d> proto=ESMTP helo=<x>')
+    event = mail_log.parse(
+        f'1.5 postfix/cleanup[7]: 4jYxc83mCkzFKVv: info: header {logged} from mx.test[192.0.2.9]; from=<a@b> to=<c@d> proto=ESMTP helo=<x>'
+    )
     assert event.kind == 'header'
     read = mail_search.readable(event.data['value'])
     assert subject.startswith(read.rstrip('\N{REPLACEMENT CHARACTER}')) and len(read) > 15
@@ -63,6 +70,7 @@ def test_no_more_is_read_than_it_takes():
         for number in range(1000):
             assert number < 6, 'it reads on'
             yield line(number, f'{"BCDFGHJKLM"[number % 10] * 12}: from=<a@b>, size=1, nrcpt=1 (queue active)')
+
     found = mail_search.find(journal(), {'sender': 'a@b'}, 5)
     assert len(found.queue_ids) == 6 and found.more
 
@@ -79,6 +87,7 @@ def test_memory_has_a_bound(monkeypatch):
 
         def __del__(self):
             seen.pop()
+
     monkeypatch.setattr(mail_search, 'set', Seen, raising=False)
     ids = (f'{number:012}'.translate(str.maketrans('0123456789', 'BCDFGHJKLM')) for number in range(5000))
     most = 0
@@ -88,6 +97,7 @@ def test_memory_has_a_bound(monkeypatch):
         for queue_id in ids:
             most = max(most, len(seen))
             yield line(0, f'{queue_id}: to=<a@b>, relay=x, delay=1, delays=0/0/0/1, dsn=2.0.0, status=sent (ok)')
+
     assert mail_search.find(journal(), {'recipient': 'a@b', 'sender': 'x'}, 5).queue_ids == []
     assert most < 500
 

@@ -17,14 +17,24 @@ def world(seed, messages=60):
     """A day of mail by all routes."""
     made = World(random.Random(seed))
     for number in range(messages):
-        made.message(made.draw.choice(ROUTES) if number >= len(ROUTES) else ROUTES[number], named=made.draw.random() < .9)
+        made.message(
+            made.draw.choice(ROUTES) if number >= len(ROUTES) else ROUTES[number], named=made.draw.random() < 0.9
+        )
         made.noise()
     return made
 
 
 def logged(sent):
     """The words of a message that are in a log: one that was refused got no further than its recipient."""
-    return [name for name in ('sender', 'recipient', *(() if sent['route'] in ('refused', 'greylisted') else ('subject', 'message_id'))) if sent[name]]
+    return [
+        name
+        for name in (
+            'sender',
+            'recipient',
+            *(() if sent['route'] in ('refused', 'greylisted') else ('subject', 'message_id')),
+        )
+        if sent[name]
+    ]
 
 
 def typed(draw, name, word):
@@ -37,9 +47,15 @@ def test_any_word_finds_the_message_and_what_became_of_it(seed):
     day = world(seed)
     for sent in day.draw.sample(day.sent, 20):
         known = logged(sent)
-        words = {name: typed(day.draw, name, sent[name]) for name in day.draw.sample(known, day.draw.randint(1, len(known)))}
+        words = {
+            name: typed(day.draw, name, sent[name]) for name in day.draw.sample(known, day.draw.randint(1, len(known)))
+        }
         named = sent['message_id'] if 'message_id' in known else ''
-        mine = [story for story in mail_story.stories(day.search(words)) if (story.sender, story.message_id) in ((sent['sender'], named), ('', named))]
+        mine = [
+            story
+            for story in mail_story.stories(day.search(words))
+            if (story.sender, story.message_id) in ((sent['sender'], named), ('', named))
+        ]
         states = [fate.state for story in mine for fate in story.fates if fate.recipient in (sent['recipient'], '')]
         assert STATES[sent['route']] in states, (sent, words, mine)
         assert len(mine) == 1 or not named, 'copies are no messages of their own'
@@ -52,7 +68,7 @@ def search(limit=20, **words):
 
 def story(day, **words):
     """The only one."""
-    found, = mail_story.stories(day.search(words))
+    (found,) = mail_story.stories(day.search(words))
     return found
 
 
@@ -65,7 +81,7 @@ def one(route, **options):
 
 def test_the_folder_is_told_though_another_node_has_the_mailbox():
     sent, found = one('folder')
-    fate, = found.fates
+    (fate,) = found.fates
     assert fate.text == f"in the mailbox of {sent['recipient']}, folder Shops/Müller"
     assert found.subject == sent['subject'] and found.sender == sent['sender']
 
@@ -77,7 +93,10 @@ def test_without_a_message_id_the_session_leads_to_the_mailbox():
 
 def test_mail_that_a_filter_sends_on_is_followed_to_the_other_server():
     sent, found = one('forwarded')
-    assert [(fate.recipient, fate.state) for fate in found.fates] == [(sent['recipient'], 'sent on'), ('home@example.net', 'sent on')]
+    assert [(fate.recipient, fate.state) for fate in found.fates] == [
+        (sent['recipient'], 'sent on'),
+        ('home@example.net', 'sent on'),
+    ]
     assert found.fates[1].text == 'mx.example.net[198.51.100.1]:25 has taken it: 250 2.0.0 Ok: queued as 77'
 
 
@@ -87,8 +106,10 @@ def test_what_waits_says_why_and_until_when():
     answers = day.search({'recipient': sent['recipient']})
     entry = next(entry for some in answers.values() for answer in some for entry in answer['queue'].values())
     entry['next_try'] = 1795561320.0
-    found, = mail_story.stories(answers)
-    text = mail_story_text.screen([found], search(recipient='x'), {node: answers[node][0] | {'problems': []} for node in answers}, {})
+    (found,) = mail_story.stories(answers)
+    text = mail_story_text.screen(
+        [found], search(recipient='x'), {node: answers[node][0] | {'problems': []} for node in answers}, {}
+    )
     assert f"{sent['recipient']}: WAITING: host {DOVECOT} said: 451 4.3.0 Temporary internal error" in text
     assert 'next try at 2026-11-24 23:02:00' in text
 
@@ -114,18 +135,34 @@ def test_more_than_wanted_is_said_and_the_latest_are_shown():
     answers = day.search({'sender': 'example.com'}, limit=5)
     found = mail_story.stories(answers)
     assert [story.sender for story in found[:5]] == [sent['sender'] for sent in reversed(day.sent[-5:])]
-    text = mail_story_text.screen(found, search(5, sender='example.com'), {node: some[0] | {'problems': []} for node, some in answers.items()}, {})
-    assert text.startswith("5 messages with sender 'example.com' in the logs of mail1, mail2 and mail3 since yesterday (UTC), the latest first:")
+    text = mail_story_text.screen(
+        found, search(5, sender='example.com'), {node: some[0] | {'problems': []} for node, some in answers.items()}, {}
+    )
+    assert text.startswith(
+        "5 messages with sender 'example.com' in the logs of mail1, mail2 and mail3 since yesterday (UTC), the latest first:"
+    )
     assert 'There are more; these are the latest 5.' in text
 
 
 def test_nothing_found_says_what_was_searched_and_what_else_to_try():
     answer = {'more': False, 'subjects': False, 'begins': None, 'problems': []}
-    text = mail_story_text.screen([], search(sender='x', subject='y'), {'mail1': answer, 'mail2': answer | {'begins': 1795557720.0}},
-                                  {'mail3': 'no route to host'})
-    assert text.splitlines()[0] == "No message with sender 'x', subject 'y' in the logs of mail1 and mail2 since yesterday (UTC)."
-    for sentence in ('mail3 is not in this: no route to host', 'mail2: its log begins only at 2026-11-24 22:02:00', 'There is no subject in these logs',
-                     "-e since='7 days ago'", 'it never came here'):
+    text = mail_story_text.screen(
+        [],
+        search(sender='x', subject='y'),
+        {'mail1': answer, 'mail2': answer | {'begins': 1795557720.0}},
+        {'mail3': 'no route to host'},
+    )
+    assert (
+        text.splitlines()[0]
+        == "No message with sender 'x', subject 'y' in the logs of mail1 and mail2 since yesterday (UTC)."
+    )
+    for sentence in (
+        'mail3 is not in this: no route to host',
+        'mail2: its log begins only at 2026-11-24 22:02:00',
+        'There is no subject in these logs',
+        "-e since='7 days ago'",
+        'it never came here',
+    ):
         assert sentence in text
 
 
@@ -133,9 +170,22 @@ def test_nothing_found_says_what_was_searched_and_what_else_to_try():
 def test_lines_that_are_damaged_or_missing_break_nothing(seed):
     """Lines of a log that was cut, and of another version."""
     draw, day = random.Random(seed), world(seed, 30)
-    lines = [line for node in NODES for line in day.log[node] if draw.random() < .7]
-    lines = [line if draw.random() < .7 else line[:draw.randint(0, len(line))] + draw.choice(['', '\n', '>: ', '(', lines[0]]) for line in lines]
-    answer = {'lines': lines, 'queue': {}, 'queue_ids': [], 'more': False, 'subjects': True, 'begins': None, 'problems': []}
+    lines = [line for node in NODES for line in day.log[node] if draw.random() < 0.7]
+    lines = [
+        line
+        if draw.random() < 0.7
+        else line[: draw.randint(0, len(line))] + draw.choice(['', '\n', '>: ', '(', lines[0]])
+        for line in lines
+    ]
+    answer = {
+        'lines': lines,
+        'queue': {},
+        'queue_ids': [],
+        'more': False,
+        'subjects': True,
+        'begins': None,
+        'problems': [],
+    }
     found = mail_story.stories({'mail1': [answer], 'mail2': [answer]})
     assert found and mail_story_text.screen(found, search(500, sender='x'), {'mail1': answer}, {})
 

@@ -35,24 +35,39 @@ def test_packages():
         {'name': 'haproxy', 'old': '3.0.11-1+deb13u4', 'new': '3.0.11-1+deb13u5', 'security': True},
         {'name': 'libssl3t64', 'old': '3.5.1-1', 'new': '3.5.4-1~deb13u1', 'security': True},
         {'name': 'libnew1', 'old': None, 'new': '1.0-1', 'security': False},
-        {'name': 'tzdata', 'old': '2025b-4+deb13u1', 'new': '2025c-1', 'security': False}]
+        {'name': 'tzdata', 'old': '2025b-4+deb13u1', 'new': '2025c-1', 'security': False},
+    ]
     assert kept == ['linux-image-amd64', 'postgresql-17']
-    assert [package['name'] for package in node_upgrades.packages(SIMULATED, security=True)[0]] == ['haproxy', 'libssl3t64']
+    assert [package['name'] for package in node_upgrades.packages(SIMULATED, security=True)[0]] == [
+        'haproxy',
+        'libssl3t64',
+    ]
     assert node_upgrades.packages('0 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\n') == ([], [])
 
 
 def test_services_that_run_what_was_replaced(tmp_path):
-    for pid, (deleted, cgroup) in enumerate([
-            (' (deleted)', '0::/system.slice/system-postfix.slice/postfix@-.service\n'), ('', '0::/system.slice/chrony.service\n'),
-            (' (deleted)', '12:cpu:/x\n1:name=systemd:/machine/system.slice/dovecot.service/payload\n0::/\n'), (' (deleted)', '0::/init.scope\n'),
-            (' (deleted)', '0::/user.slice/user-0.slice/user@0.service/init.scope\n'), (' (deleted)', '0::/system.slice/dbus.service\n')], 1):
+    for pid, (deleted, cgroup) in enumerate(
+        [
+            (' (deleted)', '0::/system.slice/system-postfix.slice/postfix@-.service\n'),
+            ('', '0::/system.slice/chrony.service\n'),
+            (' (deleted)', '12:cpu:/x\n1:name=systemd:/machine/system.slice/dovecot.service/payload\n0::/\n'),
+            (' (deleted)', '0::/init.scope\n'),
+            (' (deleted)', '0::/user.slice/user-0.slice/user@0.service/init.scope\n'),
+            (' (deleted)', '0::/system.slice/dbus.service\n'),
+        ],
+        1,
+    ):
         place = tmp_path / 'proc' / str(pid)
         place.mkdir(parents=True)
         (place / 'maps').write_text(MAPS % deleted, encoding='utf-8')
         (place / 'cgroup').write_text(cgroup, encoding='utf-8')
     (tmp_path / 'proc/7').mkdir()  # it has ended meanwhile
     (tmp_path / 'proc/8').mkdir()
-    for name, text in {'comm': 'sshd-session\n', 'maps': MAPS % ' (deleted)', 'cgroup': '0::/system.slice/ssh.service\n'}.items():
+    for name, text in {
+        'comm': 'sshd-session\n',
+        'maps': MAPS % ' (deleted)',
+        'cgroup': '0::/system.slice/ssh.service\n',
+    }.items():
         (tmp_path / 'proc/8' / name).write_text(text, encoding='utf-8')
     found = node_upgrades_info.answer(False, lambda argv: (0, SIMULATED, ''), tmp_path)
     assert found['restart'] == ['dovecot.service', 'postfix@-.service']
@@ -62,6 +77,10 @@ def test_services_that_run_what_was_replaced(tmp_path):
 def test_reasons_for_a_reboot():
     boot = ['vmlinuz-6.12.9+deb13-amd64', 'vmlinuz-6.12.48+deb13-amd64', 'config-6.12.57+deb13-amd64', 'grub']
     assert node_upgrades.reboot_reasons('6.12.48+deb13-amd64', boot, None, []) == []
-    assert node_upgrades.reboot_reasons('6.12.9+deb13-amd64', boot, None, []) == ['kernel 6.12.9+deb13-amd64 runs, and 6.12.48+deb13-amd64 is installed.']
+    assert node_upgrades.reboot_reasons('6.12.9+deb13-amd64', boot, None, []) == [
+        'kernel 6.12.9+deb13-amd64 runs, and 6.12.48+deb13-amd64 is installed.'
+    ]
     assert node_upgrades.reboot_reasons('6.18.44-other', boot, None, []) == [], 'a kernel of the host'
-    assert node_upgrades.reboot_reasons('6.1', [], 'linux-base\nlibc6\nlibc6\n', []) == ['packages ask for it (libc6, linux-base).']
+    assert node_upgrades.reboot_reasons('6.1', [], 'linux-base\nlibc6\nlibc6\n', []) == [
+        'packages ask for it (libc6, linux-base).'
+    ]

@@ -21,7 +21,9 @@ def test_how_many_adverts_may_be_missed_is_said_by_the_plan_alone():
 
 
 def test_a_disk_that_hangs_costs_what_a_silent_node_does_and_the_move_of_its_seats():
-    failure, = [item for item in objectives.derive({})['failures'] if (item['fault'], item['service']) == ('disk-hung', 'imap')]
+    (failure,) = [
+        item for item in objectives.derive({})['failures'] if (item['fault'], item['service']) == ('disk-hung', 'imap')
+    ]
     assert failure['worst'] == 3.8 and failure['verdict'] == 'met'  # 3 + 0.5 + 0.2 + 0.1
     assert seconds('disk-hung', 'imap', ping=2000) == 2.8
     # The other nodes' probes of the store wait for as long, and must not give up.

@@ -10,7 +10,12 @@ from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives imp
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives_failures import FAULTS
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives_members import LOSES, of_site
 
-FULL = {'firewalls': ['fw1', 'fw2'], 'loadbalancers': ['lb1', 'lb2'], 'mailservers': ['m1', 'm2', 'm3'], 'databases': ['m1', 'm2', 'm3']}
+FULL = {
+    'firewalls': ['fw1', 'fw2'],
+    'loadbalancers': ['lb1', 'lb2'],
+    'mailservers': ['m1', 'm2', 'm3'],
+    'databases': ['m1', 'm2', 'm3'],
+}
 CLIENTS = {'smtp', 'submission', 'imap'}
 
 
@@ -33,9 +38,15 @@ def test_a_site_with_enough_nodes_is_what_was_derived():
 
 def test_one_balancer():
     found = lasting(loadbalancers=['lb1'])
-    assert found == dict.fromkeys(('loadbalancer-killed', 'loadbalancer-power-off', 'loadbalancer-cut', 'haproxy-killed', 'haproxy-frozen'), CLIENTS)
-    note, = {item['note'] for item in of_site(derive({}), FULL | {'loadbalancers': ['lb1']})['failures']
-             if item['fault'] in found}
+    assert found == dict.fromkeys(
+        ('loadbalancer-killed', 'loadbalancer-power-off', 'loadbalancer-cut', 'haproxy-killed', 'haproxy-frozen'),
+        CLIENTS,
+    )
+    (note,) = {
+        item['note']
+        for item in of_site(derive({}), FULL | {'loadbalancers': ['lb1']})['failures']
+        if item['fault'] in found
+    }
     assert note == 'no node takes over until it is back; found 1 in loadbalancers, expected 2 or more'
 
 
@@ -43,7 +54,10 @@ def test_one_firewall_and_none():
     assert all(fault.startswith('firewall-') for fault in lasting(firewalls=['fw1']))
     assert lasting(firewalls=['fw1'])['firewall-killed'] == CLIENTS
     derived = derive({'rpo': {'queue': 0}})
-    faults = {item['fault'] for item in of_site(derived, {name: hosts for name, hosts in FULL.items() if name != 'firewalls'})['failures']}
+    faults = {
+        item['fault']
+        for item in of_site(derived, {name: hosts for name, hosts in FULL.items() if name != 'firewalls'})['failures']
+    }
     assert faults == {fault for fault in FAULTS if not fault.startswith('firewall-')}
 
 
@@ -53,7 +67,9 @@ def test_one_mailserver():
     assert found['postfix-killed'] == {'smtp', 'submission'} and 'postgresql-leader-killed' not in found
 
 
-@pytest.mark.parametrize('databases, services', [(['m1'], CLIENTS | {'directory_write'}), (['m1', 'm2'], {'directory_write'})])
+@pytest.mark.parametrize(
+    'databases, services', [(['m1'], CLIENTS | {'directory_write'}), (['m1', 'm2'], {'directory_write'})]
+)
 def test_fewer_databases_than_a_majority_takes(databases, services):
     found = lasting(databases=databases)
     assert found['postgresql-leader-killed'] == found['mailserver-cut'] == services

@@ -17,14 +17,18 @@ MEMBERS = ['mail1', 'mail2', 'mail3']
 
 
 def said(name):
-    with open(os.path.join(os.path.dirname(__file__), 'fixtures', 'patroni', name + '.json'), encoding='utf-8') as handle:
+    with open(
+        os.path.join(os.path.dirname(__file__), 'fixtures', 'patroni', name + '.json'), encoding='utf-8'
+    ) as handle:
         return json.load(handle)
 
 
 def report(name, age=1):
     """The report ``age`` seconds after the member last reached etcd."""
     answers = said(name)
-    return patroni.report(answers['cluster'], patroni.node(answers['patroni'], answers['patroni']['dcs_last_seen'] + age))
+    return patroni.report(
+        answers['cluster'], patroni.node(answers['patroni'], answers['patroni']['dcs_last_seen'] + age)
+    )
 
 
 def told(name, members=None, **limits):
@@ -36,7 +40,10 @@ def test_a_healthy_cluster(host):
     found = report('healthy_' + host)
     assert found['leader'] == 'mail2'
     assert [(member['name'], member['synchronous'], member['lag']) for member in found['members']] == [
-        ('mail1', True, 0), ('mail2', False, 0), ('mail3', True, 0)]
+        ('mail1', True, 0),
+        ('mail2', False, 0),
+        ('mail3', True, 0),
+    ]
     assert found['this']['name'] == host
     assert found['this']['primary'] is (host == 'mail2')
     if host == 'mail2':  # the replicas may still repeat the failsafe mode of the fault provoked before
@@ -44,8 +51,9 @@ def test_a_healthy_cluster(host):
 
 
 def test_the_leader_tells_who_follows_it():
-    assert sorted((standby['name'], standby['sync_state']) for standby in report('healthy_mail2')['this']['standbys']) == [
-        ('mail1', 'quorum'), ('mail3', 'quorum')]
+    assert sorted(
+        (standby['name'], standby['sync_state']) for standby in report('healthy_mail2')['this']['standbys']
+    ) == [('mail1', 'quorum'), ('mail3', 'quorum')]
 
 
 def test_replay_delay_is_known_of_the_member_asked():
@@ -57,7 +65,11 @@ def behind(seconds, received=0, replayed=-8):
     """Derived from a real answer, of a replica on an idle primary: the locations are moved, and the last commit was ``seconds`` ago."""
     answer = said('healthy_mail1')['patroni']
     location = answer['xlog']['received_location']
-    answer['xlog'].update(received_location=location + received, replayed_location=location + replayed, replayed_timestamp='2026-11-24 21:39:16+00:00')
+    answer['xlog'].update(
+        received_location=location + received,
+        replayed_location=location + replayed,
+        replayed_timestamp='2026-11-24 21:39:16+00:00',
+    )
     return answer, 1795556356 + seconds
 
 
@@ -66,7 +78,9 @@ def test_replay_delay_counts_only_where_something_is_to_be_replayed(received, re
     assert patroni.node(*behind(42, received, replayed))['replay_delay'] == delay
 
 
-@pytest.mark.parametrize('changes', [{'received_location': None}, {'replayed_location': None}, {'replayed_timestamp': None}])
+@pytest.mark.parametrize(
+    'changes', [{'received_location': None}, {'replayed_location': None}, {'replayed_timestamp': None}]
+)
 def test_replay_delay_that_cannot_be_known(changes):
     answer, now = behind(42)
     answer['xlog'].update(changes)
@@ -77,8 +91,15 @@ def delayed(first, second=None, **limits):
     """What the module says of a replica that gives these answers, and how often it waited; the rest of the answers is real."""
     answers, waited = [first[0], (second or first)[0]], []
     found = check.examine(
-        dict(PARAMETERS, **limits), lambda path: said('healthy_mail1')['cluster'] if path == '/cluster' else dict(
-            answers[len(waited)], dcs_last_seen=first[1], failsafe_mode_is_active=False), first[1], waited.append)
+        dict(PARAMETERS, **limits),
+        lambda path: (
+            said('healthy_mail1')['cluster']
+            if path == '/cluster'
+            else dict(answers[len(waited)], dcs_last_seen=first[1], failsafe_mode_is_active=False)
+        ),
+        first[1],
+        waited.append,
+    )
     return found, waited
 
 
@@ -87,7 +108,8 @@ def test_a_replica_that_does_not_replay():
     assert waited == [1] and found['this']['replay_delay'] == 3601
     assert found['problems'] == [
         'mail1 has not replayed all that it received, and the last change it shows is 3601 s old, expected at most 60 s. Look at "journalctl -u patroni" '
-        'there, and in pg_stat_activity for a query that holds it up.']
+        'there, and in pg_stat_activity for a query that holds it up.'
+    ]
     assert delayed(behind(59))[0]['problems'] == [] and delayed(behind(61), max_lag_seconds=62)[0]['problems'] == []
 
 
@@ -101,7 +123,9 @@ def test_a_replica_that_was_seen_while_something_arrived():
 def test_a_replay_that_was_paused_is_told_once():
     answer, now = behind(3600)
     answer['xlog']['paused'] = True
-    assert delayed((answer, now))[0]['problems'] == ['mail1 does not replay what it receives (pg_wal_replay_pause), expected it to.']
+    assert delayed((answer, now))[0]['problems'] == [
+        'mail1 does not replay what it receives (pg_wal_replay_pause), expected it to.'
+    ]
 
 
 def test_paused():
@@ -110,7 +134,11 @@ def test_paused():
 
 
 def test_a_scheduled_switchover_is_told_and_no_problem():
-    assert report('scheduled')['scheduled_switchover'] == {'at': '2026-11-24T22:58:23+00:00', 'from': 'mail2', 'to': 'mail1'}
+    assert report('scheduled')['scheduled_switchover'] == {
+        'at': '2026-11-24T22:58:23+00:00',
+        'from': 'mail2',
+        'to': 'mail1',
+    }
     assert not any('switchover' in sentence for sentence in told('scheduled'))
 
 
@@ -133,12 +161,12 @@ def test_a_replica_on_the_timeline_before_a_failover():
 @pytest.mark.parametrize('name', ['etcd_lost_leader', 'etcd_lost_replica'])
 def test_a_cluster_without_etcd_looks_healthy_and_is_not(name):
     assert [member['state'] for member in report(name)['members']] == ['streaming', 'running', 'streaming']
-    problem, = told(name)
+    (problem,) = told(name)
     assert 'failsafe mode is active' in problem
 
 
 def test_old_knowledge():
-    problem, = patroni.verdict(report('healthy_mail2', age=90), MEMBERS)
+    (problem,) = patroni.verdict(report('healthy_mail2', age=90), MEMBERS)
     assert problem.startswith('mail2 reached etcd 90 s ago, expected within the last 20 s')
 
 
@@ -148,10 +176,13 @@ def test_members_missing_and_unexpected():
     assert 'mail3 is a member and is not expected to be one.' in sentences
 
 
-@pytest.mark.parametrize('lag, sentence', [
-    (2000000, 'mail3 is 2000000 bytes behind, expected at most 1048576.'),
-    ('unknown', 'mail3 does not say how far it is behind, expected a number of bytes.'),
-])
+@pytest.mark.parametrize(
+    'lag, sentence',
+    [
+        (2000000, 'mail3 is 2000000 bytes behind, expected at most 1048576.'),
+        ('unknown', 'mail3 does not say how far it is behind, expected a number of bytes.'),
+    ],
+)
 def test_lag(lag, sentence):
     """Derived from a real answer: on a quiet lab no replica lags for long."""
     answers = said('healthy_mail2')
@@ -167,15 +198,25 @@ def test_nodes_that_agree():
 def test_two_leaders():
     """Two real answers of different moments put side by side: before and after a failover."""
     sentences = patroni.agreement({'mail1': report('leader_stopped_mail1'), 'mail2': report('healthy_mail2')})
-    assert sentences == ['databases that take writes: mail1, mail2, expected exactly one.',
-                         'the members name different leaders: mail1 by mail1; mail2 by mail2.']
+    assert sentences == [
+        'databases that take writes: mail1, mail2, expected exactly one.',
+        'the members name different leaders: mail1 by mail1; mail2 by mail2.',
+    ]
 
 
 def test_nobody_takes_writes():
-    assert patroni.agreement({'mail1': report('no_leader')}) == ['databases that take writes: none, expected exactly one.']
+    assert patroni.agreement({'mail1': report('no_leader')}) == [
+        'databases that take writes: none, expected exactly one.'
+    ]
 
 
-PARAMETERS = {'url': 'https://mail2.nodes.example:8008', 'members': MEMBERS, 'max_lag_bytes': 1048576, 'max_dcs_age': 20, 'max_lag_seconds': 60}
+PARAMETERS = {
+    'url': 'https://mail2.nodes.example:8008',
+    'members': MEMBERS,
+    'max_lag_bytes': 1048576,
+    'max_dcs_age': 20,
+    'max_lag_seconds': 60,
+}
 
 
 def test_the_module_puts_both_answers_together():
@@ -189,10 +230,11 @@ def test_the_module_puts_both_answers_together():
 def test_no_answer_is_a_problem(error):
     def ask(path):
         raise error
-    problem, = check.examine(PARAMETERS, ask, 0)['problems']
+
+    (problem,) = check.examine(PARAMETERS, ask, 0)['problems']
     assert PARAMETERS['url'] in problem and str(error) in problem
 
 
 def test_an_answer_of_another_shape_is_a_problem():
-    problem, = check.examine(PARAMETERS, lambda path: ['who are you'], 0)['problems']
+    (problem,) = check.examine(PARAMETERS, lambda path: ['who are you'], 0)['problems']
     assert 'no useful answer' in problem

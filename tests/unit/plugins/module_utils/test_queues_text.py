@@ -11,7 +11,10 @@ from ansible_collections.mail.ha.plugins.module_utils._health import postfix_que
 from ansible_collections.mail.ha.plugins.plugin_utils._reports import queues_text
 
 
-@pytest.mark.parametrize('seconds, text', [(0, '0 s'), (59.9, '59 s'), (60, '1 min'), (3599, '59 min'), (7500, '2 h 5 min'), (273600, '3 d 4 h')])
+@pytest.mark.parametrize(
+    'seconds, text',
+    [(0, '0 s'), (59.9, '59 s'), (60, '1 min'), (3599, '59 min'), (7500, '2 h 5 min'), (273600, '3 d 4 h')],
+)
 def test_durations(seconds, text):
     assert queues_text.duration(seconds) == text
 
@@ -19,7 +22,10 @@ def test_durations(seconds, text):
 def test_each_node_says_how_much_since_when_for_whom_and_why():
     found = postfix_queue.summarize(listing(), NOW, 2) | {'problems': []}
     empty = postfix_queue.summarize([], NOW) | {'problems': ['postqueue says: Mail system is down.']}
-    text = queues_text.screen({'mail1': found, 'mail2': empty, 'mail3': {'problems': ['the queue could not be read: no.']}}, {'mail4': 'no route'})
+    text = queues_text.screen(
+        {'mail1': found, 'mail2': empty, 'mail3': {'problems': ['the queue could not be read: no.']}},
+        {'mail4': 'no route'},
+    )
     assert text.splitlines() == [
         'mail1: 7 messages, the oldest for 6 s (active 2, deferred 4, hold 1)',
         '  4 for [10.77.1.99], the oldest for 6 s: connect to 10.77.1.99[10.77.1.99]:25: No route to host',

@@ -68,7 +68,7 @@ def test_any_mailserver_can_leave_and_only_its_seats_change(seed):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_one_holder_stays_through_any_history(seed):
     draw = random.Random(seed)
-    names = ("r1", "r2", "r3", "")[:draw.randint(1, 4)]
+    names = ("r1", "r2", "r3", "")[: draw.randint(1, 4)]
     count, racks = site(draw, names)
     before = place(count, racks)
     for step in range(8):

@@ -10,7 +10,9 @@ from ansible_collections.mail.ha.plugins.module_utils._health import twin_state
 from ansible_collections.mail.ha.plugins.plugin_utils._health import drift
 
 FIXTURES = pathlib.Path(__file__).parent / 'fixtures' / 'twin_state'
-IDENTITIES = {f'mail{number}': [f'mail{number}', f'mail{number}.nodes.ha.test', f'10.77.1.2{number}'] for number in (1, 2, 3)}
+IDENTITIES = {
+    f'mail{number}': [f'mail{number}', f'mail{number}.nodes.ha.test', f'10.77.1.2{number}'] for number in (1, 2, 3)
+}
 IDENTITIES.update({f'lb{number}': [f'lb{number}', f'10.77.1.1{number}'] for number in (1, 2)})
 
 
@@ -29,16 +31,25 @@ def test_postfix():
     assert found['master.cf 10587/inet/command'] == 'smtpd'
     assert found['master.cf 10587/inet/smtpd_tls_security_level'] == 'encrypt'
     assert 'process_id' not in found
-    assert twin_state.postfix_maps(found) == [f'/etc/postfix/directory/{name}.cf' for name in ('accounts', 'domains', 'routes', 'senders')]
+    assert twin_state.postfix_maps(found) == [
+        f'/etc/postfix/directory/{name}.cf' for name in ('accounts', 'domains', 'routes', 'senders')
+    ]
 
 
 def test_a_changed_postfix_is_named_and_nothing_else():
-    one, two, three = (twin_state.postfix(text(f'{name}.postconf'), '', '') for name in ('mail1', 'mail2-changed', 'mail3'))
+    one, two, three = (
+        twin_state.postfix(text(f'{name}.postconf'), '', '') for name in ('mail1', 'mail2-changed', 'mail3')
+    )
     assert not differences('postfix', mail1=one, mail3=three)
-    found, = differences('postfix', mail1=one, mail2=two, mail3=three)
-    assert (found['odd'], found['values']) == (['mail2'], {'mail1': '52428800', 'mail2': '1000000', 'mail3': '52428800'})
-    assert found['message'] == ('mail2: postfix message_size_limit is 1000000, the others (mail1, mail3) have 52428800; '
-                                'run site.yml --limit mail2.')
+    (found,) = differences('postfix', mail1=one, mail2=two, mail3=three)
+    assert (found['odd'], found['values']) == (
+        ['mail2'],
+        {'mail1': '52428800', 'mail2': '1000000', 'mail3': '52428800'},
+    )
+    assert found['message'] == (
+        'mail2: postfix message_size_limit is 1000000, the others (mail1, mail3) have 52428800; '
+        'run site.yml --limit mail2.'
+    )
 
 
 def test_dovecot():
@@ -56,7 +67,9 @@ def test_healthy_dovecots_are_alike_although_each_names_itself_and_its_peers():
     # Edited: one setting, and one peer that is missing.
     found['mail3'].update({'auth_cache_ttl': '1h', 'pgsql order1 / host': '/run/postgresql,mail1.nodes.ha.test'})
     assert [(item['setting'], item['odd']) for item in differences('dovecot', **found)] == [
-        ('auth_cache_ttl', ['mail3']), ('pgsql order1 / host', ['mail3'])]
+        ('auth_cache_ttl', ['mail3']),
+        ('pgsql order1 / host', ['mail3']),
+    ]
 
 
 def test_secrets_become_digests_that_can_be_compared():
@@ -84,22 +97,37 @@ def test_who_does_not_hold_an_address_needs_no_settings_for_it():
     found = {'mail3': {}}
     for name, peer in (('mail1', '10.77.1.22'), ('mail2', '10.77.1.21')):
         state = twin_state.keepalived(text(f'{name}.keepalived.conf'))
-        found[name] = {setting: value for setting, value in state.items() if setting.startswith('vrrp_instance seat01 / ')}
-        found[name].update({'vrrp_instance seat01 / unicast_peer / ': peer, 'track_file copy_seat01 / file': '/run/copies/seat01'})
+        found[name] = {
+            setting: value for setting, value in state.items() if setting.startswith('vrrp_instance seat01 / ')
+        }
+        found[name].update(
+            {'vrrp_instance seat01 / unicast_peer / ': peer, 'track_file copy_seat01 / file': '/run/copies/seat01'}
+        )
     assert not differences('keepalived', **found)
     found['mail2'] = {}
     lacks = differences('keepalived', **found)
-    assert {item['setting'].partition(' / ')[0] for item in lacks} == {'vrrp_instance seat01', 'track_file copy_seat01'}, 'its peer says so'
+    assert {item['setting'].partition(' / ')[0] for item in lacks} == {
+        'vrrp_instance seat01',
+        'track_file copy_seat01',
+    }, 'its peer says so'
     assert all(item['values']['mail2'] is None and 'mail3' not in item['values'] for item in lacks)
 
 
 def test_haproxy():
-    one, two, disabled = (twin_state.haproxy(text('lb1.show-info'), text(f'{name}.show-stat')) for name in ('lb1', 'lb2', 'lb2-disabled'))
-    assert one['Maxconn'] == '8000' and one['smtp/mail1 addr'] == '10.77.1.21:10025' and one['smtp/mail1 state'] == 'in service'
+    one, two, disabled = (
+        twin_state.haproxy(text('lb1.show-info'), text(f'{name}.show-stat')) for name in ('lb1', 'lb2', 'lb2-disabled')
+    )
+    assert (
+        one['Maxconn'] == '8000'
+        and one['smtp/mail1 addr'] == '10.77.1.21:10025'
+        and one['smtp/mail1 state'] == 'in service'
+    )
     assert not differences('haproxy', lb1=one, lb2=two)
-    found, = differences('haproxy', lb1=one, lb2=disabled)
+    (found,) = differences('haproxy', lb1=one, lb2=disabled)
     assert found['odd'] == []
-    assert found['message'].startswith('haproxy pop3s/mail1 state is in service on lb1, maint on lb2; no majority says which is right')
+    assert found['message'].startswith(
+        'haproxy pop3s/mail1 state is in service on lb1, maint on lb2; no majority says which is right'
+    )
 
 
 def test_postgresql_leader_and_replica_are_alike():
@@ -120,7 +148,9 @@ def test_packages_chrony_and_files_of_settings():
     assert twin_state.packages(text('mail1.dpkg'))['etcd-server'] == '3.5.16-4'
     assert twin_state.packages('gone 1.0 rc \n') == {}
     assert twin_state.chrony(text('mail1.chrony')) == {'chrony': 'Not synchronised'}
-    assert twin_state.assignments('# vm.swappiness: left alone = 1\nnet.core.somaxconn = 4096\n') == {'net.core.somaxconn': '4096'}
+    assert twin_state.assignments('# vm.swappiness: left alone = 1\nnet.core.somaxconn = 4096\n') == {
+        'net.core.somaxconn': '4096'
+    }
 
 
 def test_answers_do_not_depend_on_their_order():

@@ -12,7 +12,9 @@ from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
 
 
 def command(*argv, **others):
-    return dict({'name': 'thing', 'argv': list(argv), 'expected': None, 'remedy': 'Look at it.', 'environment': {}}, **others)
+    return dict(
+        {'name': 'thing', 'argv': list(argv), 'expected': None, 'remedy': 'Look at it.', 'environment': {}}, **others
+    )
 
 
 def examine(*commands, timeout=5):
@@ -21,21 +23,30 @@ def examine(*commands, timeout=5):
 
 def test_all_well():
     answer = examine(command('true'), command('echo', 'active', expected='active'))
-    assert answer == {'problems': [], 'results': [
-        {'name': 'thing', 'ok': True, 'output': ''}, {'name': 'thing', 'ok': True, 'output': 'active'}]}
+    assert answer == {
+        'problems': [],
+        'results': [{'name': 'thing', 'ok': True, 'output': ''}, {'name': 'thing', 'ok': True, 'output': 'active'}],
+    }
 
 
-@pytest.mark.parametrize('argv, expected, sentence', [
-    (['sh', '-c', 'echo no >&2; exit 3'], None, 'thing: found exit code 3, "no", expected exit code 0 from "sh -c echo no >&2; exit 3". Look at it.'),
-    (['echo', 'pending'], 'active', 'thing: found "pending", expected "active" from "echo pending". Look at it.'),
-    (['sleep', '5'], None, 'thing: found no answer within 0.2 s, expected exit code 0 from "sleep 5". Look at it.'),
-])
+@pytest.mark.parametrize(
+    'argv, expected, sentence',
+    [
+        (
+            ['sh', '-c', 'echo no >&2; exit 3'],
+            None,
+            'thing: found exit code 3, "no", expected exit code 0 from "sh -c echo no >&2; exit 3". Look at it.',
+        ),
+        (['echo', 'pending'], 'active', 'thing: found "pending", expected "active" from "echo pending". Look at it.'),
+        (['sleep', '5'], None, 'thing: found no answer within 0.2 s, expected exit code 0 from "sleep 5". Look at it.'),
+    ],
+)
 def test_what_is_wrong(argv, expected, sentence):
     assert examine(command(*argv, expected=expected), timeout=0.2)['problems'] == [sentence]
 
 
 def test_a_command_that_is_not_there():
-    problem, = examine(command('/nowhere/program'))['problems']
+    (problem,) = examine(command('/nowhere/program'))['problems']
     assert problem.startswith('thing: found exit code 127, ') and 'No such file' in problem
 
 

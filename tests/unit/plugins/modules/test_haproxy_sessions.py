@@ -22,8 +22,10 @@ class Balancer:
     def ask(self, command):
         if command == 'show stat':
             rows = {'smtp': max(0, self.smtp - int(self.now)), 'imaps': self.imaps}
-            return '# pxname,svname,scur,status,weight,lastchg,tracked,type,check_status,last_chk,last_agt,agent_status,check_desc,addr\n' + ''.join(
-                f'{name},mail1,{count},DRAIN,1,9,,2,,,,,,192.0.2.1:1\n' for name, count in rows.items())
+            return (
+                '# pxname,svname,scur,status,weight,lastchg,tracked,type,check_status,last_chk,last_agt,agent_status,check_desc,addr\n'
+                + ''.join(f'{name},mail1,{count},DRAIN,1,9,,2,,,,,,192.0.2.1:1\n' for name, count in rows.items())
+            )
         if command == 'show servers state':
             return '1\n# be_name srv_name srv_admin_state\nsmtp mail1 0\nimaps mail1 0\n'
         self.commands.append(command)

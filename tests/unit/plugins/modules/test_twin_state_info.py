@@ -6,8 +6,15 @@ from __future__ import annotations
 
 from ansible_collections.mail.ha.plugins.modules import twin_state_info
 
-PARAMETERS = {'subjects': [], 'packages': ['postfix*'], 'sysctl_files': [], 'map_keys': ['anna@alpha.test'], 'endpoints': [], 'own_certificates': False,
-              'seal_key': 'key'}
+PARAMETERS = {
+    'subjects': [],
+    'packages': ['postfix*'],
+    'sysctl_files': [],
+    'map_keys': ['anna@alpha.test'],
+    'endpoints': [],
+    'own_certificates': False,
+    'seal_key': 'key',
+}
 
 
 class Commands:
@@ -33,9 +40,14 @@ def test_one_that_cannot_be_asked_does_not_hide_the_others():
 
 
 def test_maps_are_asked_for_the_keys_and_no_answer_is_an_answer():
-    commands = Commands(postconf=(0, 'virtual_alias_maps = proxy:pgsql:/etc/postfix/directory/routes.cf\n', ''), postmap=(1, '', ''))
+    commands = Commands(
+        postconf=(0, 'virtual_alias_maps = proxy:pgsql:/etc/postfix/directory/routes.cf\n', ''), postmap=(1, '', '')
+    )
     found = examine(['maps'], commands)
-    assert commands.asked[-1] == (['postmap', '-q', '-', 'pgsql:/etc/postfix/directory/routes.cf'], {'data': 'anna@alpha.test\n'})
+    assert commands.asked[-1] == (
+        ['postmap', '-q', '-', 'pgsql:/etc/postfix/directory/routes.cf'],
+        {'data': 'anna@alpha.test\n'},
+    )
     assert found['state']['maps']['routes.cf'].startswith('0 answers') and not found['errors']
 
 

@@ -53,13 +53,16 @@ def test_all_who_ask_at_once_get_the_same(tmp_path):
             assert len(set(answers)) == 1 and len(answers[0]) == 32
 
 
-@pytest.mark.parametrize('content, secret', [
-    ('hunter2hunter2\n', 'hunter2hunter2'),
-    ('hunter2hunter2', 'hunter2hunter2'),
-    ('two words\n', 'two words'),
-    ('hunter2hunter2 salt=abcd\n', 'hunter2hunter2'),
-    ('hunter2hunter2 salt=abcd ident=2b\n', 'hunter2hunter2'),
-])
+@pytest.mark.parametrize(
+    'content, secret',
+    [
+        ('hunter2hunter2\n', 'hunter2hunter2'),
+        ('hunter2hunter2', 'hunter2hunter2'),
+        ('two words\n', 'two words'),
+        ('hunter2hunter2 salt=abcd\n', 'hunter2hunter2'),
+        ('hunter2hunter2 salt=abcd ident=2b\n', 'hunter2hunter2'),
+    ],
+)
 def test_plain_and_encrypted_files_hold_the_same(content, secret, vault, tmp_path):
     path = tmp_path / 'secret'
     path.write_text(content, encoding='utf-8')
@@ -69,17 +72,24 @@ def test_plain_and_encrypted_files_hold_the_same(content, secret, vault, tmp_pat
     assert secret_files.read(str(path)) == secret
 
 
-@pytest.mark.parametrize('content, passwords, found', [
-    (b'', [], 'is empty, expected a secret; restore the file'),
-    (b'\n', [], 'is empty, expected a secret; restore the file'),
-    (b' salt=abcd\n', [], 'is empty, expected a secret; restore the file'),
-    (b'hunter2\nhunter3\n', [], 'is damaged'),
-    (b'hunter2\xff\n', [], 'is damaged'),
-    (b'hunter2\0\0\0', [], 'is damaged'),
-    (VaultLib(VAULT).encrypt('hunter2'), [], 'is encrypted with ansible-vault, and no vault password was given; give the one'),
-    (VaultLib(VAULT).encrypt('hunter2')[:-30], VAULT, 'is encrypted with ansible-vault, and'),
-    (VaultLib(VAULT).encrypt(''), VAULT, 'is empty, expected a secret'),
-])
+@pytest.mark.parametrize(
+    'content, passwords, found',
+    [
+        (b'', [], 'is empty, expected a secret; restore the file'),
+        (b'\n', [], 'is empty, expected a secret; restore the file'),
+        (b' salt=abcd\n', [], 'is empty, expected a secret; restore the file'),
+        (b'hunter2\nhunter3\n', [], 'is damaged'),
+        (b'hunter2\xff\n', [], 'is damaged'),
+        (b'hunter2\0\0\0', [], 'is damaged'),
+        (
+            VaultLib(VAULT).encrypt('hunter2'),
+            [],
+            'is encrypted with ansible-vault, and no vault password was given; give the one',
+        ),
+        (VaultLib(VAULT).encrypt('hunter2')[:-30], VAULT, 'is encrypted with ansible-vault, and'),
+        (VaultLib(VAULT).encrypt(''), VAULT, 'is empty, expected a secret'),
+    ],
+)
 def test_what_is_no_secret_is_refused_and_not_quoted(content, passwords, found, vault, tmp_path):
     path = tmp_path / 'secret'
     path.write_bytes(content)
