@@ -51,7 +51,10 @@ def test_an_imap_process_is_an_orphan_when_it_does_not_watch_a_client_that_is_go
         (tmp_path / f"{pid}/fdinfo").mkdir(parents=True)
         (tmp_path / f"{pid}/fdinfo/4").write_text("pos:\t0\n" + watched)
     monkeypatch.setattr(
-        program, "open", lambda path, **how: open(path.replace("/proc", str(tmp_path)), **how), raising=False  # noqa: SIM115
+        program,
+        "open",
+        lambda path, **how: open(path.replace("/proc", str(tmp_path)), **how),
+        raising=False,  # noqa: SIM115
     )
     assert list(program.orphans(program.deserted())) == [(72, gone)]
     ended, looks = [], [{72}, {72, 71}]

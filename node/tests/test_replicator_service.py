@@ -198,6 +198,10 @@ def test_wait_goes_on_while_the_catch_up_progresses_and_names_what_stalls():
 def test_metrics_have_their_names_and_labels(site):
     with urllib.request.urlopen(f"http://127.0.0.1:{site.services['a'].settings.port}/metrics", timeout=60) as response:
         text = response.read().decode()
-    for sample in ('peer_there{peer="b"} 1.0', 'serving{seat="s1"} 1.0', 'peer_copied_within{peer="b",seconds="',
-                   "messages_lost 0.0"):
+    for sample in (
+        'peer_there{peer="b"} 1.0',
+        'serving{seat="s1"} 1.0',
+        'peer_copied_within{peer="b",seconds="',
+        "messages_lost 0.0",
+    ):
         assert f"\nha_mail_replicator_{sample}" in text
