@@ -27,7 +27,7 @@ def test_all_of_them_at_once(tmp_path):
     )
     assert (
         "mail_accounts[1] (anna@example.org).password: found braces in " in text
-        and f"{ACCOUNTS}:6 that begin a template and do not end one" in text
+        and f"{ACCOUNTS}:7 that begin a template and do not end one" in text
     )
     assert (
         "mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is down,"
