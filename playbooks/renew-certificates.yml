@@ -21,7 +21,7 @@
         that: "'node.crt' in __certificates_files"
         fail_msg: >-
           {{ inventory_hostname }}: node.crt could not be read, expected a node that is set up; check that the ssh
-          user can become root, or run site.yml.
+          user can become root, or run mail.ha.site.
         quiet: true
 
     - name: Decide what the node needs
@@ -56,7 +56,7 @@
         that: __renew_lost | length == 0
         fail_msg: >-
           {{ inventory_hostname }}: {{ item }} is valid for {{ __renew_lost | join(', ') }}, expected only names that
-          are in the inventory; apply the changed inventory with site.yml first.
+          are in the inventory; apply the changed inventory with mail.ha.site first.
         quiet: true
       loop: "{{ __certificates_due | list }}"
       vars:

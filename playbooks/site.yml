@@ -141,7 +141,7 @@
         that: __site_dropped | length == 0
         fail_msg: >-
           {{ __site_dropped | join(', ') }} failed earlier in this run, expected all mail servers while the seat
-          placement changes. keepalived was not changed on any mail server. Fix that failure, then run site.yml.
+          placement changes. keepalived was not changed on any mail server. Fix that failure, then run mail.ha.site.
         quiet: true
       vars:
         __site_dropped: "{{ __seat_mailservers | difference(ansible_play_hosts) }}"

@@ -118,7 +118,7 @@ problems:
   returned: always
   type: list
   elements: str
-  sample: ["imaps on seat01 (192.0.2.201 port 993): 3 days left, expected 14 or more. Run site.yml to renew."]
+  sample: ["imaps on seat01 (192.0.2.201 port 993): 3 days left, expected 14 or more. Run mail.ha.site to renew."]
 """
 
 from ansible.module_utils.basic import AnsibleModule

@@ -46,10 +46,11 @@ def test_one_node_that_differs():
         mail2("sysctl", "-w", f"{SYSCTL}={before}")
     assert code == 2, said
     assert (
-        "mail2: postfix header_size_limit is 102401, the others (mail1, mail3) have 102400; run site.yml --limit mail2."
+        "mail2: postfix header_size_limit is 102401, the others (mail1, mail3) have 102400; run mail.ha.site --limit mail2."
         in said
     ), said
     assert (
-        f"mail2: sysctl {SYSCTL} is 4095, the others (mail1, mail3) have {before}; run site.yml --limit mail2." in said
+        f"mail2: sysctl {SYSCTL} is 4095, the others (mail1, mail3) have {before}; run mail.ha.site --limit mail2."
+        in said
     ), said
     assert "2 differences, 0 without an answer." in said, said

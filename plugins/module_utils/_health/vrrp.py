@@ -161,7 +161,7 @@ def verdict(reports, expected):
         known = [instance['name'] for instance in reports[host]['instances']]
         missing = [name for name in names if name not in known]
         if missing:
-            sentences.append('%s: keepalived there does not know %s, which it should be able to hold. Run site.yml for it.'
+            sentences.append('%s: keepalived there does not know %s, which it should be able to hold. Run mail.ha.site for it.'
                              % (host, ', '.join(missing)))
         sentences.extend('%s: %s' % (host, sentence) for sentence in problems(reports[host]['instances']))
     for entry in expected:

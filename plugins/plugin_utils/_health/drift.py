@@ -28,9 +28,9 @@ _REMEDIES = {
     'chrony': 'look at `chronyc sources` on {odd}',
     'directory': 'look at `patronictl list`: a replica that is behind catches up by itself, one that does not is copied anew by `patronictl reinit`',
     'maps': 'look which database {odd} asks (`postmap -q KEY pgsql:FILE`) and at `patronictl list`',
-    'certificates': 'run site.yml --limit {odd}: it issues, and reloads what serves an old one',
+    'certificates': 'run mail.ha.site --limit {odd}: it issues, and reloads what serves an old one',
 }
-_REMEDY = 'run site.yml --limit {odd}'
+_REMEDY = 'run mail.ha.site --limit {odd}'
 
 
 def compare(states, identities):

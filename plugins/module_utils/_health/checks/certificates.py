@@ -70,16 +70,16 @@ def judge(endpoint, certificate, authority, min_days, now):
     problems = []
     days = (certificate.not_valid_after_utc - now).days
     if days < min_days:
-        problems.append(f"{place}: {days} days left, expected {min_days} or more. Run site.yml to renew and reload.")
+        problems.append(f"{place}: {days} days left, expected {min_days} or more. Run mail.ha.site to renew and reload.")
     names = names_of(certificate)
     if not valid_for(endpoint["server_name"], names):
         problems.append(f"{place}: valid for {', '.join(names) or 'no name'}, expected {endpoint['server_name']}. "
-                        "Run site.yml to issue and reload.")
+                        "Run mail.ha.site to issue and reload.")
     if authority is not None:
         try:
             certificate.verify_directly_issued_by(authority)
         except Exception:  # pylint: disable=broad-except # the library raises several unrelated types for "not signed"
-            problems.append(f"{place}: not signed by {authority.subject.rfc4514_string()}. Run site.yml to issue and reload.")
+            problems.append(f"{place}: not signed by {authority.subject.rfc4514_string()}. Run mail.ha.site to issue and reload.")
     return problems
 
 
@@ -110,7 +110,7 @@ def expiry_warning(file: dict, now: datetime.datetime) -> str:
         with open(file["path"], "rb") as pem:
             certificate = x509.load_pem_x509_certificate(pem.read())
     except (OSError, ValueError):
-        return f"{file['path']} holds no readable certificate. Run site.yml."
+        return f"{file['path']} holds no readable certificate. Run mail.ha.site."
     end = certificate.not_valid_after_utc
     if (end - now).days >= min(file["warn_days"], (end - certificate.not_valid_before_utc).days // 3):
         return ""
@@ -127,7 +127,7 @@ def answer(parameters):
             with open(parameters["ca_file"], "rb") as file:
                 authority = x509.load_pem_x509_certificate(file.read())
         except (OSError, ValueError) as error:
-            raise CheckError("ca_file: found %s at %s, expected a certificate in PEM. Run site.yml." % (error, parameters["ca_file"])) from error
+            raise CheckError("ca_file: found %s at %s, expected a certificate in PEM. Run mail.ha.site." % (error, parameters["ca_file"])) from error
     now = datetime.datetime.now(datetime.timezone.utc)
     # All at once: a node that is gone must not make the others wait.
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:

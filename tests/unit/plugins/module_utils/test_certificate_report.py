@@ -53,7 +53,7 @@ def test_the_one_that_ends_first_comes_first(tmp_path):
     assert [found['days_left'] for found in report['certificates']] == [20, 30, 300]
     assert report['certificates'][2]['served'] == {'mail1': ['service0', 'service1']}
     assert report['problems'] == [
-        'mail3 (service3): valid for other.test, expected mail.test. Run site.yml to issue and reload.'
+        'mail3 (service3): valid for other.test, expected mail.test. Run mail.ha.site to issue and reload.'
     ], 'once, though two have seen it'
     lines = [line.split() for line in report['text'].splitlines()]
     day = (NOW + datetime.timedelta(days=20, hours=1)).strftime('%Y-%m-%d')

@@ -72,7 +72,7 @@ def test_two_nodes_are_both_named():
     found, = compare('postfix', mail1='1', mail2='')
     assert found['odd'] == []
     assert found['message'] == ('postfix setting is 1 on mail1, empty on mail2; no majority says which is right: look, '
-                                'then run site.yml --limit HOST.')
+                                'then run mail.ha.site --limit HOST.')
 
 
 def test_long_values_are_cut_to_where_they_differ():

@@ -182,7 +182,7 @@ def test_a_good_certificate_has_no_problems(authority):
 ])
 def test_faults_are_named(days, name, signed, expected, authority):
     problem, = judge(make_certificate(name, days, authority if signed else None)[0], authority)
-    assert expected in problem and "Run site.yml" in problem
+    assert expected in problem and "Run mail.ha.site" in problem
 
 
 @pytest.mark.parametrize("name,names,expected", [

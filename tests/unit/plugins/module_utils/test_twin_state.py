@@ -48,7 +48,7 @@ def test_a_changed_postfix_is_named_and_nothing_else():
     )
     assert found['message'] == (
         'mail2: postfix message_size_limit is 1000000, the others (mail1, mail3) have 52428800; '
-        'run site.yml --limit mail2.'
+        'run mail.ha.site --limit mail2.'
     )
 
 

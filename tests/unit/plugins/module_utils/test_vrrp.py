@@ -154,7 +154,7 @@ def test_derived_nobody_but_the_holder_asked(reports):
 def test_derived_a_holder_that_does_not_know_the_seat(reports):
     reports['mail3']['instances'] = [entry for entry in reports['mail3']['instances'] if entry['name'] != 'seat01']
     assert vrrp.verdict(reports, EXPECTED)['problems'] == [
-        'mail3: keepalived there does not know seat01, which it should be able to hold. Run site.yml for it.']
+        'mail3: keepalived there does not know seat01, which it should be able to hold. Run mail.ha.site for it.']
 
 
 def test_derived_a_second_address_counts_as_well(reports):
