@@ -45,7 +45,7 @@
           {{ __remove_staying | join(', ') }}. A leaving node may have the only current data. Run check-health.yml.
         quiet: true
 
-    - name: Check that the standbys that stay are streaming
+    - name: Check that Patroni reports no problem with the databases that stay
       ansible.builtin.assert:
         that: __remove_problems | length == 0
         fail_msg: >-
