@@ -95,6 +95,8 @@ def test_a_reinstall_from_git_keeps_the_state(user, release):
     # A site without firewalls, backups or drills has no state yet, so write a file where the playbooks would.
     (user.home / "report").write_text("kept")
     user.run(
+        "env",
+        "ANSIBLE_STRATEGY=linear",  # Mitogen cannot serialize the value of --playbook-dir
         "ansible",
         "localhost",
         "--playbook-dir",
