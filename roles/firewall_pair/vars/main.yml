@@ -1,6 +1,8 @@
 # The settings of a Linux member; other platforms have these functions built in.
 __firewall_pair_watch_digest: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch') | ansible.builtin.hash('sha256') }}"
-__firewall_pair_uplinks_digest: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-uplinks') | ansible.builtin.hash('sha256') }}"
+__firewall_pair_uplinks_source: "{{ role_path }}/../../node/bin/ha-mail-firewall-uplinks"
+__firewall_pair_uplinks_digest: >-
+  {{ lookup('ansible.builtin.file', __firewall_pair_uplinks_source) | ansible.builtin.hash('sha256') }}
 __firewall_pair_linux:
   packages: "{{ firewall_pair_packages + ['python3'] }}"
   programs: "{{ __firewall_pair_programs + (__firewall_pair_uplinks_programs if firewall_pair_uplinks else []) }}"
@@ -36,7 +38,7 @@ __firewall_pair_programs:
 __firewall_pair_uplinks_programs:
   - path: /usr/local/lib/ha-mail/ha-mail-firewall-uplinks
     mode: "0755"
-    text: "{{ lookup('ansible.builtin.file', role_path ~ '/../../node/bin/ha-mail-firewall-uplinks', rstrip=false) }}"
+    text: "{{ lookup('ansible.builtin.file', __firewall_pair_uplinks_source, rstrip=false) }}"
   - path: /etc/systemd/system/ha-mail-firewall-uplinks.service
     mode: "0644"
     text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-uplinks.service', rstrip=false) }}"
