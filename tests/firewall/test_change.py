@@ -218,7 +218,7 @@ def test_refusals_of_the_modules(pair, tmp_path):
 
 def test_every_list_of_platforms_is_the_same():
     """Options cannot ask a program for their choices, so each list is written down."""
-    root = pathlib.Path(firewall_platforms.__file__).parents[6]
+    root = pathlib.Path(__file__).resolve().parents[2]
     places = [path for pattern in ("roles/*/meta/argument_specs.yml", "playbooks/*.yml", "plugins/**/*.py", "plugins/**/*.yml")
               for path in root.glob(pattern)]
     lists = [(path.name, match.split(", ")) for path in places for match in re.findall(r"\b\w+(?:, \w+)+", path.read_text(encoding="utf-8"))
