@@ -7,6 +7,9 @@
 #   -e accounts_without=mail3        this mailserver is switched off, so nobody is logged in there
 #
 # For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 

@@ -1,6 +1,9 @@
 # Takes new machines into the running cluster, while mail goes on: those that are in the inventory and were never set up.
 #   ansible-playbook -i inventories/mysite playbooks/add-node.yml [--check]
 # They get their share of the work when they are whole, one after the other. If it stops, run it again: it goes on from there.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: 1. Prepare the result
   hosts: localhost
   gather_facts: false

@@ -2,12 +2,7 @@
 # changes nothing.
 #   -e check_certificates_format=json        the whole report as JSON
 - name: Check the command line
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+  ansible.builtin.import_playbook: check-limit.yml
 
 - name: Check from the load balancers which certificates clients are served
   hosts: loadbalancers

@@ -3,12 +3,7 @@
 # that does not answer. Each role lists what is compared (playbooks/group_vars/all/wiring, __ROLE_registers).
 #   -e check_drift_format=json               the whole report as JSON
 - name: Check the command line
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+  ansible.builtin.import_playbook: check-limit.yml
 
 - name: Read the state of every node
   # Includes localhost, so that the play does not end when no node can be reached.

@@ -6,12 +6,7 @@
 #   ... -e check_health_prometheus=/path/ha-mail.prom            # metrics for the node exporter's text file collector
 #   ... -e check_health_may_lose=mail2                           # exit code 0 if the cluster could lose this node
 - name: Check the command line
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+  ansible.builtin.import_playbook: check-limit.yml
 
 - name: Check the firewall pair
   hosts: firewalls

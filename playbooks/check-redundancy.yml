@@ -4,6 +4,9 @@
 #   -e check_redundancy_picture=FILE.md      also writes a Mermaid diagram
 # Fails if a service has a single point of failure that is not listed in mail_accepted_single_points. It connects to no host, except to read which
 # mailservers hold the seats of a replicated store that has been set up.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: Read the stored placement
   # Without a connection of its own, because it sends tasks to nodes.
   hosts: localhost

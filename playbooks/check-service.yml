@@ -3,8 +3,15 @@
 #   -e check_service_from=ops1    the host that sends; by default the first mail server, and in the lab `outside`
 #   -e '{"check_service_accounts": ["anna@example.org", "bert@example.org"]}'
 #                                 sender and recipient, or one address for both; by default from mail_accounts
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: &sender >-
+      {{ check_service_from | default('outside' if 'outside' in groups['all'] else 'mailservers[0]') }}
+    __limit_advice: To choose the host that sends, use -e check_service_from=NAME.
+
 - name: Check that mail is accepted and delivered
-  hosts: "{{ check_service_from | default('outside' if 'outside' in groups['all'] else 'mailservers[0]') }}"
+  hosts: *sender
   gather_facts: false
   vars:
     __check_service_accounts: >-

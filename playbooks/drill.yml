@@ -6,6 +6,9 @@
 #   -e ledger_from=HOST                the host that sends the test mails; by default `outside`
 # Results are in mail_state_dir/drills/<time>-<fault>/, and one line in mail_state_dir/drills/history.jsonl.
 # The fault is repaired even if this process dies.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: Drill
   hosts: localhost
   gather_facts: false

@@ -3,6 +3,9 @@
 #   -e host_key=SHA256:...     the new machine's ssh key, where another one is known for its address; the playbook says which it found
 #   -e accept_degraded=true    although other nodes are not well either
 # It gets its share of the work when it is whole. If it stops, run it again: it goes on from there.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: 1. Check what is asked for
   hosts: localhost
   gather_facts: false

@@ -3,6 +3,9 @@
 #   -e node=mail4,mail5       of databases there has to be an odd number afterwards, so they go two by two
 #   -e accept_fewer=true      although the site then has less in reserve than the loss of a node takes
 # If it stops, run it again: it goes on from there.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: 1. Check what is asked for
   hosts: localhost
   gather_facts: false

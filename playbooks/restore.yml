@@ -10,6 +10,9 @@
 #   -e what=all         everything, after site.yml has set up empty machines or empty mail disks
 #   -e at=2026-02-28T10:00      as it was then, in UTC
 # Times of backups: playbooks/show-backups.yml
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 

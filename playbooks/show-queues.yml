@@ -3,12 +3,7 @@
 #   -e show_queues_format=json               everything as JSON
 # A node that cannot be reached is named, and the playbook fails then, with the rest still shown.
 - name: Check the command line
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+  ansible.builtin.import_playbook: check-limit.yml
 
 - name: Read the queues
   hosts: mailservers

@@ -7,12 +7,7 @@
 #   -e trace_message_format=json                 everything as JSON
 # Subjects are found only if Postfix logs them. A node that cannot be reached is named, and the playbook fails then, with the rest still shown.
 - name: Check the command line
-  hosts: localhost:all
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tasks:
-    - name: Refuse a limit that leaves out the verdict
-      ansible.builtin.import_tasks: tasks/refuse-limit.yml
+  ansible.builtin.import_playbook: check-limit.yml
 
 - name: Check the search criteria
   hosts: localhost

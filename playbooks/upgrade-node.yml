@@ -4,6 +4,9 @@
 #   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
 #   -e configure=true       also apply this release's configuration
 # If it stops, the node stays out of service; run it again, or put the node back with maintenance.yml.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+
 - name: 1. Check what is asked for
   hosts: localhost
   connection: local

@@ -8,6 +8,11 @@
 #   -e only=mail2,lb1       these nodes only
 #   -e window=22:00-05:00   by the control node's clock; no node begins that would not be ready by its end, and the next run does the others
 # It stops at the first thing that is not well. The same command goes on from there; what is done is left out.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_advice: To upgrade some nodes, use -e only=NAME,NAME.
+
 - name: 1. Check what is asked for
   hosts: localhost
   connection: local
@@ -110,6 +115,12 @@
       vars:
         __replicator_run_roles: &conversion [dovecot, replicator, queue_journal, postfix]
       when: __replicated and (__upgrade_only | length == 0 or __upgrade_only | intersect(groups['mailservers']) | length > 0)
+
+    - name: Read the placement of the seats, which is part of the mail servers' configuration
+      ansible.builtin.include_role:
+        name: replicator
+        tasks_from: stored
+      when: __replicated and __replicator_plan is not defined
 
     - name: Compare its configuration with this release and the inventory
       mail.ha.node_configuration:

@@ -69,7 +69,7 @@ areas:
                'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
           'playbooks/tasks/run-*', 'plugins/*/*_playbook.py']
-  cluster_gate: [playbooks/tasks/refuse-limit.yml, 'plugins/*/_health/model.py', 'plugins/*/gate.py',
+  cluster_gate: [playbooks/check-limit.yml, 'plugins/*/_health/model.py', 'plugins/*/gate.py',
                  'plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
                  playbooks/check-health.yml, 'plugins/*/commands_info.py', 'plugins/*/access_errors.py',
                  'plugins/*/*_checks.py',

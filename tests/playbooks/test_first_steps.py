@@ -40,7 +40,7 @@ class LocalSite(Site):
         )
         for name in ("group_vars", "tasks", "templates"):
             (self.playbooks / name).symlink_to(ROOT / "playbooks" / name)
-        for name in ("accounts.yml", "check-release.yml", "check-service.yml"):
+        for name in ("accounts.yml", "check-limit.yml", "check-release.yml", "check-service.yml"):
             text = (ROOT / "playbooks" / name).read_text().replace("mail.ha.mail_round_trip", "round_trip")
             text = text.replace("/etc/ha-mail-probe", f"{directory}/probe").replace("when: __replicated", "when: false")
             self.write(name, text)
@@ -82,7 +82,7 @@ def test_from_accounts_to_a_checked_service(site):
     output = site.run("accounts.yml")
     assert "Generated a password" not in output and "MAIL CLIENTS" not in output
 
-    output = site.run("check-service.yml")
+    output = site.run("check-service.yml", "--limit=mail1")
     assert f"MAIL WORKS: mail.example.org, tested from mail1 with the mailbox {ADDRESS}." in output
     assert "submission at 192.0.2.102: accepted in 0.1 s, read by IMAP at 192.0.2.101 after 0.2 s" in output
     assert [(trip["smtp_address"][-3:], trip.get("smtp_password"), trip["imap_password"]) for trip in site.trips()] == [

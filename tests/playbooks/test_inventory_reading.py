@@ -119,6 +119,7 @@ def test_what_does_without():
     assert unchecked("inventories/lab/hosts.yml") == {
         "awx.yml",
         "check-inventory.yml",
+        "check-limit.yml",
         "lab-down.yml",
         "lab-summary.yml",
         "lab-up.yml",

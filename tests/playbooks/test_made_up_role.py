@@ -54,8 +54,7 @@ def fixture_run(tmp_path):
     wiring.mkdir(parents=True)
     for name in ("cluster.yml", "cluster_gate.yml"):
         shutil.copy(ROOT / "playbooks/group_vars/all/wiring" / name, wiring)
-    shutil.copytree(ROOT / "playbooks/tasks", playbooks / "tasks")
-    for name in ("check-health.yml", "check-drift.yml"):
+    for name in ("check-health.yml", "check-drift.yml", "check-limit.yml"):
         shutil.copy(ROOT / "playbooks" / name, playbooks)
     (playbooks / "gate.yml").write_text(yaml.safe_dump(GATE, sort_keys=False), encoding="utf-8")
     (tmp_path / "hosts.yml").write_text(

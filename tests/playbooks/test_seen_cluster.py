@@ -136,9 +136,3 @@ def test_check_health_writes_metrics_and_the_verdict(run, tmp_path, healthy, cha
     assert len(typed) == len(set(typed)) and len(told) == len(set(told)) and {line.partition("{")[0] for line in told} == set(typed)
     assert f"\nha_mail_healthy {healthy_is}\n" in text and 'ha_mail_database_replay_seconds{node="mail3"} 0.0\n' in text
     assert json.loads((tmp_path / "verdict.json").read_text(encoding="utf-8"))["healthy"] is bool(healthy_is)
-
-
-@pytest.mark.parametrize("name", ["check-health", "check-certificates", "check-drift", "show-queues", "trace-message"])
-def test_a_report_does_not_pass_under_a_limit(run, healthy, name):
-    code, output = run(two_leaders(healthy), ROOT / f"playbooks/{name}.yml", "--limit", "databases")
-    assert code == 2 and "Found --limit, expected none" in output, output
