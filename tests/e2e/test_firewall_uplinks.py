@@ -307,9 +307,9 @@ def test_mail_goes_in_and_out_by_the_provider_that_is_left(world, whole, started
         service = {version: next(vip for vip in vips if (":" in vip) == (version == 6)) for version in VERSIONS}
         for version in VERSIONS:
             for uplink, clients in world.clients.items():
-                started.run((uplink, version), "outside", GREET, clients[version], service[version], 20)
-            started.run(("out", version), "mail1", GREET, "", world.clients["wan_a"][version], 20)
-        time.sleep(3)
+                started.run((uplink, version), "outside", GREET, clients[version], service[version], 22)
+            started.run(("out", version), "mail1", GREET, "", world.clients["wan_a"][version], 22)
+        time.sleep(5)  # six clients have to start, and then to work for two seconds
         died = time.time()
         kill_provider("wan_a")
         time.sleep(1)
