@@ -53,8 +53,8 @@ def test_an_imap_process_is_an_orphan_when_it_does_not_watch_a_client_that_is_go
     monkeypatch.setattr(
         program,
         "open",
-        lambda path, **how: open(path.replace("/proc", str(tmp_path)), **how),
-        raising=False,  # noqa: SIM115
+        lambda path, **how: open(path.replace("/proc", str(tmp_path)), **how),  # noqa: SIM115
+        raising=False,
     )
     assert list(program.orphans(program.deserted())) == [(72, gone)]
     ended, looks = [], [{72}, {72, 71}]
