@@ -22,6 +22,11 @@
     name: "{{ __awx_site }}"
     organization: "{{ __awx_site }}"
     state: absent
+  register: __awx_inventory_removed
+  # AWX deletes an inventory in the background, and refuses a second request meanwhile.
+  failed_when:
+    - __awx_inventory_removed is failed
+    - "'already pending deletion' not in __awx_inventory_removed.msg | default('')"
 
 - name: Remove the project
   awx.awx.project:
