@@ -53,10 +53,8 @@ def test_words_reach_the_journal_as_they_are(journal):
 
 def test_whoever_has_read_enough_does_not_wait(journal, tmp_path):
     began = time.monotonic()
-    lines = journal(f'echo "{QUEUED}"; echo $$ >{tmp_path}/pid; exec sleep 60').read('x', 'yesterday')
+    lines = journal(f'echo $$ >{tmp_path}/pid; echo "{QUEUED}"; exec sleep 60').read('x', 'yesterday')
     assert next(lines) == QUEUED + '\n'
-    while not (tmp_path / 'pid').exists():
-        time.sleep(0.01)
     lines.close()
     with pytest.raises(ProcessLookupError):
         while time.monotonic() - began < 10:  # a moment passes until the kernel has ended it
