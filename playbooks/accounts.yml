@@ -9,6 +9,9 @@
 # For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    # A running mail server outside the limit would pass as switched off.
+    __limit_hosts: "{{ ['localhost'] + (groups['mailservers'] if accounts_without | default('') else []) }}"
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml

@@ -3,6 +3,8 @@
 # They get their share of the work when they are whole, one after the other. If it stops, run it again: it goes on from there.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ ['localhost'] + cluster_gate_nodes | list }}"
 
 - name: 1. Prepare the result
   hosts: localhost

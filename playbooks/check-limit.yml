@@ -1,5 +1,5 @@
-# Imported by playbooks that have their guards, their work or their verdict in plays on localhost. Under a --limit
-# without localhost, Ansible would skip those plays, run the others and exit with 0.
+# Ansible skips the plays on hosts outside --limit and exits with 0, also where they hold a safety check, the work or
+# the verdict. The importing playbook lists the hosts that it needs in __limit_hosts; the default is localhost.
 - name: Check the command line
   hosts: localhost:all
   connection: local
@@ -10,14 +10,12 @@
   tasks:
     - name: Refuse a limit that would skip a required play
       ansible.builtin.assert:
-        that: >-
-          ansible_limit is not defined
-          or query('ansible.builtin.inventory_hostnames', __limit_required) | default([__limit_required], true)
-             | intersect(ansible_play_hosts_all) | length > 0
+        that: __limit_missing | length == 0
         fail_msg: >-
-          Found --limit, expected none, because it would skip the plays on {{ __limit_required }}; leave it out.
-          {{ __limit_advice | default('') }}
+          Found --limit, expected none, because it would skip the plays on {{ __limit_missing | join(', ') }}; leave it
+          out. {{ __limit_advice | default('') }}
         quiet: true
       vars:
-        __limit_required: "{{ __limit_hosts | default('localhost') }}"
+        __limit_missing: "{{ __limit_hosts | default(['localhost']) | difference(ansible_play_hosts_all) | sort }}"
       run_once: true
+      when: ansible_limit is defined

@@ -2,6 +2,13 @@
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=enter [--check]
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=exit
 # It stays out of service until it is put back, also after a reboot. For a firewall, enter makes the other one active, and exit only checks the pair.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: >-
+      {{ ['localhost'] + (groups['firewalls'] if node | default('') in groups['firewalls'] | default([])
+                          else cluster_gate_nodes | list) }}
+
 - name: 1. Check the arguments
   hosts: localhost
   connection: local

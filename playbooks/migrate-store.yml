@@ -7,6 +7,11 @@
 #   -e back=true                                    back to the shared store, at any time before the inventory says replicated
 # Messages are copied while people work, and each copy is compared. What is left is copied while the account is paused: its sessions end, and mail for
 # it waits. Run it again after anything that stopped it: it goes on from there.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ ['localhost'] + groups['mailservers'] }}"
+
 - name: 1. Check what is asked for
   hosts: localhost
   connection: local
@@ -76,7 +81,7 @@
         that: groups['mailservers'] | difference(ansible_play_hosts) | length == 0
         fail_msg: >-
           Found only {{ ansible_play_hosts | join(', ') }}, expected all mailservers, because each mailbox is copied to two of them.
-          Run this without --limit, when all can be reached; nothing was changed.
+          Run this when all can be reached; nothing was changed.
         quiet: true
       run_once: true
 

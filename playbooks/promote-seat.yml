@@ -3,6 +3,11 @@
 #   -e seat=seat03,seat07     several seats of that node
 #   -e confirm=mail2          the name of the node once more; without it the run only shows what would be lost
 # Make sure first that the other holder is switched off. Seats of which the node is primary already are left alone.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: ["{{ node | default('localhost') }}"]
+
 - name: 1. Check the arguments
   hosts: localhost
   connection: local

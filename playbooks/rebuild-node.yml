@@ -5,6 +5,8 @@
 # It gets its share of the work when it is whole. If it stops, run it again: it goes on from there.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ ['localhost'] + cluster_gate_nodes | list }}"
 
 - name: 1. Check what is asked for
   hosts: localhost

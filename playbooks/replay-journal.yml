@@ -6,6 +6,11 @@
 #   --check                                  says what there is, and delivers nothing
 # Nobody gets a message twice in his mailbox, and the lost mailserver does not deliver it again if it comes back. What goes to other mail systems may
 # arrive there twice: nobody can know what they had.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ groups['mailservers'] | difference([node | default('')]) }}"
+
 - name: Check the arguments
   hosts: localhost
   gather_facts: false

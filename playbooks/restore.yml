@@ -12,6 +12,8 @@
 # Times of backups: playbooks/show-backups.yml
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ ['localhost'] + (groups['mailservers'] if what | default('') == 'all' else []) }}"
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml

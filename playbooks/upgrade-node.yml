@@ -6,6 +6,8 @@
 # If it stops, the node stays out of service; run it again, or put the node back with maintenance.yml.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_hosts: "{{ ['localhost'] + cluster_gate_nodes | list }}"
 
 - name: 1. Check what is asked for
   hosts: localhost

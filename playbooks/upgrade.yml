@@ -11,6 +11,10 @@
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:
+    # With the firewalls that `only` names.
+    __limit_hosts: >-
+      {{ ['localhost'] + cluster_gate_nodes | list
+         + (only | default('')).split(',') | map('trim') | intersect(groups['all']) }}
     __limit_advice: To upgrade some nodes, use -e only=NAME,NAME.
 
 - name: 1. Check what is asked for

@@ -110,7 +110,7 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         assert "mailboxes are stored elsewhere" in playbook("site", "--tags", "mail_store", *MOVED, code=2)
 
         back = ["migrate-store", *MOVING, "-e", f"accounts={DAVE}", "-e", "back=true"]
-        assert "expected all mailservers" in playbook(*back, "--limit", "localhost,mail1,mail2", code=2)
+        assert "would skip the plays on mail3;" in playbook(*back, "--limit", "localhost,mail1,mail2", code=2)
         with stopped(TUNNEL, holders()[0]):
             assert "does not answer" in playbook(*back, code=2)
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}

@@ -175,3 +175,10 @@ def test_upgrade_converts_before_any_turn(old, arguments, shown, run):
     code, output = old.play([find, convert], NODES, *arguments)
     assert code == 0 and ("First, conversion of mail1, mail2, mail3" in output) == shown, output
     assert ("--tags=directory,dovecot,replicator,queue_journal" in old.read("ansible-playbook.calls")) == run
+
+
+def test_an_upgrade_of_other_nodes_compares_mail_servers_with_their_stored_placement(site):
+    (find,) = plays_of("upgrade.yml", "2.")
+    find["tasks"] = [task for task in find["tasks"] if "__replicated" in task.get("when", "")]
+    code, output = site.play([find, {**ROLES, "tasks": ROLES["tasks"][-1:]}], NODES, "-e", "only=lb1")
+    assert code == 0 and configured(site, "mail1") == STORED, output
