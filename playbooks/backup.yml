@@ -1,6 +1,11 @@
 # Makes a backup of everything now. The backup hosts do that by themselves, each hour unless the inventory says otherwise (mail_backups).
 #   ansible-playbook -i inventories/mysite playbooks/backup.yml
 # The backup of the control node's own files is brought up to date as well.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_one_of: backups:!mailservers:!databases
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 

@@ -6,9 +6,8 @@
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:
-    __limit_sender: &sender >-
+    __limit_one_of: &sender >-
       {{ check_service_from | default('outside' if 'outside' in groups['all'] else 'mailservers[0]') }}
-    __limit_hosts: "{{ query('ansible.builtin.inventory_hostnames', __limit_sender) or [__limit_sender] }}"
     __limit_advice: To choose the host that sends, use -e check_service_from=NAME.
 
 - name: Check that mail is accepted and delivered

@@ -2,6 +2,11 @@
 # The backup hosts do that by themselves every night.
 #   ansible-playbook -i inventories/mysite playbooks/prove-restore.yml
 # The result is in mail_state_dir/backups/HOST.html, as JSON in HOST.json and as JUnit in HOST.xml.
+- name: Check the command line
+  ansible.builtin.import_playbook: check-limit.yml
+  vars:
+    __limit_one_of: backups:!mailservers:!databases
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 

@@ -11,7 +11,7 @@ REPORTS = ["show-queues", "trace-message"]
 CHANGES = ["accounts", "restore", "drill", "upgrade", "upgrade-node", "add-node", "remove-node", "rebuild-node"]
 
 
-@pytest.mark.parametrize("name", CHECKS + REPORTS + CHANGES)
+@pytest.mark.parametrize("name", CHECKS + REPORTS + CHANGES + ["backup", "prove-restore"])
 def test_a_limit_that_would_skip_a_required_play_is_refused(tmp_path, name):
     site = Site("small", tmp_path)
     run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=mail2")
@@ -45,7 +45,8 @@ def test_a_limit_with_localhost_must_include_the_required_nodes(tmp_path, name, 
     [
         ("upgrade", "localhost,loadbalancers,mailservers"),
         ("accounts", "localhost,mail1"),
-        ("promote-seat", "mail3"),
+        ("promote-seat", "localhost,mail3"),
+        ("check-service", "mail1"),
         ("replay-journal", "!mail3"),
     ],
 )
@@ -64,3 +65,9 @@ def test_a_report_fails_for_nodes_outside_the_limit(tmp_path, name):
     run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=localhost,lb1", "-e", "sender=example.org")
     assert run.returncode == (4 if name == "check-drift" else 2), run.stdout  # 4: lb1 is unreachable
     assert "mail3" in run.stdout and "see above" in words(run).lower(), run.stdout
+
+
+def test_skipping_the_tag_always_does_not_skip_the_check(tmp_path):
+    arguments = ("--limit=mail2", "--skip-tags=always", "-e", "node=mail2")
+    run = Site("small", tmp_path).play(ROOT / "playbooks/promote-seat.yml", *arguments)
+    assert run.returncode == 2 and "would skip the plays on localhost;" in words(run), run.stdout
