@@ -76,6 +76,8 @@ def seen(user, *query):
 @pytest.fixture(autouse=True)
 def fixture_clean():
     """Folders of this test in Anna's mailbox go again."""
+    # Creates her INBOX on a fresh lab. A mailbox that keeps none of its folders counts as lost (docs/backups.md).
+    on("mail1", "doveadm", "mailbox", "status", "-u", ANNA, "guid", "INBOX")
     yield
     for folder in on("mail1", "doveadm", "mailbox", "list", "-u", ANNA).splitlines():
         if folder.startswith(("Restored", "Test")):
