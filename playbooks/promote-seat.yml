@@ -6,7 +6,7 @@
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:
-    __limit_hosts: [localhost, "{{ node | default('localhost') }}"]
+    __limit_hosts: "{{ ['localhost', node | default('')] | select | list }}"
 
 - name: 1. Check the arguments
   hosts: localhost
