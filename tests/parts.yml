@@ -65,7 +65,7 @@ areas:
                'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
-  mail_store: ['node/bin/mail-store-*', 'node/ha_mail_store_reserve/*',
+  mail_store: ['node/bin/mail-store-*', 'node/ha_mail_store_*',
                'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
           'playbooks/tasks/run-*', 'plugins/*/*_playbook.py']
@@ -80,7 +80,7 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py']
-  keepalived: ['node/bin/vrrp-*', 'plugins/*/vrrp*']
+  keepalived: ['node/bin/vrrp-*', 'node/ha_mail_vrrp_fence/*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
   floating_address: [node/bin/floating-address, 'node/ha_mail_floating_address/*',

@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-PROGRAM = "node/bin/mail-store-disk"
+PROGRAM = "node/ha_mail_store_disk/service.py"
 # The two others. Tests that run at the same time must not take each other's connections for those of their own node.
 OTHERS = [f"127.0.{int(os.environ.get('PYTEST_XDIST_WORKER', 'gw0')[2:]) + 1}.{number}" for number in (2, 3)]
 BRICK = """
@@ -62,7 +62,10 @@ class Node:
             ("MINUTE = 60.0", "MINUTE = 3.0"),
         )
         self.watcher = subprocess.Popen(
-            [sys.executable, "-IS", program], env={"PATH": stand_ins.path}, stdout=subprocess.PIPE, text=True
+            [sys.executable, "-IS", "-c", "import runpy, sys; runpy.run_path(sys.argv[1])['main']()", program],
+            env={"PATH": stand_ins.path},
+            stdout=subprocess.PIPE,
+            text=True,
         )
         self.wait(self.place.exists)
         time.sleep(1.2)  # until the disk was seen to count

@@ -1,0 +1,1 @@
+"""Stops this node's GlusterFS brick while its disk hangs."""

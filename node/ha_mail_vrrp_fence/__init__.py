@@ -1,0 +1,1 @@
+"""Closes connections and stops deliveries when a VIP moves."""

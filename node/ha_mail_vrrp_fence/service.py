@@ -1,0 +1,173 @@
+"""Closes the connections at a VIP that this node has lost, and its own stale connections to a VIP that it has taken.
+
+    vrrp-fence STORE follow FIFO     for every instance that keepalived reports in FIFO
+    vrrp-fence STORE now ADDRESS...  for these addresses
+
+STORE is the path of the mailboxes; during a migration, both paths joined by a colon.
+
+After a failover, a daemon that was frozen, slow or partitioned would continue its sessions and deliveries beside those
+of the new master. So LMTP processes that have a file below STORE open are killed, because the client will send their
+message again, and then all connections are closed (ss --kill). Milliseconds matter, hence a resident process. Other
+LMTP processes are spared: the auth process of Dovecot 2.4.1 crashes when a client disconnects before its reply.
+
+A node that takes a VIP may have connections to the old master. Their resets now come from a local address, so the
+kernel drops them and a session or delivery would wait for seconds. These connections are closed too.
+
+A frozen machine resumes its deliveries long before keepalived notices the new master. `follow` wakes ten times a
+second, and kills all deliveries in progress after a gap as long as the takeover time. It leaves the connections open
+until keepalived reports, because the machine may only have been slow.
+
+It also gives its parent, keepalived, real-time priority: a late advert on a busy machine causes a failover.
+"""
+
+import contextlib
+import ipaddress
+import os
+import select
+import signal
+import subprocess
+import sys
+import syslog
+import time
+from collections.abc import Iterator
+
+from ha_mail import keepalived, processes
+
+LEFT, TAKEN = ("BACKUP", "FAULT", "STOP"), "MASTER"
+LISTEN, ESTABLISHED = "0A", "01"
+# Seconds between two looks at the clock.
+TICK = 0.1
+# Any SCHED_RR priority preempts ordinary processes. Kernel threads, which may deliver the adverts, have 50.
+REAL_TIME = 10
+
+
+def connections(address: str) -> tuple[str, list[list[str]]]:
+    """The address as /proc/net/tcp prints it (32-bit words in host byte order), and the rows of that table."""
+    packed = ipaddress.ip_address(address).packed
+    begins = "".join(packed[at : at + 4][::-1].hex().upper() for at in range(0, len(packed), 4)) + ":"
+    with open("/proc/net/tcp" if len(packed) == 4 else "/proc/net/tcp6", encoding="ascii") as table:
+        return begins, [line.split() for line in table][1:]
+
+
+def sockets(address: str) -> set[str]:
+    """Inodes of the connections whose local end is at an address."""
+    begins, rows = connections(address)
+    return {row[9] for row in rows if row[1].startswith(begins) and row[3] != LISTEN}
+
+
+def stranded(address: str) -> set[int]:
+    """Local ports of the connections to an address of this node whose other end is not here."""
+    begins, rows = connections(address)
+    here = {(row[1], row[2]) for row in rows}
+    return {
+        int(row[1].rpartition(":")[2], 16)
+        for row in rows
+        if row[3] == ESTABLISHED and row[2].startswith(begins) and (row[2], row[1]) not in here
+    }
+
+
+def deliveries(inodes: set[str] | None, store: str) -> Iterator[int]:
+    """PIDs that are storing a delivery from one of the connections, or from any if ``inodes`` is None: a connection
+    that the peer has reset is no longer in the table."""
+    wanted = {f"socket:[{inode}]" for inode in inodes or ()}
+    stores = tuple(f"{place}/" for place in store.split(":"))
+    for pid, files in processes.named("lmtp"):
+        held = set(files.values())
+        if (inodes is None or wanted & held) and any(path.startswith(stores) for path in held):
+            yield pid
+
+
+def kill(inodes: set[str] | None, store: str) -> int:
+    """Kill those who are storing a delivery; return how many."""
+    killed = list(deliveries(inodes, store))
+    for pid in killed:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+    return len(killed)
+
+
+def fence(address: str, store: str) -> None:
+    """End everything at one address."""
+    inodes = sockets(address)
+    if not inodes:
+        return
+    killed = kill(inodes, store)
+    subprocess.Popen(["ss", "--kill", "--no-header", "--tcp", "--numeric", "src", address], stdout=subprocess.DEVNULL)
+    syslog.syslog(f"{address} left: {len(inodes)} connections ended, {killed} deliveries killed")
+
+
+def arrive(address: str) -> None:
+    """End the connections to an address that were for its last holder."""
+    # Looked at twice, for one that begins meanwhile may be in the table with one end only.
+    ports = stranded(address)
+    ports = ports and ports & stranded(address)
+    if not ports:
+        return
+    ends = " or ".join(f"sport = :{port}" for port in sorted(ports))
+    subprocess.Popen(
+        ["ss", "--kill", "--no-header", "--tcp", "--numeric", f"dst {address} and ( {ends} )"],
+        stdout=subprocess.DEVNULL,
+    )
+    syslog.syslog(f"{address} taken: {len(ports)} connections to its last holder ended")
+
+
+def heard(event: str, store: str) -> None:
+    """Do what an event of keepalived asks for."""
+    kind, name, state = [*event.split(), "", "", ""][:3]
+    if kind == "INSTANCE" and (state in LEFT or state == TAKEN):
+        for address in keepalived.instances(keepalived.configuration()).get(name.strip('"'), []):
+            if state == TAKEN:
+                arrive(address)
+            else:
+                fence(address, store)
+
+
+def watch(stream: int, enough: float, store: str) -> Iterator[str]:
+    """Yield the lines that arrive, and between them see to it that the machine has not stood still."""
+    rest, awake = b"", time.monotonic()
+    while True:
+        ready = select.select([stream], [], [], TICK)[0]
+        silent, awake = time.monotonic() - awake, time.monotonic()
+        if silent > enough:
+            syslog.syslog(f"stood still for {silent:.1f} s: {kill(None, store)} deliveries killed")
+            awake = time.monotonic()
+        if ready:
+            *lines, rest = (rest + os.read(stream, 65536)).split(b"\n")
+            yield from (line.decode() for line in lines)
+            awake = time.monotonic()  # what was done about them took its time
+
+
+def hasten(keepalived_pid: int) -> None:
+    """Give keepalived real-time priority, or say that it has none.
+
+    With vrrp_rt_priority its checks would lose their priority (SCHED_RESET_ON_FORK), and a late check also causes a
+    failover. And if the kernel refused, keepalived would not apply vrrp_priority either.
+    """
+    try:
+        os.sched_setscheduler(keepalived_pid, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(REAL_TIME))
+    except OSError as error:
+        syslog.syslog(
+            f"keepalived has no real-time priority ({error.strerror}), so addresses may move when this node is busy. "
+            "A container needs CAP_SYS_NICE and real-time bandwidth from its host."
+        )
+
+
+def follow(fifo: str, store: str) -> None:
+    """Fence what keepalived reports, and what a standstill leaves, for as long as keepalived runs."""
+    hasten(os.getppid())
+    with contextlib.suppress(PermissionError):
+        os.setpriority(os.PRIO_PROCESS, 0, -15)
+    # Opened for writing too, it never ends; keepalived stops this program itself.
+    for event in watch(os.open(fifo, os.O_RDWR), keepalived.takeover(keepalived.configuration()), store):
+        heard(event, store)
+
+
+def main() -> None:
+    """Entry point."""
+    syslog.openlog("vrrp-fence")
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+    mail_store, how, *what = sys.argv[1:]
+    if how == "follow":
+        follow(what[0], mail_store)
+    for one in what:
+        fence(one, mail_store)
