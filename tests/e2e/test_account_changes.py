@@ -173,6 +173,8 @@ def fixture_clients():
         {"address": MOVED, "state": "absent"},
         mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
     )
+    # OTHERS has replaced the settings of the inventory's domains.
+    subprocess.run(["ansible-playbook", "playbooks/accounts.yml"], timeout=600, check=True, cwd=ROOT)
 
 
 @pytest.fixture(autouse=True)

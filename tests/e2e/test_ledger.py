@@ -145,11 +145,11 @@ def changed(node, name, value):
     before = on(node, "postconf", "-h", name).strip()
     on(node, "postconf", "-e", f"{name}={value}")
     try:
-        on(node, "postfix", "reload")
+        on(node, "systemctl", "reload", "postfix")
         yield
     finally:
         on(node, "postconf", "-e", f"{name}={before}")
-        on(node, "postfix", "reload")
+        on(node, "systemctl", "reload", "postfix")
 
 
 def seen_of(ledger, user, count):
@@ -228,10 +228,10 @@ def test_it_says_exactly_what_was_done(ledger):
     held_on = "mail2"
     on(held_on, "postconf", "-e", "defer_transports=lmtp,smtp")
     try:
-        on(held_on, "postfix", "reload")
+        on(held_on, "systemctl", "reload", "postfix")
         time.sleep(LATE / 2)
     finally:
-        on(held_on, "sh", "-c", f"sleep {LATE}; postconf -X defer_transports; postfix reload; postqueue -f")
+        on(held_on, "sh", "-c", f"sleep {LATE}; postconf -X defer_transports; systemctl reload postfix; postqueue -f")
     playbook("stop", ledger.name)
     lost, twice = seen_of(ledger, ANNA, 1)[0], seen_of(ledger, BEN, 1)[0]
     sink_lost, sink_twice = seen_of(ledger, SINK, 2)
