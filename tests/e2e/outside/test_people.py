@@ -187,15 +187,18 @@ def test_an_old_password_elsewhere_in_the_office_holds_nobody_up(site):
 
 
 def test_whoever_guesses_is_held_off_on_all_nodes_and_protocols(site):
+    # Nodes that still block the name of an earlier run would report no guesses to a node that has restarted since.
+    user = f"guessed-{time.time_ns()}@alpha.test"
+
     def guess(number):
         client = mail_clients.IMAPS(site.address(number), 993, site.name, TIMEOUT, site.context)
         with pytest.raises(imaplib.IMAP4.error) as refused:
-            client.login("left@alpha.test", f"guess {number}")
+            client.login(user, f"guess {number}")
         client.shutdown()
         return str(refused.value)
 
     with concurrent.futures.ThreadPoolExecutor(20) as pool:
         list(pool.map(guess, range(20)))
     assert "Too many different passwords" in guess(20)
-    code, text = refusal(site.submission, "left@alpha.test", password="guess 21")
+    code, text = refusal(site.submission, user, password="guess 21")
     assert code == 535 and "Too many different passwords" in text
