@@ -62,7 +62,7 @@ def write(place: str) -> str:
 def finished(device: str) -> int | None:
     """Completed writes, discards and flushes of a disk (Linux, block/stat.rst); None if it has no counters."""
     try:
-        with open(f"/sys/dev/block/{device}/stat", encoding="ascii") as file:
+        with open(f"/sys/dev/block/{device}/stat", encoding="utf-8") as file:
             numbers = file.read().split()
     except OSError:
         return None
@@ -87,7 +87,7 @@ def connected(addresses: list[str], first: int, last: int) -> set[str]:
     """The addresses connected at a port from ``first`` to ``last``. Starts no program: it may be on the hung disk."""
     wanted, found = {as_kernel(address): address for address in addresses}, set()
     for table in ("tcp", "tcp6"):
-        with contextlib.suppress(FileNotFoundError), open(f"/proc/net/{table}", encoding="ascii") as rows:
+        with contextlib.suppress(FileNotFoundError), open(f"/proc/net/{table}", encoding="utf-8") as rows:
             for row in itertools.islice(rows, 1, None):
                 remote, state = row.split()[2:4]
                 address, port = remote.split(":")
@@ -331,6 +331,7 @@ def main() -> None:
     """Entry point."""
     copy = Copy(settings())
     # All of this program stays in memory (mlockall(2)): what has to be read from the disk that hangs would hang too.
+    # So nothing may be imported from here on, not even a codec such as ascii.
     if LIBC.mlockall(3):
         print(f"The program could not be kept in memory: {os.strerror(ctypes.get_errno())}.", flush=True)
     copy.watch()

@@ -15,6 +15,17 @@ import pytest
 PROGRAM = "node/ha_mail_store_disk/service.py"
 # The two others. Tests that run at the same time must not take each other's connections for those of their own node.
 OTHERS = [f"127.0.{int(os.environ.get('PYTEST_XDIST_WORKER', 'gw0')[2:]) + 1}.{number}" for number in (2, 3)]
+# A late import could block on the hung disk, so it ends the daemon and fails the test.
+START = """
+import os, sys
+exec(open(sys.argv[1], encoding="utf-8").read())
+def refuse_import(event, arguments):
+    if event == "import":
+        print("late import:", arguments[0], file=sys.stderr, flush=True)
+        os._exit(1)
+sys.addaudithook(refuse_import)
+main()
+"""
 BRICK = """
 import socket, sys, threading, time
 door = socket.create_server(("127.0.0.1", int(sys.argv[-1])))
@@ -62,7 +73,7 @@ class Node:
             ("MINUTE = 60.0", "MINUTE = 3.0"),
         )
         self.watcher = subprocess.Popen(
-            [sys.executable, "-IS", "-c", "import runpy, sys; runpy.run_path(sys.argv[1])['main']()", program],
+            [sys.executable, "-IS", "-c", START, program],
             env={"PATH": stand_ins.path},
             stdout=subprocess.PIPE,
             text=True,
