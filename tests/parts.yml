@@ -138,7 +138,7 @@ parts:
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
-    reads: [docs/first-site.md]
+    reads: [docs/first-site.md, 'tests/layouts/*']
     idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py

@@ -91,6 +91,15 @@ def test_inventories_of_the_repository_are_good(source, tmp_path):
     assert not (site.inventory / "secrets").exists(), "the check has made secrets"
 
 
+# In layout "pair" one host stands for the whole service, so it is not a valid site.
+@pytest.mark.parametrize("layout", sorted(set(os.listdir(ROOT / "tests/layouts")) - {"pair"}))
+def test_layouts_are_valid_with_the_settings_that_they_inherit(layout, tmp_path):
+    site = Site("lab", tmp_path)
+    site.inventory /= "shared.yml"
+    run = site.check("-i", str(ROOT / "tests/layouts" / layout / "hosts.yml"))
+    assert run.returncode == 0 and "The inventory has no errors" in run.stdout, run.stdout
+
+
 def test_two_providers_as_the_example_shows_them(site):
     name = "group_vars/all/site.yml"
     lines = site.file(name).read_text(encoding="utf-8").splitlines(keepends=True)

@@ -7,6 +7,8 @@ lab_wan_prefix6: "{{ lab_prefix6 }}:2"
 # A directory of the control host, mounted into all mailservers.
 lab_store: "{{ playbook_dir }}/../.cache/lab-store/{{ lab_name }}"
 mail_store_strategy: shared
+# The default. The lab's `queue: 0` needs three mail servers.
+mail_objectives: {rpo: {queue: returns_with_machine}}
 
 mail_networks:
   - {name: management, cidr: "{{ lab_management_prefix }}.0/24"}
