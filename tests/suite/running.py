@@ -30,6 +30,8 @@ NO_TIME, ALL_TESTS_SKIPPED, NO_LAB = "no time", "all its tests were skipped", "i
 # pytest exits with 0 although it ran nothing.
 ONLY_SKIPS = re.compile(r"(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in \d")
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
+# The screen callback prints a message of several lines below the line that reports the failure.
+MESSAGE_BELOW = re.compile(r"FAILED!(?:\n.+){1,4}")
 # What Ansible says of a command before it comes to what that has printed.
 TEXT = r'"(?:[^"\\]|\\.)*"'
 NOISE = re.compile(rf'"(?:cmd|delta|start|end|stderr_lines)": (?:{TEXT}|\[(?:{TEXT}(?:, )?)*\]), ')
@@ -258,5 +260,6 @@ def tail(log: pathlib.Path, lines: int) -> str:
 def causes(log: pathlib.Path) -> list[str]:
     """The lines of a log that say why it ended: the first and the last ones, for a test may go on, and provoke errors on purpose."""
     text = log.read_text(encoding="utf-8", errors="replace") if log.exists() else ""
+    text = MESSAGE_BELOW.sub(lambda match: match[0].replace("\n", " "), text)
     found = [NOISE.sub("", line)[:400] for line in text.splitlines() if CAUSES.search(line)]
     return found if len(found) <= 12 else found[:6] + found[-6:]

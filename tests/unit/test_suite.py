@@ -471,3 +471,11 @@ def test_the_cause_of_a_failure_is_what_the_command_printed(tmp_path, command):
     result = json.dumps({"cmd": command, "delta": "0:00:02", "rc": 0, "stdout": "RR 10"})
     (tmp_path / "log").write_text(f"ok: [mail2]\nfatal: [mail1]: FAILED! => {result}\n", encoding="utf-8")
     assert running.causes(tmp_path / "log") == ['fatal: [mail1]: FAILED! => {"rc": 0, "stdout": "RR 10"}']
+
+
+def test_the_cause_of_a_failure_includes_a_message_on_the_following_lines(tmp_path):
+    text = "fatal: [localhost]: FAILED!\nThe inventory has an error.\n1. mail_seats: empty\n\nPLAY RECAP\n"
+    (tmp_path / "log").write_text(text, encoding="utf-8")
+    assert running.causes(tmp_path / "log") == [
+        "fatal: [localhost]: FAILED! The inventory has an error. 1. mail_seats: empty"
+    ]
