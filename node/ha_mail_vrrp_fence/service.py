@@ -86,13 +86,21 @@ def kill(inodes: set[str] | None, store: str) -> int:
     return len(killed)
 
 
+def close_connections(side: str, address: str, *conditions: str) -> None:
+    """Start ss to close the connections that have the address as their ``src`` or ``dst``."""
+    # Without brackets, ss takes the last group of an IPv6 address for a port.
+    host = f"[{address}]" if ":" in address else address
+    selection = " and ".join([f"{side} {host}", *conditions])
+    subprocess.Popen(["ss", "--kill", "--no-header", "--tcp", "--numeric", selection], stdout=subprocess.DEVNULL)
+
+
 def fence(address: str, store: str) -> None:
     """End everything at one address."""
     inodes = sockets(address)
     if not inodes:
         return
     killed = kill(inodes, store)
-    subprocess.Popen(["ss", "--kill", "--no-header", "--tcp", "--numeric", "src", address], stdout=subprocess.DEVNULL)
+    close_connections("src", address)
     syslog.syslog(f"{address} left: {len(inodes)} connections ended, {killed} deliveries killed")
 
 
@@ -104,10 +112,7 @@ def arrive(address: str) -> None:
     if not ports:
         return
     ends = " or ".join(f"sport = :{port}" for port in sorted(ports))
-    subprocess.Popen(
-        ["ss", "--kill", "--no-header", "--tcp", "--numeric", f"dst {address} and ( {ends} )"],
-        stdout=subprocess.DEVNULL,
-    )
+    close_connections("dst", address, f"( {ends} )")
     syslog.syslog(f"{address} taken: {len(ports)} connections to its last holder ended")
 
 

@@ -70,6 +70,25 @@ def test_a_connection_without_its_other_end_was_for_the_last_holder(fence, monke
         )
 
 
+@pytest.mark.parametrize("address", ["127.0.0.1", "::1"])
+@pytest.mark.parametrize("action", ["fence", "arrive"])
+def test_ss_selects_the_connections_to_close(fence, action, address, monkeypatch, tmp_path):
+    """The real ss, without --kill: other programs have connections on the loopback addresses."""
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
+    with (
+        socket.create_server((address, 0), family=family) as server,
+        socket.create_connection(server.getsockname()[:2]) as client,
+    ):
+        port, commands = client.getsockname()[1], []
+        with monkeypatch.context() as patch:
+            patch.setattr(fence.subprocess, "Popen", lambda command, **_: commands.append(command))
+            patch.setattr(fence, "stranded", lambda _: {port})
+            getattr(fence, action)(address, *([str(tmp_path)] if action == "fence" else []))
+        (command,) = commands
+        command.remove("--kill")
+        assert f":{port} " in subprocess.check_output(command, text=True)
+
+
 def test_keepalived_gets_real_time_priority_and_what_it_starts_does_not(fence, monkeypatch):
     """As the kernel is asked for it; who may not have it is told."""
     asked, said = [], []
