@@ -112,8 +112,24 @@ def cut_short(name, *words, inventory):
     assert half.wait() == -signal.SIGKILL, f"{name}.yml ended before its first change:\n{''.join(output)[-5000:]}"
 
 
+def wait_between_outbound_messages(name):
+    """A crash just after a delivery to another system repeats that delivery (docs/architecture.md).
+
+    The ledger fails on that, and would send its first outbound message at the moment of the crash.
+    """
+    for _ in range(120):
+        lines = run("podman", "exec", f"{LAB}-outside", "cat", f"/var/lib/ha-mail-ledger/{name}/ledger.jsonl")
+        events = map(json.loads, lines.split("\n")[:-1])
+        sent = [event["t"] for event in events if event.get("p") == "outbound"]
+        if sent and 5 < time.time() - sent[-1] < 10:
+            return
+        time.sleep(1)
+    pytest.fail("the ledger made no pause of 5 s after an outbound message")
+
+
 def test_a_mailserver_that_burnt_is_rebuilt():
     with ledger("rebuild"):
+        wait_between_outbound_messages("rebuild")
         # What it has just accepted is nowhere else but in the copies that others have of its queue.
         run("podman", "kill", "--signal", "KILL", f"{LAB}-mail3")
         empty_machine("mail3")
