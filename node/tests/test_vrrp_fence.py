@@ -86,7 +86,12 @@ def test_ss_selects_the_connections_to_close(fence, action, address, monkeypatch
             getattr(fence, action)(address, *([str(tmp_path)] if action == "fence" else []))
         (command,) = commands
         command.remove("--kill")
-        assert f":{port} " in subprocess.check_output(command, text=True)
+        rows = [line.split() for line in subprocess.check_output(command, text=True).splitlines()]
+    local_ends = [row[3].rsplit(":", 1) for row in rows]
+    assert "LISTEN" not in {row[0] for row in rows}
+    assert all(host.strip("[]").removeprefix("::ffff:").startswith(address) for host, _ in local_ends)
+    ports = {int(number) for _, number in local_ends}
+    assert ports == {port} if action == "arrive" else port in ports
 
 
 def test_keepalived_gets_real_time_priority_and_what_it_starts_does_not(fence, monkeypatch):
