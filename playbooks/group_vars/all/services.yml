@@ -40,6 +40,15 @@ mail_cluster_ports:
   patroni: 8008
   etcd_client: 2379
   etcd_peer: 2380
+  # monitoring, on every node
+  node_exporter: 9100
+  node_monitor: 9198
+  dovecot_metrics: 9900 # only on the node itself
+  etcd_metrics: 2381 # only on the node itself
+  # on the monitors
+  prometheus: 9090
+  alertmanager: 9093
+  alertmanager_cluster: 9094
   # between machines without a common network (UDP): WireGuard at their public addresses, and VXLAN inside it
   wireguard: 51820
   vxlan: 4789
@@ -56,7 +65,7 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 # firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and `limit` limits new connections of
 # one source.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
-  + (__flows_of_the_overlay if __overlay else []) }}"
+  + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
@@ -66,6 +75,14 @@ __flows_of_backups: >-
 __flows_of_the_overlay:
   - {name: wireguard, from: [any], to: [all], protocol: udp, ports: ["{{ mail_ports.wireguard }}"]}
   - {name: vxlan, from: [169.254.64.0/24], to: [all], protocol: udp, ports: ["{{ mail_ports.vxlan }}"]}
+__flows_of_monitoring:
+  - {name: metrics, from: [monitors], to: [loadbalancers, mailservers, databases, monitors, backups],
+     ports: ["{{ mail_ports.node_exporter }}", "{{ mail_ports.node_monitor }}"]}
+  - {name: coordination of remedies, from: [loadbalancers, mailservers, databases],
+     to: [loadbalancers, mailservers, databases], ports: ["{{ mail_ports.node_monitor }}"]}
+  - {name: status and alerts, from: [admin, monitors], to: [monitors],
+     ports: ["{{ mail_ports.prometheus }}", "{{ mail_ports.alertmanager }}"]}
+  - {name: alertmanager cluster, from: [monitors], to: [monitors], ports: ["{{ mail_ports.alertmanager_cluster }}"]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],
