@@ -17,6 +17,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     firewall as inventory_firewall,
     host_order as inventory_host_order,
     leftovers as inventory_leftovers,
+    monitoring as inventory_monitoring,
     names as inventory_names,
     overlay as inventory_overlay,
     policy as inventory_policy,
@@ -138,6 +139,7 @@ def check_inventory(data):
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
     result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                               set(groups.get('backups', [])) - holding)
+    result += inventory_monitoring.check_monitoring(data, values)
     names = [values['mail_service_name']] if 'mail_service_name' in values else []
     result += check_service_certificate(
         data['certificate'], names + values.get('mail_service_alternative_names', []), data['now'], data['certificate_days'])

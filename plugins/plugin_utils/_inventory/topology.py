@@ -36,7 +36,7 @@ def check_groups(groups):
         if groups.get(name):
             continue
         close = nearest(name, [other for other in groups if other not in SERVICE_GROUPS + ('all', 'ungrouped')], 0.75)
-        if name == 'monitors' and not close:  # no role monitors yet, so a site could not act on the warning
+        if name == 'monitors' and not close:  # only mail_monitoring needs them; see monitoring.py
             continue
         without = {'monitors': 'nothing watches this site', 'backups': 'nothing of this site is backed up'}.get(name, '')
         result.append(finding(

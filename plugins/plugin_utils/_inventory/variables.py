@@ -189,6 +189,11 @@ def _check_keys(place, value, options, host, secret):
         if isinstance(key, bool):
             result.append(finding(label, f'the key {show(key)}', f'only {enumerate_names(options, 20)}',
                                   'put it in quotes, because YAML reads on, off, yes and no without them as true and false', host=host))
+        elif key not in options and secret and (value[key] is None or not str(key).isidentifier()):
+            # YAML reads {token:abc} and the end of {password: a,bc} as keys.
+            result.append(finding(label, 'an unknown key that may be part of a secret',
+                                  f'only {enumerate_names(options, 20)}',
+                                  'put a space after each colon, and values in quotes', host=host))
         elif key not in options:
             close = nearest(key, options, 0.5)
             result.append(finding(

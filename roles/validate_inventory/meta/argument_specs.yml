@@ -730,6 +730,67 @@ argument_specs:
             description: >-
               Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without
               any it is not backed up.
+      mail_monitoring:
+        type: bool
+        default: false
+        description: >-
+          Whether the hosts of the group C(monitors) watch the site and send alerts; see docs/monitoring.md. Off, so
+          that an upgrade installs nothing unasked; new sites turn it on.
+      mail_alert_receivers:
+        type: list
+        elements: dict
+        default: []
+        no_log: true
+        description: >-
+          Where alerts are sent; see docs/alerts.md. One receiver of pages must work without this mail service.
+        options:
+          name: {type: str, required: true, description: "A unique name of letters, digits and ._-"}
+          type:
+            type: str
+            required: true
+            choices: [webhook, ntfy, pagerduty, slack, email]
+            description: One of webhook, ntfy, pagerduty, slack and email.
+          levels:
+            type: list
+            elements: str
+            choices: [page, ticket, note]
+            default: [page, ticket]
+            description: Levels of the alerts that it gets.
+          after_minutes:
+            type: float
+            default: 0
+            description: Escalation delay, up to 1440. It gets only alerts that are still open and unacknowledged then.
+          url:
+            type: str
+            description: >-
+              URL of the webhook, the ntfy topic or Slack's incoming webhook. For pagerduty the Events API v2, by
+              default that of the US region.
+          token: {type: str, description: Bearer token for webhook and ntfy.}
+          username: {type: str, description: "Login for webhook, ntfy and email."}
+          password: {type: str, description: Password of that login.}
+          routing_key: {type: str, description: Integration key for pagerduty.}
+          relay: {type: str, description: Name or address of the SMTP server for email.}
+          port: {type: int, description: "Port of the relay, 587 by default. 465 uses implicit TLS, others STARTTLS."}
+          tls: {type: bool, description: Whether to use STARTTLS with the relay. True by default.}
+          from: {type: str, description: Sender address for email.}
+          to: {type: list, elements: str, description: Recipient addresses for email.}
+      mail_alert_heartbeat_url:
+        type: str
+        default: ''
+        no_log: true
+        description: >-
+          URL of a dead man's switch outside the site, which gets a POST each minute while monitoring works. None by
+          default.
+      mail_contacts:
+        type: list
+        elements: dict
+        default: []
+        description: People to call during an incident; see docs/incidents.md. Alerts are not sent to them.
+        options:
+          name: {type: str, required: true, description: Name of the person or team.}
+          role: {type: str, description: Their role in an incident.}
+          phone: {type: str, description: "Phone number, in quotes."}
+          email: {type: str, description: An address that works without this mail service.}
       mail_power_commands:
         type: dict
         description: Shell commands on the control node that switch the power of a host (C(inventory_hostname)), for drills.

@@ -1,0 +1,3 @@
+"""Read and search the mail log of a node."""
+
+from __future__ import annotations

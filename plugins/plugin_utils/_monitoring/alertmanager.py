@@ -1,0 +1,83 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Alertmanager's configuration: routes with escalation, the dead man's switch and inhibition."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_receivers import (
+    TYPES,
+    Config,
+    Receiver,
+    http_config,
+    with_defaults,
+)
+
+# Tickets and notes wait long enough for an alert that inhibits them.
+_WAIT_SECONDS = {"page": 2, "ticket": 30, "note": 30}
+_REPEAT = {"page": "1h", "ticket": "24h", "note": "96h"}
+# Alerts that inhibit the others of their node, and the exceptions.
+_INHIBITORS = {
+    "NodeDown": "NodeDown|NodeInMaintenance|MaintenanceTooLong",
+    "NodeInMaintenance": "NodeInMaintenance|MaintenanceTooLong",
+}
+
+
+def alertmanager_config(
+    receivers: Iterable[Receiver] | None, heartbeat_url: str | None = "", status_url: str = ""
+) -> Config:
+    """The content of alertmanager.yml, with secrets, for receivers that the inventory check has accepted."""
+    branches = [branch for receiver in receivers or [] for branch in _branches(with_defaults(receiver), status_url)]
+    if heartbeat_url:
+        branches.append(_heartbeat(heartbeat_url))
+    return {
+        "route": {
+            "receiver": "none",
+            # A group for each alert: one that joined an older group would skip the escalation delays.
+            "group_by": ["..."],
+            "group_interval": "30s",
+            "routes": [{"receiver": target["name"], **route, "continue": True} for route, target in branches],
+        },
+        "receivers": [{"name": "none"}, *(target for _route, target in branches)],
+        "inhibit_rules": [
+            {
+                # Without node!="", two alerts that both lack the label would count as equal.
+                "source_matchers": [f'alertname="{source}"', 'node!=""'],
+                "target_matchers": [f'alertname!~"{exceptions}"'],
+                "equal": ["node"],
+            }
+            for source, exceptions in _INHIBITORS.items()
+        ],
+    }
+
+
+def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Config]]:
+    """A route and its target for each level, and for test pages, whose deliveries are thus counted separately."""
+    kind = TYPES[receiver["type"]]
+
+    def target(suffix: str, level: str) -> Config:
+        # PagerDuty keeps an incident open until it hears of its end, even for a note.
+        resolved = suffix != TEST and (level != "note" or receiver["type"] == "pagerduty")
+        return {
+            "name": receiver_name(receiver["name"], suffix),
+            kind.section: [{**kind.build(receiver, level, status_url), "send_resolved": resolved}],
+        }
+
+    for level in receiver["levels"]:
+        route = {
+            "matchers": [f'severity="{level}"', f'alertname!="{TEST_ALERT}"'],
+            "group_wait": f"{max(_WAIT_SECONDS[level], round(receiver['after_minutes'] * 60))}s",
+            "repeat_interval": _REPEAT[level],
+        }
+        yield route, target(level, level)
+    matchers = [f'alertname="{TEST_ALERT}"', f'receiver="{receiver["name"]}"']
+    yield {"matchers": matchers, "group_wait": "0s"}, target(TEST, "page")
+
+
+def _heartbeat(url: str) -> tuple[Config, Config]:
+    # Repeats are due only at a group_interval, so this is once a minute. A "resolved" would count as a sign of life.
+    route = {"matchers": ['severity="heartbeat"'], "group_wait": "0s", "repeat_interval": "40s"}
+    webhook = {"url": url, "send_resolved": False, "http_config": http_config({})}
+    return route, {"name": "heartbeat", "webhook_configs": [webhook]}
