@@ -1,0 +1,1 @@
+"""Automatic remedies of a node, run by ha-mail-health. See docs/remedies.md."""
