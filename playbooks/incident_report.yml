@@ -1,0 +1,1 @@
+incident-report.yml
