@@ -58,6 +58,14 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+- name: Check the error budget
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Warn if the error budget is spent
+      ansible.builtin.include_tasks: tasks/warn-of-error-budget.yml
+      when: __monitored
+
 - name: Lock the cluster
   hosts: localhost
   strategy: ansible.builtin.linear

@@ -148,17 +148,21 @@ def present_role(cursor, name):
 
 
 def present_contents(cursor):
-    """Applied migrations, seats, accounts per seat; all empty in a database that holds nothing of ours yet."""
+    """Applied migrations, seats, users per seat, probe accounts; all empty in a database that holds nothing of ours yet."""
     if one(cursor, "SELECT to_regclass('mail.schema_migrations')") is None:
-        return {}, {}, {}
+        return {}, {}, {}, {}
     cursor.execute('SELECT name, checksum FROM mail.schema_migrations')
     applied = dict(cursor.fetchall())
     if one(cursor, "SELECT to_regclass('mail.accounts')") is None:
-        return applied, {}, {}
+        return applied, {}, {}, {}
     cursor.execute('SELECT name, address, host FROM mail.seats')
     seats = {name: {'address': address, 'fqdn': host} for name, address, host in cursor.fetchall()}
+    # Role prober's account on the seat NAME.DOMAIN is NAME@probe.DOMAIN.
+    cursor.execute('SELECT a.seat, a.address FROM mail.accounts a JOIN mail.seats s ON s.name = a.seat '
+                   "WHERE a.address = s.name || '@probe' || substr(s.host, length(s.name) + 1)")
+    probes = dict(cursor.fetchall())
     cursor.execute('SELECT seat, count(*) FROM mail.accounts GROUP BY seat')
-    return applied, seats, dict(cursor.fetchall())
+    return applied, seats, {seat: count - (seat in probes) for seat, count in cursor.fetchall()}, probes
 
 
 def plan(params, maintenance, contents):
@@ -167,10 +171,11 @@ def plan(params, maintenance, contents):
     for role in params['roles']:
         roles += schema.role_statements(role['name'], role, present_role(maintenance, role['name']))
     create = contents is None
-    applied, seats, accounts = ({}, {}, {}) if create else contents
+    applied, seats, accounts, probes = ({}, {}, {}, {}) if create else contents
     migrations, errors = schema.pending_migrations(params['migrations'], applied)
     wanted = {seat['name']: {'address': seat['address'], 'fqdn': seat['fqdn']} for seat in params['seats']}
     changes, seat_errors = schema.seat_statements(wanted, seats, accounts)
+    changes = schema.probe_statements(wanted, probes) + changes
     if errors or seat_errors:
         raise connection.DirectoryError('; '.join(errors + seat_errors))
     return roles, create, migrations, changes

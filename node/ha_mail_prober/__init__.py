@@ -1,0 +1,1 @@
+"""Measures the availability of the mail service as a client sees it (docs/availability.md)."""

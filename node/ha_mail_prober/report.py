@@ -1,0 +1,118 @@
+"""Availability figures for a period, from the histories of one or more monitors. Pure functions."""
+
+import datetime
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ha_mail import Problem
+from ha_mail_prober import timeline
+from ha_mail_prober.history import History
+from ha_mail_prober.settings import Settings
+from ha_mail_prober.timeline import BAD, GOOD, Span
+
+OBJECTIVE = 0.99999
+DAY = 86400
+YEAR = 365 * DAY
+UNITS = {"second": 1, "minute": 60, "hour": 3600, "day": DAY, "week": 7 * DAY, "year": YEAR}
+# A running prober's history ends at most this long ago, with the default intervals.
+LAG_SECONDS = 150
+
+
+def parse_time(name: str, text: str, now: float) -> float:
+    """Seconds since the epoch. A time without a zone is UTC."""
+    if text == "now":
+        return now
+    if ago := re.fullmatch(rf"(\d{{1,9}}) ?({'|'.join(UNITS)})s? ago", text):
+        return max(0, now - int(ago[1]) * UNITS[ago[2]])
+    # Shorter numbers are more likely a year or a date.
+    if re.fullmatch(r"0|\d{9,10}(\.\d+)?", text):
+        return float(text)
+    try:
+        moment = datetime.datetime.fromisoformat(text)
+    except ValueError:
+        raise Problem(
+            f"{name}: found {text!r}, expected a time such as 2026-03-01, 2026-03-01T14:30, '7 days ago' or seconds "
+            "since the epoch. Give one of these."
+        ) from None
+    return max(0, moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp())
+
+
+def _merged(settings: Settings, monitors: Mapping[str, History]) -> History:
+    intervals = {"imap": settings.seat_interval, "round_trip": settings.round_trip_interval}
+    return {
+        name: timeline.merge(
+            [history.get(name, []) for history in monitors.values()],
+            intervals.get(name, settings.interval) + settings.timeout,
+        )
+        for name in settings.services
+    }
+
+
+def period(
+    settings: Settings, monitors: Mapping[str, History], since: str, until: str, now: float
+) -> tuple[float, float]:
+    """The period that was asked for. By default it has 30 days, within the first and the latest measurement."""
+    known = timeline.clip(timeline.all_of(list(_merged(settings, monitors).values())), 0, now)
+    start = parse_time("since", since, now) if since else 0
+    end = min(now, parse_time("until", until or "now", now))
+    if not until and known and known[-1].end > max(start, now - LAG_SECONDS):
+        end = known[-1].end
+    if not since:
+        start = max(end - 30 * DAY, known[0].start if known and known[0].start < end else 0)
+    if start >= end:
+        raise Problem(f"since: found {since!r}, expected a time in the past and before until. Correct the period.")
+    return start, end
+
+
+def _figures(spans: list[Span], length: float) -> dict[str, Any]:
+    good, bad = timeline.seconds(spans, GOOD), timeline.seconds(spans, BAD)
+    count = sum(span.state == BAD for span in spans)
+    return {
+        "good_seconds": round(good, 3),
+        "bad_seconds": round(bad, 3),
+        "unknown_seconds": round(max(0, length - good - bad), 3),
+        "percent": 100 * (good / length),
+        "outage_count": count,
+        "mttr_seconds": round(bad / count, 3) if count else None,
+        "mtbf_seconds": round(good / count, 3) if count else None,
+    }
+
+
+def build(settings: Settings, monitors: Mapping[str, History], since: float, until: float) -> dict[str, Any]:
+    """The report; docs/availability.md describes its keys."""
+    merged = _merged(settings, monitors)
+    overall = timeline.all_of(list(merged.values()))
+    services = {name: timeline.clip(spans, since, until) for name, spans in merged.items()}
+    total = _figures(timeline.clip(overall, since, until), until - since)
+    allowed = (until - since) * (1 - OBJECTIVE)
+    verdict = "met" if total["bad_seconds"] + total["unknown_seconds"] <= allowed else "unknown"
+    budget = round(YEAR * (1 - OBJECTIVE), 3)
+    spent = round(timeline.seconds(timeline.clip(overall, until - YEAR, until), BAD), 3)
+    outages = sorted((span, name) for name, spans in services.items() for span in spans if span.state == BAD)
+    return {
+        "site": settings.server_name,
+        "since": since,
+        "until": until,
+        "objective": OBJECTIVE,
+        "verdict": "missed" if total["bad_seconds"] > allowed else verdict,
+        "allowed_seconds": round(allowed, 3),
+        "budget": {"seconds": budget, "spent_seconds": spent, "is_spent": spent >= budget},
+        "overall": total,
+        "services": {name: _figures(spans, until - since) for name, spans in services.items()},
+        "outages": [
+            {"service": name, "start": start, "end": end, "seconds": round(end - start, 3), "detail": detail}
+            for (start, end, _state, detail), name in outages
+        ],
+        "monitors": {name: _own_view(settings, history, since, until) for name, history in monitors.items()},
+        "intervals": {
+            "address": settings.interval,
+            "seat": min(settings.seat_interval, settings.interval * len(settings.seats)),
+            "round_trip": settings.round_trip_interval,
+        },
+    }
+
+
+def _own_view(settings: Settings, history: History, since: float, until: float) -> dict[str, Any]:
+    spans = timeline.all_of([history.get(name, []) for name in settings.services])
+    return _figures(timeline.clip(spans, since, until), until - since)

@@ -1,0 +1,20 @@
+prober_server_name: "{{ mail_service_name }}"
+prober_addresses: "{{ __client_addresses | sort }}"
+# There, a load balancer's own address goes down with it, and clients use the next one.
+prober_any_address: "{{ __overlay }}"
+# The firewalls would refuse the prober at a service that is restricted to other sources.
+prober_services: >-
+  {{ __services | selectattr('from', 'contains', 'any') | list | mail.ha.only_keys('protocol', 'port', 'tls') }}
+# Only the certificates, in case the file also holds the key.
+prober_certificates: >-
+  {{ lookup('ansible.builtin.file', certificates_service_file, errors='ignore') | default('', true)
+     | regex_findall('-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----') | join(__prober_newline)
+     if __monitored and certificates_service_file else '' }}
+__prober_newline: "\n"
+prober_greeting_wait: "{{ hostvars[groups['mailservers'] | sort | first].postfix_greet_wait | default(2) }}"
+prober_seats: "{{ mail_seats | map(attribute='name') | sort }}"
+# mail.ha.mail_directory_schema recognizes probe accounts by this name.
+prober_domain: probe.{{ mail_internal_domain }}
+prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if __monitored else '' }}"
+prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}
+prober_directory_password: "{{ directory_writer_password }}"

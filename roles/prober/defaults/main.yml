@@ -1,0 +1,6 @@
+prober_packages: [ca-certificates, python3-psycopg2]
+prober_interval: 5
+prober_seat_interval: 15
+prober_timeout: 5
+prober_round_trip_interval: 60
+prober_round_trip_timeout: 60

@@ -1,0 +1,63 @@
+- name: Check the intervals and timeouts of the prober
+  ansible.builtin.assert:
+    that: __prober_too_short | length == 0
+    fail_msg: >-
+      prober_{{ __prober_too_short | join(', prober_') }}: found less than 1, expected at least 1 second. Correct the
+      inventory.
+    quiet: true
+  vars:
+    __prober_too_short: >-
+      {{ __prober_settings | dict2items | selectattr('key', 'search', 'interval|timeout')
+         | selectattr('value', 'lt', 1) | map(attribute='key') | list }}
+
+- name: Create a probe account on each seat
+  mail.ha.mail_directory:
+    connection: "{{ prober_directory | combine({'password': prober_directory_password}) }}"
+    domains: [{name: "{{ prober_domain }}"}]
+    accounts: "{{ __prober_accounts }}"
+    # The password is long and random, so a slow hash would only cost CPU time at every probe.
+    scheme: SSHA512
+  # In check mode the directory, or a new seat in it, may not exist yet.
+  when: not ansible_check_mode
+
+- name: Write the configuration of the prober
+  ansible.builtin.copy:
+    content: "{{ __prober_settings | to_nice_json }}\n"
+    dest: /etc/ha-mail/prober.json
+    owner: root
+    group: "{{ 'root' if ansible_check_mode and __prober_user is changed else 'ha-mail-prober' }}"
+    mode: '0640'
+  no_log: true
+  diff: false
+  notify: Restart prober
+
+- name: Write the unit of the prober
+  ansible.builtin.template:
+    src: ha-mail-prober.service.j2
+    dest: /etc/systemd/system/ha-mail-prober.service
+    owner: root
+    group: root
+    mode: '0644'
+  register: __prober_unit
+  notify: Restart prober
+
+- name: Start the prober
+  ansible.builtin.systemd_service:
+    name: ha-mail-prober.service
+    state: started
+    enabled: true
+    daemon_reload: true
+  register: __prober_started
+  when: not ansible_check_mode or __prober_unit is not changed
+
+- name: Find changes that the running prober has not read
+  mail.ha.unit_outdated_info:
+    unit: ha-mail-prober.service
+    files:
+      - /usr/local/lib/ha-mail/prober
+      - /etc/ha-mail/prober.json
+      - /etc/systemd/system/ha-mail-prober.service
+    since: start
+  register: __prober_outdated
+  changed_when: __prober_outdated.files | length > 0
+  notify: Restart prober
