@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  roles:
+    - role: node_monitor

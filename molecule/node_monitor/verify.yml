@@ -1,0 +1,50 @@
+- name: Check what each node serves to a monitor
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  gather_facts: false
+  vars:
+    __verify_health: https://{{ mail_address }}:{{ mail_ports.node_monitor }}
+    __verify_exporter: https://{{ mail_address }}:{{ mail_ports.node_exporter }}
+  tasks:
+    - name: Query with the monitor's certificate
+      delegate_to: "{{ groups['monitors'] | first }}"
+      module_defaults:
+        ansible.builtin.uri:
+          ca_path: /etc/ha-mail/tls/ca.crt
+          client_cert: /etc/ha-mail/tls/node.crt
+          client_key: /etc/ha-mail/tls/node.key
+          return_content: true
+      block:
+        - name: Wait for an answer from every check of check-health.yml
+          ansible.builtin.uri:
+            url: "{{ __verify_health }}/report"
+          register: __verify_report
+          until:
+            - __verify_report.json.checks | default({}) | sort == cluster_gate_nodes[inventory_hostname].checks | sort
+            - __verify_report.json.checks.values() | selectattr('failed', 'defined') | list == []
+            - __verify_report.json.checks.node.problems == []
+          retries: 20
+          delay: 5
+
+        - name: Expect the metrics of each local daemon
+          ansible.builtin.uri:
+            url: "{{ __verify_health }}/metrics/{{ item.job }}"
+          loop: "{{ node_monitor_scrape }}"
+          register: __verify_passed
+          failed_when: "'# TYPE' not in __verify_passed.content"
+
+        - name: Expect restart counters of our units only, and readable text files
+          ansible.builtin.uri:
+            url: "{{ __verify_exporter }}/metrics"
+          register: __verify_machine
+          failed_when: >-
+            'node_systemd_service_restart_total{name="ha-mail-health.service"}' not in __verify_machine.content
+            or 'systemd-journald.service"' in __verify_machine.content
+            or 'node_textfile_scrape_error 0' not in __verify_machine.content
+
+    - name: Expect both daemons to refuse a client without a certificate
+      ansible.builtin.uri:
+        url: "{{ item }}/metrics"
+        ca_path: /etc/ha-mail/tls/ca.crt
+      loop: ["{{ __verify_health }}", "{{ __verify_exporter }}"]
+      register: __verify_refused
+      failed_when: __verify_refused.msg is not search('CERTIFICATE_REQUIRED|reset by peer|EOF|Broken pipe')

@@ -1,0 +1,4 @@
+node_monitor_packages: [prometheus-node-exporter, dbus]
+node_monitor_remedies: act
+node_monitor_hardware: []
+node_monitor_extra_collectors: []

@@ -1,0 +1,32 @@
+# The packages and the log of remedies in /var/lib/ha-mail-health stay.
+- name: Check whether the node is monitored
+  ansible.builtin.stat:
+    path: /etc/ha-mail/node-monitor.json
+    get_checksum: false
+  register: __node_monitor_installed
+
+- name: Stop monitoring the node
+  when: __node_monitor_installed.stat.exists
+  block:
+    - name: Stop the exporter and the health daemon
+      ansible.builtin.systemd_service:
+        name: "{{ item }}"
+        state: stopped
+        enabled: false
+      loop: "{{ __node_monitor_units | list }}"
+      register: __node_monitor_stopped
+      # An interrupted run may have removed a unit already.
+      failed_when: __node_monitor_stopped is failed and 'Could not find' not in __node_monitor_stopped.msg
+
+    # The settings last, so that the next run completes an interrupted one.
+    - name: Remove their files
+      ansible.builtin.file:
+        path: "{{ item }}"
+        state: absent
+      loop: >-
+        {{ __node_monitor_files | map(attribute='dest') | list
+           + ['/usr/local/lib/ha-mail/node-monitor', '/etc/ha-mail/node-monitor.json'] }}
+
+    - name: Reload systemd after removing the units
+      ansible.builtin.systemd_service:
+        daemon_reload: true
