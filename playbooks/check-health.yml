@@ -45,6 +45,24 @@
         name: cluster_gate
         tasks_from: judge
 
+# The monitors have no login on the firewalls, so they get these results from here.
+- name: Publish the state of the firewalls
+  hosts: monitors
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Send the metrics to the monitors that answered
+      ansible.builtin.include_tasks: tasks/publish-metrics.yml
+      vars:
+        __publish_name: firewall
+        __publish_lines: >-
+          {{ cluster_gate_verdict.prometheus.splitlines() | select('match', '(# [A-Z]+ )?ha_mail_firewall_') }}
+      when:
+        - __monitored
+        - groups['firewalls'] | default([]) | length > 0
+        - ansible_limit is not defined # a firewall outside the limit would look dead
+        - inventory_hostname in cluster_gate_verdict.answered | default([])
+
 - name: Report the result
   hosts: localhost
   connection: local

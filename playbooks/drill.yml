@@ -37,3 +37,17 @@
           vars:
             __drill_found: "{{ __drill_verdict | default({}) }}"
             __drill_unjudged: It ended before it could be judged; its output says why.
+
+- name: Publish the time of the drill
+  hosts: monitors
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Send the time of a passed drill to the monitors
+      ansible.builtin.include_tasks: tasks/publish-metrics.yml
+      vars:
+        __publish_name: drill
+        __publish_lines: ["ha_mail_drill_last_success_timestamp_seconds {{ now().timestamp() | int }}"]
+      when:
+        - __monitored
+        - hostvars['localhost']['__drill_verdict'].ok | default(false)

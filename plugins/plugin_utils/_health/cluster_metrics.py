@@ -9,10 +9,12 @@ sample can be alerted on, a made-up 0 cannot.
 from __future__ import annotations
 
 import typing as t
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
+from ansible_collections.mail.ha.plugins.module_utils._health import vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster, Strength, Verdict
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
+from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_spare
 
 Sample = tuple[dict[str, object], float | None]  # labels and value
 
@@ -70,6 +72,21 @@ def _overview(cluster: Cluster, verdict: Verdict) -> Iterator[Gauge]:
         'address_holder',
         'Holder of a service VIP or seat; 0 and no node where there is not exactly one.',
         [({'address': name, 'node': host or ''}, bool(host)) for name, host in verdict['holders'].items()],
+    )
+
+
+def _redundancy(cluster: Cluster) -> Iterator[Gauge]:
+    results = cluster.results_of('vrrp')
+    yield Gauge(
+        'address_masters',
+        'VRRP masters of a service VIP or seat.',
+        [({'address': entry['name']}, vrrp.holders_seen(results, entry)) for entry in cluster.addresses if results],
+    )
+    critical = cluster_spare.critical(cluster)
+    yield Gauge(
+        'node_critical',
+        'Whether the node answers and its loss would now lose mail or service.',
+        [({'node': host}, host in critical) for host in cluster.nodes],
     )
 
 
@@ -165,8 +182,18 @@ def _certificates(cluster: Cluster) -> Iterator[Gauge]:
     )
 
 
-def _firewalls(cluster: Cluster) -> Iterator[Gauge]:
+def _firewalls(cluster: Cluster, now: float) -> Iterator[Gauge]:
     results = cluster.results_of('firewall')
+    yield Gauge(
+        'firewall_check_time_seconds',
+        'When the firewalls were checked, in seconds since 1970.',
+        [({}, round(now) if cluster.hosts_in('firewalls') else None)],
+    )
+    yield Gauge(
+        'firewall_answered',
+        'Whether the firewall gave a report.',
+        [({'node': host}, host in results) for host in cluster.hosts_in('firewalls')],
+    )
     yield Gauge(
         'firewall_active',
         'Whether the traffic goes through the firewall.',
@@ -202,14 +229,16 @@ def _firewalls(cluster: Cluster) -> Iterator[Gauge]:
     )
 
 
-def metrics(cluster: Cluster, verdict: Verdict, now: float) -> str:
+def metrics(cluster: Cluster, verdict: Verdict, now: float, additional: Iterable[Gauge] = ()) -> str:
     """All gauges in the text format. ``now`` is in seconds since the epoch."""
     gauges = [
         Gauge('check_time_seconds', 'When the cluster was asked, in seconds since 1970.', [({}, round(now))]),
         *_overview(cluster, verdict),
+        *_redundancy(cluster.members_only()),
         *_mail(cluster),
         *_databases(cluster),
         *_certificates(cluster),
-        *_firewalls(cluster),
+        *_firewalls(cluster, now),
+        *additional,
     ]
     return ''.join(f'{line}\n' for gauge in gauges for line in gauge.lines())

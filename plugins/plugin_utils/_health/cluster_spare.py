@@ -138,6 +138,10 @@ def _node_reasons(cluster: Cluster, host: str) -> Iterator[str]:
     for other, messages in cluster.missing.items():
         if other != host:
             yield from messages
+    yield from _dependants(cluster, host)
+
+
+def _dependants(cluster: Cluster, host: str) -> Iterator[str]:
     groups = cluster.nodes[host]['groups']
     if 'firewalls' in groups:
         yield from _firewall(cluster, host)
@@ -156,3 +160,11 @@ def why_not(cluster: Cluster) -> MessagesByHost:
     """The nodes that cannot be taken out of service now, with the reasons."""
     common = list(_cluster_reasons(cluster))
     return {host: reasons for host in cluster.nodes if (reasons := [*common, *_node_reasons(cluster, host)])}
+
+
+def critical(cluster: Cluster) -> list[str]:
+    """The nodes that answer and whose loss would now lose mail or service.
+
+    Unlike in why_not, a missing report is no reason in itself, so a dead monitor or backup host makes no node critical.
+    """
+    return [host for host in cluster.nodes if host in cluster.results and any(_dependants(cluster, host))]

@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: monitors
+  roles:
+    - role: monitoring

@@ -1,0 +1,1 @@
+"""The verdict of check-health.yml, calculated continuously on each monitor."""

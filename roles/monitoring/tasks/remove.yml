@@ -1,0 +1,38 @@
+# For a host that is no longer a monitor. The packages and the stored metrics stay.
+- name: Find out whether this role was applied
+  ansible.builtin.stat:
+    path: /etc/systemd/system/ha-mail-verdict.service
+  register: __monitoring_installed
+
+- name: Remove the monitor
+  when: __monitoring_installed.stat.exists
+  block:
+    - name: Stop the daemons
+      ansible.builtin.systemd_service:
+        name: "{{ item }}"
+        state: stopped
+        enabled: false
+      loop: "{{ __monitoring_units }}"
+      register: __monitoring_stopped
+      failed_when: __monitoring_stopped is failed and 'Could not find' not in __monitoring_stopped.msg
+
+    - name: Remove their files
+      ansible.builtin.file:
+        path: "{{ item }}"
+        state: absent
+      loop:
+        - "{{ __monitoring_directory }}"
+        - "{{ __monitoring_data }}/node-exporter/ha-mail-drill.prom"
+        - "{{ __monitoring_data }}/node-exporter/ha-mail-firewall.prom"
+        - /run/ha-mail-metrics/verdict.prom
+        - /var/lib/ha-mail-verdict
+        - /usr/local/lib/ha-mail/cluster-verdict
+        - /etc/ha-mail/tls/reload.d/monitoring
+        - /etc/prometheus/amtool.yml
+        - /etc/systemd/system/prometheus.service
+        - /etc/systemd/system/prometheus-alertmanager.service
+        - /etc/systemd/system/ha-mail-verdict.service # last, so that an interrupted removal continues
+
+    - name: Reload systemd after removing the units
+      ansible.builtin.systemd_service:
+        daemon_reload: true
