@@ -1,4 +1,4 @@
-prober_packages: [ca-certificates, python3-psycopg2]
+prober_packages: [ca-certificates]
 prober_interval: 5
 prober_seat_interval: 15
 prober_timeout: 5

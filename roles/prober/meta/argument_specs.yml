@@ -5,7 +5,7 @@ argument_specs:
       prober_packages:
         type: list
         elements: str
-        default: [ca-certificates, python3-psycopg2]
+        default: [ca-certificates]
         description: Debian packages to install.
       prober_server_name:
         type: str
@@ -52,6 +52,11 @@ argument_specs:
         type: dict
         required: true
         description: Hosts and port of the directory.
+      prober_directory_nodes:
+        type: list
+        elements: str
+        required: true
+        description: Inventory names of the database nodes. The first that answers creates the probe accounts.
       prober_directory_password:
         type: str
         required: true

@@ -10,6 +10,16 @@
       {{ __prober_settings | dict2items | selectattr('key', 'search', 'interval|timeout')
          | selectattr('value', 'lt', 1) | map(attribute='key') | list }}
 
+# PostgreSQL does not admit monitors, and they should not see the writer's password.
+- name: Find a database node that can create the probe accounts
+  ansible.builtin.ping:
+  delegate_to: "{{ item }}"
+  loop: "{{ prober_directory_nodes }}"
+  loop_control:
+    break_when: __prober_databases.ping is defined
+  register: __prober_databases
+  ignore_unreachable: true
+
 - name: Create a probe account on each seat
   mail.ha.mail_directory:
     connection: "{{ prober_directory | combine({'password': prober_directory_password}) }}"
@@ -17,6 +27,9 @@
     accounts: "{{ __prober_accounts }}"
     # The password is long and random, so a slow hash would only cost CPU time at every probe.
     scheme: SSHA512
+  delegate_to: >-
+    {{ __prober_databases.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') | first
+       | default(prober_directory_nodes | first) }}
   # In check mode the directory, or a new seat in it, may not exist yet.
   when: not ansible_check_mode
 

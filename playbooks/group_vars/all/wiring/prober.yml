@@ -18,3 +18,4 @@ prober_domain: probe.{{ mail_internal_domain }}
 prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if __monitored else '' }}"
 prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}
 prober_directory_password: "{{ directory_writer_password }}"
+prober_directory_nodes: "{{ __databases | map(attribute='name') | list }}"
