@@ -175,6 +175,14 @@
   roles:
     - {role: backup, tags: [backup]}
 
+- name: Monitoring
+  hosts: loadbalancers:mailservers:databases:monitors:backups
+  gather_facts: false
+  roles:
+    - {role: node_monitor, tags: [node_monitor], when: __monitored}
+    - {role: prober, tags: [prober], when: __is_monitor}
+    - {role: monitoring, tags: [monitoring], when: __is_monitor}
+
 - name: 8. Record the configuration checksums for upgrade.yml
   hosts: loadbalancers:mailservers:databases:monitors:backups
   gather_facts: false

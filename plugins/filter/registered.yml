@@ -17,8 +17,9 @@ DOCUMENTATION:
       description:
         - V(checks) are options by the name of the check, V(commands) a list, both for M(mail.ha.node_report_info).
         - V(drift) are options of M(mail.ha.twin_state_info).
+        - V(scrape) are the sources of native metrics, and V(alerts) the names of alert rule files.
       type: str
-      choices: [checks, commands, drift]
+      choices: [checks, commands, drift, scrape, alerts]
       required: true
     groups:
       description: Groups of the node. Every node is in the group C(nodes).

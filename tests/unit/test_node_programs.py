@@ -208,3 +208,24 @@ def test_the_real_project_installs_and_runs(tmp_path):
     assert run(sys.executable, "-SE", tmp_path / "maintenance", "--help")[:2] == ["usage:", "maintenance"]
     files["ha_mail_journal/milter.py"] += b"\n"
     assert install(tmp_path, files, [], check_mode=True)["updated"] == ["queue-journal"]
+
+
+@pytest.mark.parametrize("package", ["ha_mail_health", "ha_mail_verdict", "ha_mail_remedies", "ha_mail_prober"])
+def test_daemons_import_the_health_checks_without_ansible(tmp_path, package):
+    install(tmp_path, project.read(NODE), [])
+    script = f"""
+import sys
+sys.path.insert(0, sys.argv[1])
+sys.modules["ansible"] = None
+import {package}.service
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
+print(*known())
+"""
+    assert {"patroni", "certificates", "firewall"} <= set(run(sys.executable, "-IBc", script, tmp_path / "current"))
+
+
+def test_a_changed_health_check_restarts_only_the_daemons_that_run_it(tmp_path):
+    files = project.read(NODE)
+    install(tmp_path, files, ["node-monitor", "replicator"])
+    files[f"{project.COLLECTION}plugins/module_utils/_health/etcd.py"] += b"\n"
+    assert install(tmp_path, files, [], check_mode=True)["updated"] == ["node-monitor"]

@@ -83,6 +83,7 @@ __flows_of_monitoring:
   - {name: status and alerts, from: [admin, monitors], to: [monitors],
      ports: ["{{ mail_ports.prometheus }}", "{{ mail_ports.alertmanager }}"]}
   - {name: alertmanager cluster, from: [monitors], to: [monitors], ports: ["{{ mail_ports.alertmanager_cluster }}"]}
+  - {name: notifications, from: [monitors], to: [any], ports: [443, 465, 587]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],

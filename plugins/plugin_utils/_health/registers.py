@@ -8,6 +8,8 @@ Each role says it in one variable, ``__ROLE_registers``, a list of entries::
     checks    {vrrp: {arp: true}}              what these nodes answer: files in checks/, with their options
     commands  [{name, argv, expected, remedy, environment}]     what must end well there, as the check ``node`` takes it
     drift     {subjects: [keepalived], packages: [keepalived*]}     what must be the same on them, as twin_state_info takes it
+    scrape    [{job, url}]                     native metrics, which node-monitor passes on to the monitors
+    alerts    [postfix]                        rule files in roles/monitoring/templates/rules
 
 ``registers`` is ``{name of the variable: its entries}``. Ansible works a template out when somebody looks at it, and many of these hold on the
 nodes of their groups alone: all functions but :func:`registered` look at names only.
@@ -28,7 +30,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import 
 
 EVERY_NODE = 'nodes'
 GROUPS = (EVERY_NODE, *OF_THE_CLUSTER)
-NOTHING: dict[str, Any] = {'checks': {}, 'commands': [], 'drift': {}}
+NOTHING: dict[str, Any] = {'checks': {}, 'commands': [], 'drift': {}, 'scrape': [], 'alerts': []}
 COMMAND = node.ARGUMENTS['commands']['options']
 DRIFT: dict[str, Any] = {name: option for name, option in twin_state.ARGUMENTS.items() if name != 'seal_key'}
 # Options of twin_state_info that one subject alone reads: whoever gives one asks for its subject.
@@ -169,6 +171,15 @@ def with_checks(nodes: Mapping[str, Mapping[str, Any]], registers: Registers) ->
         )
         for host, node in nodes.items()
     }
+
+
+def scrape_jobs(registers: Registers, groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:
+    """``{job: [host]}``: the nodes that serve each job's metrics. ``groups`` are those of the inventory."""
+    jobs: dict[str, set[str]] = {}
+    for group in OF_THE_CLUSTER:
+        for target in registered(registers, 'scrape', (EVERY_NODE, group)):
+            jobs.setdefault(target['job'], set()).update(groups.get(group, []))
+    return {job: sorted(hosts) for job, hosts in sorted(jobs.items()) if hosts}
 
 
 def drift_groups(registers: Registers, groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:

@@ -21,7 +21,9 @@ from typing import Any
 import jinja2
 from ansible.module_utils.common.yaml import yaml_load
 
-_NOT_SOURCE = re.compile(r'(^|/)(\.|#|__pycache__/|tests/)|(\.(md|pyc|orig|rej)|~|pyproject\.toml)$')
+from ansible_collections.mail.ha.plugins.module_utils._node_programs import project
+
+_NOT_SOURCE = re.compile(r'(^|/)(\.|#|__pycache__/|tests/)|(\.(md|pyc|orig|rej)|~)$')
 _PLUGIN_NAME = re.compile(r'\bmail\.ha\.(\w+)')
 _PACKAGE = 'ansible_collections.mail.ha.'
 _DOCUMENTATION = ('DOCUMENTATION', 'EXAMPLES', 'RETURN')
@@ -49,7 +51,7 @@ class Sources:
         found.update(self._plugins(found.values()))
         found.update(self._copied(role / 'files'))
         if name == 'node_library':
-            found.update(self._copied(self.root / 'node'))
+            found['node'] = project.checksum(project.read(self.root / 'node'))
         used = [*_arguments(list(data.values()), 'role'), *load(role / 'meta/main.yml').get('dependencies', [])]
         for other in {role_name(entry) for entry in used} - {name}:
             found.update(self.of_role(other))

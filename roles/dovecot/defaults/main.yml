@@ -48,3 +48,4 @@ dovecot_user_connection_limit: 30
 dovecot_memory_limit: 512M
 dovecot_open_files: 16384
 dovecot_keepalive_idle: 10
+dovecot_metrics_port: 0

@@ -40,6 +40,10 @@ argument_specs:
             Ports by name. Used are imaps, pop3s, sieve, lmtp, quota_status (on the seats' addresses, from other mail
             servers), proxied_imaps, proxied_pop3s, proxied_sieve (with a PROXY header, from the load balancers),
             doveadm (from backup hosts) and health_dovecot.
+      dovecot_metrics_port:
+        type: int
+        default: 0
+        description: HTTP port of the Prometheus metrics on 127.0.0.1; 0 for none.
       dovecot_services:
         type: list
         elements: dict

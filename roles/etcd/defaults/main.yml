@@ -7,3 +7,4 @@ etcd_quota_mib: 512
 etcd_compaction_retention: 1h
 etcd_snapshot_count: 10000
 etcd_health_timeout: 90
+etcd_metrics_port: 0

@@ -34,6 +34,10 @@ argument_specs:
         type: int
         default: 2380
         description: TCP port between members. The port registered for etcd.
+      etcd_metrics_port:
+        type: int
+        default: 0
+        description: HTTP port of the Prometheus metrics on 127.0.0.1; 0 for none.
       etcd_packages:
         type: list
         elements: str

@@ -28,6 +28,7 @@ backup_times: "{{ __backup_site.times | default('hourly') }}"
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __backup_registers:
   - groups: [backups]
+    alerts: [backup]
     commands:
       - name: backups
         # Not there: the site was set up by an older checkout, or this host holds what is to be backed up.

@@ -8,6 +8,7 @@ base_ntp_servers: "{{ mail_ntp_servers | default([]) }}"
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __base_registers:
   - groups: [nodes]
+    alerts: [base]
     commands:
       - name: clock
         argv: [/usr/local/lib/ha-mail/check-clock]

@@ -32,6 +32,7 @@ __certificates_watched:
          else 'Run mail.ha.renew_certificates.' }}
 __certificates_registers:
   - groups: [nodes]
+    alerts: [certificates]
     commands:
       - name: certificates
         argv: [/usr/local/lib/ha-mail/check-certificates]

@@ -53,6 +53,7 @@ __queue_copied: "{{ __queue_uncopied != 'returns_with_machine' }}"
 __is_database: "{{ inventory_hostname in groups['databases'] | default([]) }}"
 __is_loadbalancer: "{{ inventory_hostname in groups['loadbalancers'] | default([]) }}"
 __is_mailserver: "{{ inventory_hostname in groups['mailservers'] | default([]) }}"
+__is_monitor: "{{ __monitored and inventory_hostname in groups['monitors'] }}"
 # Timers depend on each other, so all of them are calculated here and nowhere else; playbooks/show-objectives.yml shows them.
 __objectives: "{{ mail_objectives | default({}, true) | mail.ha.objectives }}"
 # How long each failure may take here.

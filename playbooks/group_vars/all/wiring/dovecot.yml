@@ -14,6 +14,7 @@ dovecot_replicator_port: "{{ mail_ports.replicator if __replicated else 0 }}"
 dovecot_seats: "{{ __seats }}"
 dovecot_peers: "{{ __mailservers }}"
 dovecot_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
+dovecot_metrics_port: "{{ mail_ports.dovecot_metrics if __monitored else 0 }}"
 dovecot_ports: "{{ mail_ports }}"
 dovecot_services: "{{ __services | selectattr('daemon', 'equalto', 'dovecot') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Enough for all accounts while one mailserver is away.
@@ -27,6 +28,7 @@ dovecot_health_memory: "{{ __objectives.timers.dovecot_health_memory }}"
 cluster_gate_seats: "{{ dict(mail_seats | map(attribute='name') | zip(mail_seats | map(attribute='address'))) }}"
 __dovecot_registers:
   - groups: [mailservers]
+    scrape: [{job: dovecot, url: "http://127.0.0.1:{{ mail_ports.dovecot_metrics }}/metrics"}]
     commands:
       - name: Dovecot
         argv: [/usr/local/lib/ha-mail/dovecot-health-probe, "{{ mail_ports.health_dovecot }}"]

@@ -18,5 +18,7 @@ haproxy_agent_interval: "{{ __objectives.timers.haproxy_agent_interval }}"
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __haproxy_registers:
   - groups: [loadbalancers]
+    scrape: [{job: haproxy, url: "http://127.0.0.1:{{ haproxy_status_port | default(8404) }}/metrics"}]
+    alerts: [haproxy]
     checks: {haproxy: {}}
     drift: {subjects: [haproxy], packages: [haproxy*]}

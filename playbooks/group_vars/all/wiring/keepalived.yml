@@ -26,6 +26,7 @@ cluster_gate_near: >-
   {{ cluster_gate_addresses | mail.ha.near(mail_networks, [mail_address | default(''), mail_address6 | default('')] | select | list) }}
 __keepalived_registers:
   - groups: [loadbalancers, mailservers]
+    alerts: [keepalived]
     checks:
       vrrp: {arp: true, addresses: "{{ cluster_gate_near }}"}
     drift: {subjects: [keepalived], packages: [keepalived*]}

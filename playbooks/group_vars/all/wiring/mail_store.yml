@@ -19,6 +19,7 @@ cluster_gate_mail_store_volume:
   brick_path: "{{ mail_store_gluster_brick_path | default('/var/lib/ha-mail/brick') }}"
 __mail_store_registers:
   - groups: [mailservers]
+    alerts: [mail_store]
     checks:
       mail_store:
         engine: "{{ cluster_gate_mail_store_engine }}"

@@ -29,6 +29,7 @@ cluster_gate_delivery_socket: "{{ postfix_lmtp_socket | default('/run/dovecot/lm
 cluster_gate_domains: "{{ mail_domains | default([]) | map(attribute='name') | list }}"
 __postfix_registers:
   - groups: [mailservers]
+    alerts: [postfix]
     commands:
       - name: Postfix
         argv: >-

@@ -23,6 +23,8 @@ cluster_gate_members: "{{ __databases | map(attribute='name') | list }}"
 cluster_gate_patroni_url: "https://{{ inventory_hostname }}.{{ mail_internal_domain }}:{{ mail_ports.patroni }}"
 __postgresql_registers:
   - groups: [databases]
+    scrape: [{job: patroni, url: "{{ cluster_gate_patroni_url }}/metrics"}]
+    alerts: [postgresql]
     checks:
       patroni: {url: "{{ cluster_gate_patroni_url }}", members: "{{ cluster_gate_members }}"}
     drift: {subjects: [postgresql], packages: [postgresql*, patroni*]}

@@ -11,6 +11,7 @@ queue_journal_uncopied: "{{ __queue_uncopied if __queue_copied else 0 }}"
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __queue_journal_registers:
   - groups: [mailservers]
+    alerts: [queue_journal]
     commands:
       - name: copies of accepted mail
         # Not there: the site does not ask for copies.

@@ -18,4 +18,8 @@ replicator_questions_port: "{{ mail_ports.replicator_questions }}"
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md). The copies themselves are part of the check of the mail store.
 __replicator_registers:
   - groups: [mailservers]
+    scrape: >-
+      {{ [{'job': 'replicator', 'url': 'http://127.0.0.1:' ~ mail_ports.replicator ~ '/metrics'}]
+         if __replicated else [] }}
+    alerts: [replicator]
     drift: {packages: "{{ ['stunnel4'] if __replicated else [] }}"}

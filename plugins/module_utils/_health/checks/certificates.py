@@ -8,7 +8,6 @@ import datetime
 import ipaddress
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible.module_utils.basic import missing_required_lib
 from ansible_collections.mail.ha.plugins.module_utils._health import served_certificate
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError
 
@@ -120,7 +119,7 @@ def expiry_warning(file: dict, now: datetime.datetime) -> str:
 def answer(parameters):
     """The answer of this node. Raises CheckError."""
     if x509 is None:
-        raise CheckError(missing_required_lib("cryptography"))
+        raise CheckError("the Python library cryptography is missing. Install python3-cryptography on this host.")
     authority = None
     if parameters["ca_file"]:
         try:

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import json
+import ssl
 import time
 from urllib.error import HTTPError
+from urllib.request import HTTPSHandler, ProxyHandler, build_opener
 
-from ansible.module_utils.urls import open_url
 from ansible_collections.mail.ha.plugins.module_utils._health import patroni
 
 PLACE, ANSWER = 80, 'members'
@@ -27,8 +28,11 @@ AGAIN = 1  # seconds until a replica that seems to be behind is asked again
 
 def fetch(url, ca_file, timeout):
     """The JSON object at ``url``. Patroni answers 503 when PostgreSQL does not run, with the same kind of body."""
+    # Not Ansible's open_url: node-monitor runs this check without Ansible.
+    context = ssl.create_default_context(cafile=ca_file) if url.startswith('https:') else None
     try:
-        answer = open_url(url, ca_path=ca_file, timeout=timeout, use_proxy=False).read()
+        with build_opener(ProxyHandler({}), HTTPSHandler(context=context)).open(url, timeout=timeout) as response:
+            answer = response.read()
     except HTTPError as error:
         answer = error.read()
     return json.loads(answer)

@@ -83,7 +83,7 @@ def test_drift_compares_those_for_whom_something_is_registered():
         ('nodes', "__x_registers: found 'nodes', expected an entry with groups; say which nodes it is about."),
         (
             {'groups': ['nodes'], 'drifts': {}},
-            "__x_registers: found the key 'drifts', expected only groups, checks, commands and drift; rename it to 'drift', or remove it.",
+            "__x_registers: found the key 'drifts', expected only groups, checks, commands, drift, scrape and alerts; rename it to 'drift', or remove it.",
         ),
         (
             {'groups': ['nodes'], 'checks': {'haproxy': {'sockt': ''}}},
@@ -126,3 +126,13 @@ def test_a_subject_that_nobody_knows():
         sentence.startswith("__x_registers, drift: found the subject 'kernal', expected only ")
         and "; rename it to 'kernel'" in sentence
     )
+
+
+def test_scrape_jobs_name_each_host_once_and_omit_jobs_without_hosts():
+    entries = [
+        {'groups': ['nodes'], 'scrape': [{'job': 'everywhere'}]},
+        {'groups': ['databases'], 'scrape': [{'job': 'etcd'}]},
+        {'groups': ['backups'], 'scrape': [{'job': 'unused'}]},
+    ]
+    groups = {'mailservers': ['b', 'a'], 'databases': ['b'], 'firewalls': ['f']}
+    assert registers.scrape_jobs({'__x_registers': entries}, groups) == {'etcd': ['b'], 'everywhere': ['a', 'b']}
