@@ -9,12 +9,7 @@ from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
 from ha_mail_remedies.probes import OK
 
 State = dict[str, Any]  # of one node, see Remedies.state
-GROUP_OF = {
-    "patroni": "databases",
-    "haproxy": "loadbalancers",
-    "dovecot": "mailservers",
-    "postfix": "mailservers",
-}
+GROUP_OF = {"patroni": "databases", "haproxy": "loadbalancers", "dovecot": "mailservers", "postfix": "mailservers"}
 
 
 def facts(results: Mapping[str, Mapping[str, Any]]) -> State:
@@ -26,9 +21,7 @@ def facts(results: Mapping[str, Mapping[str, Any]]) -> State:
     passed = {command["name"] for command in node.get("results", []) if command["ok"]}
     copies = store.get("copies") or {}
     store_ready = bool(store.get("writable") and store.get("copies", True))
-    seats_served = not any(
-        seat.get("refused") for seat in copies.get("seats", {}).values()
-    )
+    seats_served = not any(seat.get("refused") for seat in copies.get("seats", {}).values())
     return {
         "writable": bool(store.get("writable")),
         "store_ready": store_ready,
@@ -37,15 +30,9 @@ def facts(results: Mapping[str, Mapping[str, Any]]) -> State:
         "leads": bool(patroni.get("this", {}).get("primary"))
         and patroni.get("leader") == patroni["this"]["name"]
         and not patroni["paused"],
-        "addresses": {
-            instance["name"]: instance["good"] for instance in vrrp.get("instances", [])
-        },
+        "addresses": {instance["name"]: instance["good"] for instance in vrrp.get("instances", [])},
         "backends": {
-            name: [
-                server["name"]
-                for server in haproxy["servers"]
-                if server["backend"] == name and server["usable"]
-            ]
+            name: [server["name"] for server in haproxy["servers"] if server["backend"] == name and server["usable"]]
             for name in haproxy.get("services", [])
         },
     }
@@ -65,11 +52,7 @@ class View:
 
     def others(self, group: str) -> dict[str, State]:
         """The states of the other nodes of a group, empty for those that did not answer."""
-        return {
-            name: self.states.get(name, {})
-            for name in self.members(group)
-            if name != self.node
-        }
+        return {name: self.states.get(name, {}) for name in self.members(group) if name != self.node}
 
 
 def common(view: View) -> Iterator[str]:
@@ -109,9 +92,7 @@ def restart(service: str, view: View) -> Iterator[str]:
     if service == "dovecot" and not view.states[view.node]["writable"]:
         yield "the mail store is not known to be writable here"
     # PostgreSQL is killed too, so the failover must be over. A paused Patroni would not start it again.
-    if service == "patroni" and not any(
-        state.get("leads") for state in view.others("databases").values()
-    ):
+    if service == "patroni" and not any(state.get("leads") for state in view.others("databases").values()):
         yield "no other database is the leader, or Patroni is paused"
 
 
@@ -128,17 +109,13 @@ def _drain_mailserver(view: View) -> Iterator[str]:
     for name, state in view.others("mailservers").items():
         if not state.get("delivers"):
             yield f"{name} is not known to deliver mail"
-    copies = {
-        name: state["copies"] for name, state in view.states.items() if state["copies"]
-    }
+    copies = {name: state["copies"] for name, state in view.states.items() if state["copies"]}
     yield from mail_copies.only_here(view.node, copies)
 
 
 def drain(view: View) -> Iterator[str]:
     """Reasons to doubt that the others can do all the work of this node."""
-    peers = {
-        name: view.states.get(name, {}) for name in view.groups if name != view.node
-    }
+    peers = {name: view.states.get(name, {}) for name in view.groups if name != view.node}
     for name, state in peers.items():
         if state.get("maintenance", True):
             yield f"{name} is not known to be in service"
@@ -152,9 +129,7 @@ def drain(view: View) -> Iterator[str]:
         if not any(state.get("addresses", {}).get(address) for state in peers.values()):
             yield f"no other node can hold {address}"
     for name, state in view.others("loadbalancers").items():
-        if not state.get("backends") or not all(
-            set(servers) - {view.node} for servers in state["backends"].values()
-        ):
+        if not state.get("backends") or not all(set(servers) - {view.node} for servers in state["backends"].values()):
             yield f"{name} is not known to have another server for each service"
     if "mailservers" in view.groups[view.node]:
         yield from _drain_mailserver(view)

@@ -36,11 +36,7 @@ class Machine:
     def probe(self, service: str, timeout: float) -> str:
         """One of the results in the module probes."""
         if service != "patroni":
-            return {
-                "dovecot": probes.dovecot,
-                "postfix": probes.postfix,
-                "haproxy": probes.haproxy,
-            }[service](timeout)
+            return {"dovecot": probes.dovecot, "postfix": probes.postfix, "haproxy": probes.haproxy}[service](timeout)
         try:
             context = ssl.create_default_context(cafile=self._ca_file)
         except OSError:
@@ -50,18 +46,9 @@ class Machine:
     def invocation(self, service: str) -> str:
         """The ID of the unit's current run; empty while it starts, stops, is stopped or is frozen by systemctl."""
         properties = "--property=ActiveState,FreezerState,InvocationID"
-        text = commands.output(
-            "systemctl",
-            "show",
-            properties,
-            f"{service}.service",
-            seconds=COMMAND_SECONDS,
-        )
+        text = commands.output("systemctl", "show", properties, f"{service}.service", seconds=COMMAND_SECONDS)
         unit = dict(line.partition("=")[::2] for line in text.splitlines())
-        running = (
-            unit.get("ActiveState") in {"active", "reloading"}
-            and unit.get("FreezerState") == "running"
-        )
+        running = unit.get("ActiveState") in {"active", "reloading"} and unit.get("FreezerState") == "running"
         return unit.get("InvocationID", "") if running else ""
 
     def in_maintenance(self) -> bool:
@@ -72,9 +59,7 @@ class Machine:
         """Whether a playbook has the cluster lock's lease on this node. Also true if the lease is unreadable."""
         try:
             record = json.loads(self.lease_file.read_bytes())
-            now = lease.Clock(
-                self._boot_id, time.clock_gettime(time.CLOCK_BOOTTIME), time.time()
-            )
+            now = lease.Clock(self._boot_id, time.clock_gettime(time.CLOCK_BOOTTIME), time.time())
             return lease.seconds_left(record, now) > 0
         except FileNotFoundError as error:
             return error.filename != str(self.lease_file)
@@ -83,19 +68,10 @@ class Machine:
 
     @functools.cached_property
     def _boot_id(self) -> str:
-        return (
-            pathlib.Path("/proc/sys/kernel/random/boot_id")
-            .read_text(encoding="ascii")
-            .strip()
-        )
+        return pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
 
     def _pids(self, service: str) -> list[int]:
-        return [
-            int(pid)
-            for pid in (self.cgroups / f"{service}.service/cgroup.procs")
-            .read_bytes()
-            .split()
-        ]
+        return [int(pid) for pid in (self.cgroups / f"{service}.service/cgroup.procs").read_bytes().split()]
 
     def waits_for_disk(self, service: str) -> bool:
         """Whether the mail disk hangs, or a process of the unit stays in uninterruptible sleep for a second."""
@@ -112,28 +88,13 @@ class Machine:
         lines = [f"Processes of {service} (pid, state, name, wait channel):"]
         for pid in self._pids(service)[:MAX_PROCESSES]:
             with contextlib.suppress(OSError):
-                details = [
-                    pathlib.Path(f"/proc/{pid}/{name}").read_bytes().strip()
-                    for name in ("comm", "wchan")
-                ]
-                lines.append(
-                    f"{pid} {probes.process_state(pid)} {b' '.join(details).decode(errors='replace')}"
-                )
+                details = [pathlib.Path(f"/proc/{pid}/{name}").read_bytes().strip() for name in ("comm", "wchan")]
+                lines.append(f"{pid} {probes.process_state(pid)} {b' '.join(details).decode(errors='replace')}")
         for name in ("loadavg", "pressure/cpu", "pressure/io", "pressure/memory"):
             with contextlib.suppress(OSError):
-                lines += [
-                    f"/proc/{name}:",
-                    pathlib.Path("/proc", name).read_text(encoding="ascii"),
-                ]
+                lines += [f"/proc/{name}:", pathlib.Path("/proc", name).read_text(encoding="ascii")]
         try:
-            lines.append(
-                commands.output(
-                    "journalctl",
-                    f"--unit={service}",
-                    "--lines=100",
-                    seconds=EVIDENCE_SECONDS,
-                )
-            )
+            lines.append(commands.output("journalctl", f"--unit={service}", "--lines=100", seconds=EVIDENCE_SECONDS))
         except Problem as problem:
             lines.append(str(problem))
         return "\n".join(lines)
@@ -145,13 +106,7 @@ class Machine:
         wait for the stop timeout, and start a unit that an administrator has just stopped.
         """
         # The exit code may report a process that had already ended. The probe that follows decides.
-        commands.run(
-            "systemctl",
-            "kill",
-            "--signal=KILL",
-            f"{service}.service",
-            seconds=COMMAND_SECONDS,
-        )
+        commands.run("systemctl", "kill", "--signal=KILL", f"{service}.service", seconds=COMMAND_SECONDS)
 
     def flush(self) -> None:
         """Have Postfix retry all deferred mail."""
@@ -159,9 +114,4 @@ class Machine:
 
     def drain(self) -> None:
         """Send new work to the other nodes. All daemons keep running."""
-        commands.output(
-            "/usr/local/lib/ha-mail/maintenance",
-            "enter",
-            "drain",
-            seconds=COMMAND_SECONDS,
-        )
+        commands.output("/usr/local/lib/ha-mail/maintenance", "enter", "drain", seconds=COMMAND_SECONDS)

@@ -21,10 +21,7 @@ def unix_socket(path: str, request: bytes, expected: bytes, timeout: float) -> s
                 connection.sendall(request)
             with connection.makefile("rb") as response:
                 return OK if response.read(len(expected)) == expected else FAILING
-    except (
-        TimeoutError,
-        BlockingIOError,
-    ):  # the latter: the backlog is full, because no process accepts
+    except (TimeoutError, BlockingIOError):  # the latter: the backlog is full, because no process accepts
         return HUNG
     except OSError:
         return FAILING
@@ -33,12 +30,7 @@ def unix_socket(path: str, request: bytes, expected: bytes, timeout: float) -> s
 def process_state(pid: int) -> str:
     """The state letter of proc_pid_stat(5); empty if the process has ended."""
     try:
-        return (
-            pathlib.Path(f"/proc/{pid}/stat")
-            .read_bytes()
-            .rpartition(b") ")[2][:1]
-            .decode()
-        )
+        return pathlib.Path(f"/proc/{pid}/stat").read_bytes().rpartition(b") ")[2][:1].decode()
     except OSError:
         return ""
 
@@ -52,10 +44,7 @@ def postfix(timeout: float, spool: str = "/var/spool/postfix") -> str:
     """Wait for the greeting of discard(8). That of smtpd would also wait for lookups and the milter."""
     # A running discard(8) answers up to max_use connections without the master.
     with contextlib.suppress(OSError, ValueError):
-        if (
-            process_state(int(pathlib.Path(spool, "pid/master.pid").read_bytes()))
-            == "T"
-        ):
+        if process_state(int(pathlib.Path(spool, "pid/master.pid").read_bytes())) == "T":
             return HUNG
     return unix_socket(f"{spool}/private/discard", b"", b"protocol\0", timeout)
 
@@ -69,9 +58,7 @@ def patroni(url: str, context: ssl.SSLContext, timeout: float) -> str:
     """/liveness runs no query, and answers 503 if the main loop is stuck (Patroni's manual, "REST API")."""
     host = urllib.parse.urlsplit(url).netloc
     try:
-        with contextlib.closing(
-            http.client.HTTPSConnection(host, timeout=timeout, context=context)
-        ) as connection:
+        with contextlib.closing(http.client.HTTPSConnection(host, timeout=timeout, context=context)) as connection:
             connection.request("GET", "/liveness")
             with connection.getresponse() as response:
                 return {200: OK, 503: HUNG}.get(response.status, FAILING)

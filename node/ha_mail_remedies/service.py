@@ -19,9 +19,7 @@ from ha_mail_remedies.probes import HUNG, OK
 FORMAT = 1
 INTERVAL_SECONDS = 5
 PROBE_SECONDS = 3
-CONFIRM_SECONDS = (
-    10  # timeout of the last probe, which a service that is only slow passes
-)
+CONFIRM_SECONDS = 10  # timeout of the last probe, which a service that is only slow passes
 HANG_SECONDS = 60
 VERIFY_SECONDS = 40
 STALE_SECONDS = 45
@@ -69,28 +67,17 @@ class Remedies:
     ) -> None:
         self._node, self._mode = settings["node"], settings["mode"]
         self._fetch_peer, self._results = fetch_peer, results
-        self._machine = machine or Machine(
-            settings.get("patroni_url", ""), settings.get("ca_file")
-        )
+        self._machine = machine or Machine(settings.get("patroni_url", ""), settings.get("ca_file"))
         self._groups = {
             node["name"]: groups
-            for node in [
-                *settings["peers"],
-                {"name": self._node, "groups": settings["groups"]},
-            ]
+            for node in [*settings["peers"], {"name": self._node, "groups": settings["groups"]}]
             if (groups := set(node["groups"]) & set(GROUP_OF.values()))
         }
-        self._services = [
-            service
-            for service, group in GROUP_OF.items()
-            if group in settings["groups"]
-        ]
+        self._services = [service for service, group in GROUP_OF.items() if group in settings["groups"]]
         names = [f"restart_{service}" for service in self._services]
         names += ["flush_queue"] if "postfix" in self._services else []
         names += ["drain"] if set(self._services) - {"patroni"} else []
-        self._history = History(
-            self._machine.state_directory, names, self._machine.wall_time()
-        )
+        self._history = History(self._machine.state_directory, names, self._machine.wall_time())
         self._claim = bool(self._history.pending)
         self._observed: dict[str, Observation] = {}
         self._withheld: dict[str, str] = {}
@@ -111,11 +98,7 @@ class Remedies:
             "claim": claim,
             "maintenance": self._machine.in_maintenance(),
             "locked": self._machine.locked(),
-            "probes": {
-                service: seen.result
-                for service, seen in self._observed.copy().items()
-                if seen.at >= oldest
-            },
+            "probes": {service: seen.result for service, seen in self._observed.copy().items() if seen.at >= oldest},
             "withheld": self._withheld.copy(),
             **guards.facts(self._results()),
         }
@@ -136,9 +119,7 @@ class Remedies:
 
     def step(self) -> None:
         """Probe once, and apply at most one remedy. Mode none probes too, as evidence for the peers."""
-        if (
-            self._history.pending
-        ):  # the daemon ended during an act, whose effect may still be under way
+        if self._history.pending:  # the daemon ended during an act, whose effect may still be under way
             self._machine.sleep(VERIFY_SECONDS)
             self._claim = False
             self._history.finish("failed", self._machine.wall_time())
@@ -148,11 +129,7 @@ class Remedies:
             if self._history.drained and not self._machine.in_maintenance():
                 self._history.drained = False
                 self._history.save()
-            due = (
-                [*self._for_hangs(), *self._for_queue()]
-                if self._mode in {"act", "report"}
-                else []
-            )
+            due = [*self._for_hangs(), *self._for_queue()] if self._mode in {"act", "report"} else []
             for name in self._withheld.keys() - {remedy.name for remedy in due}:
                 del self._withheld[name]
             for remedy in due:
@@ -173,21 +150,14 @@ class Remedies:
         now, last = self._machine.monotonic(), self._observed.get(service)
         since = now
         # A gap, as on a paused virtual machine, is no evidence of a hang.
-        if (
-            last
-            and invocation
-            and last.invocation == invocation
-            and now - last.at <= STALE_SECONDS
-        ):
+        if last and invocation and last.invocation == invocation and now - last.at <= STALE_SECONDS:
             since = last.since
         self._observed[service] = Observation(result, invocation, since, now)
         if result == OK:
             self._exhausted.discard(f"restart_{service}")
 
     def _has_hung(self, service: str) -> bool:
-        return (
-            self._observed[service].at - self._observed[service].since >= HANG_SECONDS
-        )
+        return self._observed[service].at - self._observed[service].since >= HANG_SECONDS
 
     def _for_hangs(self) -> Iterator[Remedy]:
         for service in filter(self._has_hung, self._services):
@@ -198,17 +168,8 @@ class Remedies:
             self._exhausted.add(restart.name)
             # A hung Patroni gets no work that a drain could take away.
             if service != "patroni":
-                finding = (
-                    f"{service} hangs again, and has reached its limit of restarts"
-                )
-                yield Remedy(
-                    "drain",
-                    service,
-                    finding,
-                    guards.drain,
-                    self._drain,
-                    restart.confirm,
-                )
+                finding = f"{service} hangs again, and has reached its limit of restarts"
+                yield Remedy("drain", service, finding, guards.drain, self._drain, restart.confirm)
 
     def _restart_remedy(self, service: str) -> Remedy:
         seen = self._observed[service]
@@ -225,28 +186,19 @@ class Remedies:
             return self._has_hung(service)
 
         finding = f"{service} has not answered for {seen.at - seen.since:.0f} s"
-        return Remedy(
-            f"restart_{service}",
-            service,
-            finding,
-            objections,
-            lambda: self._restart(service),
-            confirm,
-        )
+        return Remedy(f"restart_{service}", service, finding, objections, lambda: self._restart(service), confirm)
 
     def _for_queue(self) -> Iterator[Remedy]:
         """One flush after each outage. Mail that waits for another reason, such as a quota, causes none."""
         now = self._machine.monotonic()
-        if (
-            "postfix" not in self._services
-            or now - self._queue_checked_at < QUEUE_INTERVAL_SECONDS
-        ):
+        if "postfix" not in self._services or now - self._queue_checked_at < QUEUE_INTERVAL_SECONDS:
             return
         self._queue_checked_at = now
         queue = self._results().get("postfix_queue", {})
         if queue.get("failed") or "own" not in queue:
             return
-        waiting = queue["own"]
+        # "own" is empty unless the check is given the hosted domains.
+        waiting = queue["own"] if queue["own"]["recipients"] else queue["undelivered"]
         if not waiting["recipients"]:
             self._delivery_failed_at = None
         elif not queue["queues"]["deferred"]["messages"]:
@@ -259,9 +211,7 @@ class Remedies:
             and waiting["oldest"] >= QUEUE_AGE_SECONDS
         ):
             finding = f"delivery works again, and {waiting['recipients']} local recipients still wait"
-            yield Remedy(
-                "flush_queue", "postfix", finding, guards.flush, self._machine.flush
-            )
+            yield Remedy("flush_queue", "postfix", finding, guards.flush, self._machine.flush)
 
     def _view(self) -> View:
         peers = [name for name in self._groups if name != self._node]
@@ -270,8 +220,7 @@ class Remedies:
         states = {
             name: state
             for name, state in answers.items()
-            if isinstance(state, dict)
-            and (state.get("format"), state.get("node")) == (FORMAT, name)
+            if isinstance(state, dict) and (state.get("format"), state.get("node")) == (FORMAT, name)
         }
         return View(self._node, self._groups, {**states, self._node: self.state()})
 
@@ -281,9 +230,7 @@ class Remedies:
             self._withheld.pop(remedy.name, None)
         elif reasons != self._withheld.get(remedy.name):
             self._withheld[remedy.name] = reasons
-            log.warning(
-                f"Remedy {remedy.name} withheld: {remedy.finding}, but {reasons}"
-            )
+            log.warning(f"Remedy {remedy.name} withheld: {remedy.finding}, but {reasons}")
         return not reasons
 
     def _attempt(self, remedy: Remedy) -> bool:
@@ -295,20 +242,14 @@ class Remedies:
         view = self._view()
         if not self._permitted(remedy, view) or not remedy.confirm():
             return False
-        details = [
-            remedy.finding,
-            self._machine.evidence(remedy.service),
-            json.dumps(view.states, indent=1),
-        ]
+        details = [remedy.finding, self._machine.evidence(remedy.service), json.dumps(view.states, indent=1)]
         path = self._history.save_evidence(remedy.name, "\n\n".join(details), clock())
         self._claim = acting
         try:
             if not self._permitted(remedy, self._view()):
                 path.unlink()
                 return False
-            self._history.begin(
-                remedy.name, throttle, f"{remedy.finding}; see {path}", clock()
-            )
+            self._history.begin(remedy.name, throttle, f"{remedy.finding}; see {path}", clock())
             # The next remedy needs evidence of its own.
             if remedy.name == "flush_queue":
                 self._delivery_failed_at = None
@@ -338,9 +279,7 @@ class Remedies:
                 self._observe(name, PROBE_SECONDS)
             if self._observed[service].result == OK:
                 return
-        raise Problem(
-            f'found no answer, expected one within {VERIFY_SECONDS} s. See "journalctl -u {service}".'
-        )
+        raise Problem(f'found no answer, expected one within {VERIFY_SECONDS} s. See "journalctl -u {service}".')
 
     def _drain(self) -> None:
         # Saved first: after a crash the drain must not pass for an administrator's, which raises no alert.

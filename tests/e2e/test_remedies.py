@@ -1,0 +1,131 @@
+"""Frozen daemons are repaired without a person, unless they are frozen everywhere. Takes about six minutes.
+
+Runs on the control host of a healthy lab (LAB) with monitoring and accounts, while no playbook holds the cluster lock.
+"""
+
+import json
+import os
+import subprocess
+import time
+import uuid
+
+import pytest
+
+LAB = os.environ["LAB"]
+MAIL, BALANCERS = ["mail1", "mail2", "mail3"], ["lb1", "lb2"]
+STATE = "/var/lib/ha-mail-health"
+USERS = ["anna@alpha.test", "ben@alpha.test"]
+REPAIR_SECONDS = 120
+
+
+def on(node, *command, check=True, stdin=""):
+    argv = ["podman", "exec", "-i", f"{LAB}-{node}", *command]
+    return subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=60, check=check).stdout.strip()
+
+
+def journal(node, since):
+    return on(node, "journalctl", "--unit=ha-mail-health", "--output=cat", f"--since=@{int(since)}")
+
+
+def wait_for(condition, seconds, explain):
+    deadline = time.monotonic() + seconds
+    while not (found := condition()):
+        assert time.monotonic() < deadline, explain()
+        time.sleep(3)
+    return found
+
+
+def acts(node, since):
+    records = map(json.loads, on(node, "cat", f"{STATE}/remedies.jsonl", check=False).splitlines())
+    return [act for act in records if act["time"] > since and act["remedy"] != "flush_queue"]
+
+
+def invocation(node, unit):
+    return on(node, "systemctl", "show", "--value", "--property=InvocationID", unit)
+
+
+def members(node):
+    return json.loads(on(node, "patronictl", "-c", "/etc/patroni/config.yml", "list", "--format=json"))
+
+
+def reset_limits():
+    for node in MAIL + BALANCERS:
+        on(node, "sh", "-c", f"! rm {STATE}/remedies.json || systemctl restart ha-mail-health")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fixture_fresh_limits():
+    reset_limits()
+    yield
+    reset_limits()
+
+
+@pytest.fixture(name="freeze")
+def fixture_freeze():
+    frozen = []
+
+    def freeze(node, unit):
+        frozen.append((node, unit))
+        since = time.time()
+        on(node, "systemctl", "kill", "--signal=STOP", unit)
+        return node, unit, since, invocation(node, unit)
+
+    yield freeze
+    for node, unit in frozen:
+        on(node, "systemctl", "kill", "--signal=CONT", unit, check=False)
+
+
+def assert_repaired(node, unit, since, old_invocation):
+    (act,) = wait_for(lambda: acts(node, since), REPAIR_SECONDS + 20, lambda: journal(node, since))
+    print(f"{unit} on {node}: {act['outcome']} after {act['time'] - since:.0f} s")
+    assert (act["remedy"], act["outcome"]) == (f"restart_{unit}", "repaired"), journal(node, since)
+    assert 60 <= act["time"] - since <= REPAIR_SECONDS
+    assert invocation(node, unit) != old_invocation
+    assert " T " in on(node, "cat", act["evidence"].rpartition(" ")[2])
+    counter = f'ha_mail_remedies_total{{remedy="restart_{unit}",outcome="repaired"}} 1'
+    wait_for(lambda: counter in on(node, "cat", "/run/ha-mail-metrics/remedies.prom"), 10, lambda: counter)
+
+
+def test_a_hang_on_all_nodes_restarts_nothing(freeze):
+    frozen = [freeze(node, "postfix") for node in MAIL]
+    since = frozen[0][2]
+    wait_for(
+        lambda: all("postfix is not known to work on" in journal(node, since) for node in MAIL),
+        REPAIR_SECONDS,
+        lambda: [journal(node, since) for node in MAIL],
+    )
+    time.sleep(20)  # longer than the last probe and the evidence that precede a restart
+    for node, unit, _, old_invocation in frozen:
+        assert not acts(node, since)
+        assert invocation(node, unit) == old_invocation
+
+
+def test_dovecot_and_haproxy_are_repaired_and_mail_is_kept(freeze):
+    subject = uuid.uuid4().hex
+
+    def send():
+        on("mail1", "/usr/sbin/sendmail", "-f", USERS[0], *USERS, stdin=f"Subject: {subject}\n\nx\n")
+
+    def counts():
+        query = ["mailbox", "INBOX", "subject", subject]
+        return [len(on("mail2", "doveadm", "search", "-u", user, *query, check=False).splitlines()) for user in USERS]
+
+    send()
+    wait_for(lambda: counts() == [1, 1], 60, counts)
+    frozen = [freeze("mail1", "dovecot"), freeze("lb1", "haproxy")]
+    send()
+    for fault in frozen:
+        assert_repaired(*fault)
+    wait_for(lambda: counts() == [2, 2], 180, counts)
+
+
+def test_the_database_leader_and_postfix_are_repaired(freeze):
+    (leader,) = (member["Member"] for member in members("mail1") if member["Role"] == "Leader")
+    other = next(node for node in MAIL if node != leader)
+    for fault in [freeze(leader, "patroni"), freeze(other, "postfix")]:
+        assert_repaired(*fault)
+
+    def states():
+        return {member["Member"]: member["State"] for member in members(other)}
+
+    wait_for(lambda: states().get(leader) == "streaming", 120, states)
