@@ -1,3 +1,3 @@
-"""Read and search the mail log of a node."""
+"""Acknowledge alerts and test receivers on a monitor."""
 
 from __future__ import annotations
