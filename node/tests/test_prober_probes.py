@@ -1,0 +1,154 @@
+"""The probes and the daemon, against small SMTP and IMAP servers with TLS."""
+
+import contextlib
+import dataclasses
+import itertools
+import pathlib
+import shlex
+import socketserver
+import ssl
+import subprocess
+import threading
+import time
+import types
+
+import pytest
+
+from ha_mail_prober import history, service
+from ha_mail_prober.settings import Settings
+
+
+class Session(socketserver.StreamRequestHandler):
+    def send(self, text):
+        self.wfile.write(text.encode() + b"\r\n")
+
+    def start_tls(self):
+        self.request = self.server.site.context.wrap_socket(self.request, server_side=True)
+        self.setup()
+
+    def handle(self):
+        with contextlib.suppress(OSError):
+            (self.imap if self.server.protocol == "imap" else self.smtp)(self.server.site)
+        self.request.close()
+
+    def smtp(self, site):
+        self.send("220 ready")
+        while verb := self.rfile.readline()[:4].decode().upper():
+            replies = {"EHLO": "250-x\r\n250 STARTTLS", "STAR": "220 go", "AUTH": "235 ok", "DATA": "354 go"}
+            self.send("451 later" if verb in site.refused else replies.get(verb, "250 ok"))
+            if verb == "STAR":
+                self.start_tls()
+            elif verb == "DATA":
+                site.target[str(next(site.uids))] = b"".join(iter(self.rfile.readline, b".\r\n")).decode()
+                self.send("250 queued")
+
+    def imap(self, site):
+        self.start_tls()
+        self.send("* OK ready")
+        folder, user = {}, ""
+        for line in self.rfile:
+            tag, *command = shlex.split(line.decode())
+            match command:
+                case ["CAPABILITY"]:
+                    self.send("* CAPABILITY IMAP4rev1")
+                case ["LOGIN", user, _]:
+                    pass
+                case ["SELECT" | "EXAMINE", name]:
+                    folder = site.inbox if name == "INBOX" else site.deleted
+                case ["LIST", *_]:
+                    self.send('* LIST () "/" "Recently deleted"\r\n* LIST () "/" INBOX')
+                case ["UID", "SEARCH", *_, text]:
+                    self.send(" ".join(["* SEARCH", *(uid for uid in folder if text in folder[uid])]))
+                case ["UID", "FETCH", uid, _]:
+                    self.send(f"* 1 FETCH (BODY[TEXT] {{{len(folder[uid])}}}\r\n{folder[uid]})")
+                case ["UID", "EXPUNGE", uids]:
+                    removed = {uid: folder.pop(uid) for uid in uids.split(",")}
+                    site.deleted.update(removed if folder is site.inbox else {})
+            self.send(f"{tag} {'NO closed' if user in site.refused and command[0] == 'EXAMINE' else 'OK done'}")
+
+
+@pytest.fixture(name="site")
+def fixture_site(tmp_path):
+    for name in ("mail", "other"):
+        command = (
+            f"openssl req -x509 -newkey ed25519 -nodes -subj /CN={name} -addext subjectAltName=DNS:{name}.test "
+            f"-keyout {name}.key -out {name}.crt"
+        )
+        subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)
+    site = types.SimpleNamespace(inbox={}, deleted={}, refused=set(), uids=itertools.count(10))
+    site.target, site.context = site.inbox, ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    site.context.load_cert_chain(tmp_path / "mail.crt", tmp_path / "mail.key")
+    with contextlib.ExitStack() as stack:
+        endpoints = []
+        for protocol, tls in (("smtp", "starttls"), ("submission", "starttls"), ("imap", "implicit")):
+            server = stack.enter_context(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Session))
+            server.site, server.protocol = site, protocol
+            threading.Thread(target=server.serve_forever, args=(0.02,)).start()
+            stack.callback(server.shutdown)
+            endpoints.append({"protocol": protocol, "tls": tls, "port": server.server_address[1]})
+        site.settings = dataclasses.replace(
+            Settings("ops1", "mail.test", ["127.0.0.1"], endpoints, ["s1", "s2"], "probe.test", "secret"),
+            certificates=(tmp_path / "mail.crt").read_text(),
+            ca_file=str(tmp_path / "other.crt"),
+            state=str(tmp_path),
+            metrics=str(tmp_path / "prober.prom"),
+            interval=0.2,
+            round_trip_timeout=1,
+        )
+        yield site
+
+
+def test_round_trip_deletes_all_its_own_messages_and_no_others(site):
+    others = {"1": "X-HA-Mail-Probe: [ops10] a", "2": "Subject: ops1"}
+    site.inbox.update({**others, "3": "X-HA-Mail-Probe: [ops1] late"})
+    for turn in (0, 1):
+        assert service.Service(site.settings).probe("round_trip", "", turn) == ""
+    assert (site.inbox, site.deleted) == (others, {})
+
+
+def test_lost_message_fails_the_round_trip(site):
+    site.target = {}
+    assert "not delivered" in service.Service(site.settings).probe("round_trip", "", 0)
+
+
+@pytest.mark.parametrize(("name", "verb"), [("smtp", "MAIL"), ("submission", "AUTH")])
+def test_refusal_is_a_failure(site, name, verb):
+    site.refused.add(verb)
+    assert "451" in service.Service(site.settings).probe(name, "127.0.0.1", 0)
+
+
+@pytest.mark.parametrize("change", [{"certificates": ""}, {"server_name": "other.test"}])
+@pytest.mark.parametrize(("name", "target"), [("smtp", "127.0.0.1"), ("imap", "s1")])
+def test_invalid_certificate_is_a_failure(site, change, name, target):
+    assert "VERIFY_FAILED" in service.Service(dataclasses.replace(site.settings, **change)).probe(name, target, 0)
+
+
+def test_services_that_are_off_are_not_measured(site):
+    daemon = service.Service(dataclasses.replace(site.settings, endpoints=site.settings.endpoints[:1]))
+    assert list(daemon.tallies) == ["smtp"]
+
+
+def test_daemon_records_the_outage_of_one_seat(site, monkeypatch):
+    monkeypatch.setattr(service, "PUBLISH_SECONDS", 0.1)
+    monkeypatch.setattr(service, "INSTALLATION_SECONDS", 0)
+    daemon, metrics = service.Service(site.settings), pathlib.Path(site.settings.metrics)
+
+    def wait_for(*lines):
+        deadline = time.monotonic() + 30
+        while not (metrics.exists() and all(line in metrics.read_text() for line in lines)):
+            assert time.monotonic() < deadline, lines
+            time.sleep(0.05)
+
+    thread = threading.Thread(target=daemon.run)
+    thread.start()
+    try:
+        wait_for(*(f'up{{service="{name}"}} 1' for name in ("smtp", "submission", "imap", "round_trip")))
+        site.refused.add("s2@probe.test")
+        wait_for('up{service="imap"} 0', '{seat="s2"} 1', '{seat="s1"} 0.0\n')
+        site.refused.clear()
+        wait_for('up{service="imap"} 1')
+    finally:
+        daemon.stopping.set()
+        thread.join()
+    (outage,) = (span for span in history.read(site.settings.state)["imap"] if span.state == "bad")
+    assert outage.detail.startswith("s2 at 127.0.0.1: NO")
