@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_input import read_cluster
-
 from ha_mail import Problem
 from ha_mail_verdict.settings import Settings
 

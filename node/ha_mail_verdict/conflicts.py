@@ -10,7 +10,6 @@ from collections.abc import Callable
 from ansible_collections.mail.ha.plugins.module_utils._health import dovecot, vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_spare
-
 from ha_mail_verdict.collect import Ages
 
 # Neither a check that hangs nor conflicts that keep changing may hide the current state for longer.

@@ -4,7 +4,6 @@ import json
 import pathlib
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster
-
 from ha_mail import files, log
 
 

@@ -11,7 +11,6 @@ import time
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Verdict
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evidence, cluster_health
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_metrics import Gauge, metrics
-
 from ha_mail import Problem, files, log, systemd
 from ha_mail_verdict.changes import changes
 from ha_mail_verdict.collect import Observation, observe

@@ -5,7 +5,6 @@ import json
 import pathlib
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Address, Node
-
 from ha_mail import Problem
 
 

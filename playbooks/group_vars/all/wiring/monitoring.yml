@@ -9,7 +9,7 @@ monitoring_addresses: >-
 monitoring_jobs: "{{ __registers | mail.ha.scrape_jobs(groups) }}"
 monitoring_rules: >-
   {{ __registers | mail.ha.registered('alerts', ['nodes'] + groups | dict2items | selectattr('value') | map(attribute='key'))
-     | sort }}
+     | unique | sort }}
 monitoring_thresholds: "{{ __objectives | mail.ha.alert_thresholds(monitoring_threshold_overrides | default({})) }}"
 monitoring_receivers: "{{ mail_alert_receivers | default([], true) }}"
 monitoring_heartbeat_url: "{{ mail_alert_heartbeat_url | default('', true) }}"
@@ -23,4 +23,4 @@ monitoring_firewalls: >-
 # No checks or commands: broken monitoring must not close a gate.
 __monitoring_registers:
   - groups: [monitors]
-    alerts: [service, cluster, monitoring, firewall]
+    alerts: [service, cluster, monitoring, firewall, drill, hardware, remedies]

@@ -1,0 +1,258 @@
+"""Two monitors on the loopback interface: the role's rendered files and command lines, with Debian's binaries."""
+
+import base64
+import http.server
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import ssl
+import subprocess
+import sys
+import threading
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+
+import pytest
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROLE = ROOT / "roles/monitoring"
+MONITORS = {"ops1": "127.0.0.1", "ops2": "127.0.0.2"}
+PASSWORD = "a: 'quoted' #password"
+METRICS = """ha_mail_healthy 1
+ha_mail_node_answered{node="mail9"} 1
+ha_mail_address_holder{address="vip1",node=""} 0
+ha_mail_remedy_drained 0
+ha_mail_probe_down_seconds{service="smtp"} %f
+ha_mail_probe_time_seconds %f
+"""
+
+
+def run(*argv, **options):
+    done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, **options)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def wait_for(condition, seconds=90):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.3)
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+class StandIn(http.server.BaseHTTPRequestHandler):
+    """The nodes' exporters and the receiver of pages."""
+
+    def do_GET(self):
+        site = self.server.site
+        self.send_response(200)
+        self.end_headers()
+        if self.path == "/report":
+            self.wfile.write(site.report)
+        elif self.server.server_port == site.ports["node_exporter"]:
+            self.wfile.write((METRICS % (max(0, time.monotonic() - site.outage), time.time())).encode())
+
+    def do_POST(self):
+        alerts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"]
+        self.server.site.pages += [alert["labels"]["alertname"] for alert in alerts]
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_arguments):
+        pass
+
+
+class Site:
+    """Both monitors and their stand-ins."""
+
+    def __init__(self, directory):
+        self.directory, self.outage, self.report = directory, float("inf"), b""
+        self.pages, self.servers, self.processes = [], [], {}
+        names = ["prometheus", "alertmanager", "alertmanager_cluster", "node_exporter", "node_monitor", "receiver"]
+        self.ports = {name: free_port() for name in names}
+
+    def serve(self, address, port, context=None):
+        server = http.server.ThreadingHTTPServer((address, self.ports[port]), StandIn)
+        server.site = self
+        if context:
+            server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.servers.append(server)
+
+    def render(self):
+        """Run the role's template tasks, with their validation, into the temporary directory."""
+        tasks = []
+        for name in ("install", "configure"):
+            for task in yaml.safe_load((ROLE / f"tasks/{name}.yml").read_text()):
+                if template := task.get("ansible.builtin.template"):
+                    del template["owner"], template["group"]
+                    template["dest"] = "{{ __monitoring_directory }}/" + template["dest"].rpartition("/")[2]
+                    tasks.append(task)
+        files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
+        play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars_files": files, "tasks": tasks}
+        receiver = {"name": "pager", "type": "webhook", "url": f"http://127.0.0.1:{self.ports['receiver']}/"}
+        variables = {
+            "ansible_python_interpreter": sys.executable,
+            "__monitoring_tls": str(self.directory),
+            "__monitoring_directory": "{{ __monitoring_tls }}/{{ inventory_hostname }}",
+            "__monitoring_data": "{{ __monitoring_directory }}",
+            "monitoring_address": "{{ monitoring_nodes[inventory_hostname].address }}",
+            "monitoring_ports": self.ports,
+            "monitoring_password": PASSWORD,
+            "monitoring_monitors": [{"name": name} for name in MONITORS],
+            "monitoring_nodes": {
+                name: {"address": address, "groups": ["monitors"], "checks": ["node"]}
+                for name, address in MONITORS.items()
+            },
+            "monitoring_addresses": [],
+            "monitoring_firewalls": {},
+            "monitoring_jobs": {"etcd": ["ops2"]},
+            "monitoring_rules": [path.name.split(".")[0] for path in (ROLE / "templates/rules").iterdir()],
+            "monitoring_thresholds": "{{ {} | mail.ha.objectives | mail.ha.alert_thresholds }}",
+            "monitoring_receivers": [receiver],
+            "monitoring_heartbeat_url": "",
+        }
+        playbook, extra = self.directory / "play.yml", self.directory / "vars.yml"
+        playbook.write_text(yaml.safe_dump([play]))
+        extra.write_text(yaml.safe_dump(variables))
+        return run("ansible-playbook", "-i", ",".join(MONITORS), "--diff", "-e", f"@{extra}", playbook, cwd=ROOT)
+
+    def start(self):
+        request = "openssl req -x509 -newkey rsa:2048 -nodes"
+        for arguments in (
+            "-subj /CN=ca -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign",
+            "-subj /CN=node -keyout node.key -out node.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE "
+            "-addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2",
+        ):
+            run(*f"{request} {arguments}".split(), cwd=self.directory)
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.directory / "ca.crt")
+        context.load_cert_chain(self.directory / "node.crt", self.directory / "node.key")
+        context.verify_mode = ssl.CERT_REQUIRED
+        self.serve("127.0.0.1", "receiver")
+        (self.directory / "templates").symlink_to(ROLE / "templates")
+        for name, address in MONITORS.items():
+            (self.directory / name).mkdir()
+            (self.directory / name / "consoles").symlink_to(ROLE / "files/consoles")
+            self.serve(address, "node_exporter", context)
+            self.serve(address, "node_monitor", context)
+        output = self.render()
+        assert PASSWORD not in output and "$2b$" not in output
+        for name in MONITORS:
+            for unit in ("prometheus-alertmanager", "prometheus"):
+                text = (self.directory / name / f"{unit}.service").read_text().replace("\\\n", "")
+                with (self.directory / name / f"{unit}.log").open("w") as log:
+                    argv = re.search("ExecStart=/usr/bin/(.*)", text)[1].split()
+                    self.processes[name, unit] = subprocess.Popen(argv, stderr=log)
+
+    def get(self, path, daemon="prometheus", password=PASSWORD, monitor="ops1"):
+        login = {"Authorization": "Basic " + base64.b64encode(f"admin:{password}".encode()).decode()}
+        url = f"https://{MONITORS[monitor]}:{self.ports[daemon]}{path}"
+        context = ssl.create_default_context(cafile=self.directory / "ca.crt")
+        request = urllib.request.Request(url, headers=login if password else {})
+        with urllib.request.urlopen(request, context=context, timeout=20) as response:
+            return response.read().decode()
+
+    def query(self, expression):
+        try:
+            answer = self.get("/api/v1/query?query=" + urllib.parse.quote(expression))
+        except OSError:
+            return []
+        return [series["metric"] for series in json.loads(answer)["data"]["result"]]
+
+
+@pytest.fixture(name="site", scope="module")
+def fixture_site(tmp_path_factory):
+    site = Site(tmp_path_factory.mktemp("monitors"))
+    try:
+        site.start()
+        wait_for(lambda: site.query("sum(up) == 9 and min(alertmanager_cluster_members) == 2"))
+        yield site
+    finally:
+        for process in site.processes.values():
+            process.kill()
+            process.wait()
+        for server in site.servers:
+            server.shutdown()
+            server.server_close()
+
+
+def test_a_second_run_changes_nothing(site):
+    assert site.render().count("changed=0") == 2
+
+
+def test_only_the_own_verdict_is_kept(site):
+    assert [series["instance"] for series in site.query("ha_mail_healthy")] == ["ops1"]
+    assert [series["node"] for series in site.query("ha_mail_node_answered")] == ["mail9"]
+    assert [series.get("node") for series in site.query("ha_mail_address_holder")] == [None]
+    assert len(site.query("ha_mail_remedy_drained")) == 2
+
+
+@pytest.mark.parametrize(
+    ("daemon", "path", "expected"),
+    [
+        ("prometheus", "/federate?match[]=" + urllib.parse.quote('{job=~".+"}'), "ha_mail_healthy"),
+        ("prometheus", "/consoles/status.html", "<title>"),
+        ("alertmanager", "/api/v2/status", "peers"),
+    ],
+)
+def test_access_needs_the_password(site, daemon, path, expected):
+    assert expected in site.get(path, daemon)
+    for password in ("", "wrong"):
+        with pytest.raises(urllib.error.HTTPError, match="401"):
+            site.get(path, daemon, password)
+
+
+def test_the_command_line_tools_log_in(site):
+    (site.directory / ".config").mkdir()
+    (site.directory / ".config/prometheus").symlink_to(site.directory / "ops1")
+    assert "ready" in run("amtool", "cluster", "show", env=os.environ | {"HOME": str(site.directory)})
+    login = f"--http.config.file={site.directory}/ops1/client.yml"
+    assert run("promtool", "query", "instant", login, f"https://127.0.0.1:{site.ports['prometheus']}", "time()")
+
+
+def test_cluster_verdict_status(site):
+    settings = json.loads((site.directory / "ops1/verdict.json").read_text()) | {"tls_directory": str(site.directory)}
+    (site.directory / "verdict.json").write_text(json.dumps(settings))
+    argv = [sys.executable, ROOT / "node/bin/cluster-verdict", "status", "--config", site.directory / "verdict.json"]
+    environment = os.environ | {"PYTHONPATH": f"{ROOT}/node:{ROOT}/collections"}
+    recorded = json.loads((ROOT / "tests/unit/plugins/module_utils/fixtures/cluster/healthy.json").read_text())
+    site.report = json.dumps({"checks": recorded["ops1"], "ages": {}}).encode()
+    assert run(*argv, env=environment).startswith("FULL STRENGTH")
+    for report in (b"[]", b'{"checks":', b'{"checks": 1}'):
+        site.report = report
+        with pytest.raises(AssertionError, match="ops2 gave no report"):
+            run(*argv, env=environment)
+
+
+def test_an_outage_pages_within_a_minute_while_the_first_monitor_hangs(site):
+    """The member that would notify stops just before the alert, and refuses no connection."""
+    first = min(
+        MONITORS,
+        key=lambda name: json.loads(site.get("/api/v2/status", "alertmanager", monitor=name))["cluster"]["name"],
+    )
+    site.outage = time.monotonic() - 28  # 2 s below the threshold
+    for unit in ("prometheus", "prometheus-alertmanager"):
+        site.processes[first, unit].send_signal(signal.SIGSTOP)
+    wait_for(lambda: "ServiceDown" in site.pages, 30)
+    print(f"paged after {time.monotonic() - site.outage:.1f} s")
+
+    # The other Alertmanager must also start without its peer.
+    (second,) = MONITORS.keys() - {first}
+    process = site.processes[second, "prometheus-alertmanager"]
+    process.kill()
+    process.wait()
+    site.processes[second, "prometheus-alertmanager"] = subprocess.Popen(process.args, stderr=subprocess.DEVNULL)
+    url = f"--alertmanager.url=https://{MONITORS[second]}:{site.ports['alertmanager']}"
+    argv = ["amtool", url, f"--http.config.file={site.directory}/{second}/client.yml", "cluster", "show"]
+    wait_for(lambda: b"ready" in subprocess.run(argv, capture_output=True, check=False).stdout, 45)
