@@ -32,29 +32,16 @@ class Browser:
         self._socket, theirs = socket.socketpair()
         self._socket.settimeout(120)
         # Chromium reads commands from descriptor 3 and answers on 4.
-        command = [
-            "sh",
-            "-c",
-            'exec chromium "$@" 3<&0 4>&0',
-            "sh",
-            *OPTIONS,
-            f"--user-data-dir={profile}",
-        ]
+        command = ["sh", "-c", 'exec chromium "$@" 3<&0 4>&0', "sh", *OPTIONS, f"--user-data-dir={profile}"]
         with theirs:
-            self._process = subprocess.Popen(
-                [*command, "about:blank"], stdin=theirs.fileno()
-            )
+            self._process = subprocess.Popen([*command, "about:blank"], stdin=theirs.fileno())
         self._buffer = b""
         self._session: dict[str, str] = {}
         target = self.call("Target.createTarget", url="about:blank")
         self._session = self.call("Target.attachToTarget", flatten=True, **target)
 
     def call(self, method: str, **parameters: Any) -> Any:
-        self._socket.sendall(
-            json.dumps(
-                {"id": 1, "method": method, "params": parameters, **self._session}
-            ).encode()
-        )
+        self._socket.sendall(json.dumps({"id": 1, "method": method, "params": parameters, **self._session}).encode())
         self._socket.sendall(b"\0")
         while True:
             while b"\0" not in self._buffer:
@@ -67,31 +54,16 @@ class Browser:
                 return message["result"]
 
     def evaluate(self, expression: str) -> Any:
-        response = self.call(
-            "Runtime.evaluate",
-            expression=expression,
-            returnByValue=True,
-            awaitPromise=True,
-        )
+        response = self.call("Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True)
         assert "exceptionDetails" not in response, response
         return response["result"].get("value")
 
     def resize(self, width: int) -> None:
-        self.call(
-            "Emulation.setDeviceMetricsOverride",
-            width=width,
-            height=700,
-            deviceScaleFactor=1,
-            mobile=True,
-        )
+        self.call("Emulation.setDeviceMetricsOverride", width=width, height=700, deviceScaleFactor=1, mobile=True)
 
     def screenshot(self, path: Path) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(
-            base64.b64decode(
-                self.call("Page.captureScreenshot", captureBeyondViewport=True)["data"]
-            )
-        )
+        path.write_bytes(base64.b64decode(self.call("Page.captureScreenshot", captureBeyondViewport=True)["data"]))
 
     def close(self) -> None:
         self._socket.close()

@@ -23,11 +23,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PHONE_WIDTH = 360
 SERVICES = ("smtp", "submission", "imap", "round_trip")
 NODES = ("lb1", "lb2", "mail1", "mail2", "mail3")
-HOLDERS = {
-    "vip1": "lb1",
-    "vip2": "lb2",
-    **{f"seat{index + 1}": f"mail{index % 3 + 1}" for index in range(6)},
-}
+HOLDERS = {"vip1": "lb1", "vip2": "lb2", **{f"seat{index + 1}": f"mail{index % 3 + 1}" for index in range(6)}}
 MARKUP = "<img src=x><b>" + "long" * 30
 # Names lack the prefix ha_mail_. Timestamps are relative to the scrape, and None removes a series.
 HEALTHY = {
@@ -46,10 +42,7 @@ HEALTHY = {
     **{f'probe_up{{service="{service}"}}': 1 for service in SERVICES},
     **{f'node_answered{{node="{node}"}}': 1 for node in NODES},
     **{f'node_critical{{node="{node}"}}': 0 for node in NODES},
-    **{
-        f'address_holder{{address="{name}",node="{node}"}}': 1
-        for name, node in HOLDERS.items()
-    },
+    **{f'address_holder{{address="{name}",node="{node}"}}': 1 for name, node in HOLDERS.items()},
 }
 DEGRADED = {
     'strength{strength="full"}': 0,
@@ -66,21 +59,10 @@ DEGRADED = {
     'probe_last_outage_end_timestamp_seconds{service="imap"}': -24000,
 }
 RULES = [
-    {
-        "alert": name,
-        "expr": expr,
-        "labels": {"severity": level},
-        "annotations": {"summary": text, "runbook_url": url},
-    }
+    {"alert": name, "expr": expr, "labels": {"severity": level}, "annotations": {"summary": text, "runbook_url": url}}
     for name, expr, level, text, url in [
         ("Heartbeat", "ha_mail_test_heartbeat", "heartbeat", "", ""),
-        (
-            "NodeDown",
-            "ha_mail_node_answered == 0",
-            "ticket",
-            "The node is unreachable.",
-            "https://docs.test/#nodedown",
-        ),
+        ("NodeDown", "ha_mail_node_answered == 0", "ticket", "The node is unreachable.", "https://docs.test/#nodedown"),
         ("Markup", "ha_mail_test_markup", "page", MARKUP, "javascript:void(0)"),
     ]
 ]
@@ -110,14 +92,8 @@ def last_day():
         for service in SERVICES:
             bad = 4 * (service == "imap" and age < 24000)
             unknown = min(max(70000 - age, 0), 3600) * (service == "smtp")
-            for state, seconds in {
-                "good": 87000 - age - bad - unknown,
-                "bad": bad,
-                "unknown": unknown,
-            }.items():
-                values[
-                    f'probe_seconds_total{{service="{service}",state="{state}"}}'
-                ] = seconds
+            for state, seconds in {"good": 87000 - age - bad - unknown, "bad": bad, "unknown": unknown}.items():
+                values[f'probe_seconds_total{{service="{service}",state="{state}"}}'] = seconds
         for name, value in values.items():
             # Recent timestamps would be returned beside the scraped ones for five minutes.
             if age > 300 or "_time_" not in name:
@@ -131,9 +107,7 @@ class Exporter(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         for name, value in self.server.metrics.items():
             if value is not None:
-                self.wfile.write(
-                    f"ha_mail_{name} {value + time.time() * ('_time' in name)}\n".encode()
-                )
+                self.wfile.write(f"ha_mail_{name} {value + time.time() * ('_time' in name)}\n".encode())
 
     def log_message(self, *_arguments):
         pass
@@ -144,30 +118,15 @@ class Monitor:
         self.directory, self.exporter = directory, exporter
         with socket.create_server(("127.0.0.1", 0)) as listener:
             self.address = f"127.0.0.1:{listener.getsockname()[1]}"
-        targets = [
-            {
-                "targets": [f"127.0.0.1:{exporter.server_port}"],
-                "labels": {"node": "ops1"},
-            }
-        ]
+        targets = [{"targets": [f"127.0.0.1:{exporter.server_port}"], "labels": {"node": "ops1"}}]
         files = {
             "prometheus.yml": {
                 "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
                 "rule_files": ["rules.yml"],
-                "scrape_configs": [
-                    {
-                        "job_name": "node",
-                        "honor_labels": True,
-                        "static_configs": targets,
-                    }
-                ],
+                "scrape_configs": [{"job_name": "node", "honor_labels": True, "static_configs": targets}],
             },
             "rules.yml": {"groups": [{"name": "test", "rules": RULES}]},
-            "web.yml": {
-                "basic_auth_users": {
-                    "admin": bcrypt.hashpw(b"test", bcrypt.gensalt(4)).decode()
-                }
-            },
+            "web.yml": {"basic_auth_users": {"admin": bcrypt.hashpw(b"test", bcrypt.gensalt(4)).decode()}},
         }
         for name, content in files.items():
             (directory / name).write_text(json.dumps(content))
@@ -181,21 +140,14 @@ class Monitor:
             "web.console.templates": ROOT / "roles/monitoring/files/consoles",
             "log.level": "warn",
         }
-        command = [
-            "prometheus",
-            *(f"--{name}={value}" for name, value in options.items()),
-        ]
+        command = ["prometheus", *(f"--{name}={value}" for name, value in options.items())]
         self.process = subprocess.Popen(command, cwd=self.directory)
         wait_for(self.is_ready)
 
     def is_ready(self):
-        with contextlib.closing(
-            http.client.HTTPConnection(self.address, timeout=10)
-        ) as connection:
+        with contextlib.closing(http.client.HTTPConnection(self.address, timeout=10)) as connection:
             connection.request(
-                "GET",
-                "/-/ready",
-                headers={"Authorization": b"Basic " + base64.b64encode(b"admin:test")},
+                "GET", "/-/ready", headers={"Authorization": b"Basic " + base64.b64encode(b"admin:test")}
             )
             return connection.getresponse().status == 200
 
@@ -208,19 +160,14 @@ class Page:
     def __init__(self, browser, monitor):
         self.browser, self.monitor = browser, monitor
         browser.resize(PHONE_WIDTH)
-        browser.call(
-            "Page.navigate",
-            url=f"http://admin:test@{monitor.address}/consoles/status.html",
-        )
+        browser.call("Page.navigate", url=f"http://admin:test@{monitor.address}/consoles/status.html")
         wait_for(lambda: browser.evaluate("typeof refresh === 'function'"))
 
     def text(self):
         return " ".join(self.browser.evaluate("document.body.innerText").split())
 
     def count(self, selector):
-        return self.browser.evaluate(
-            f"document.querySelectorAll({json.dumps(selector)}).length"
-        )
+        return self.browser.evaluate(f"document.querySelectorAll({json.dumps(selector)}).length")
 
     def show(self, changes, *expected):
         """Export the metrics, and wait until the page contains all expected texts."""
@@ -233,9 +180,7 @@ class Page:
 
         wait_for(is_shown)
         assert "NaN" not in self.text() and "undefined" not in self.text()
-        assert (
-            self.browser.evaluate("document.documentElement.scrollWidth") == PHONE_WIDTH
-        )
+        assert self.browser.evaluate("document.documentElement.scrollWidth") == PHONE_WIDTH
 
     def screenshot(self, name):
         self.browser.screenshot(ROOT / f".cache/screenshots/status-{name}.png")
@@ -243,10 +188,7 @@ class Page:
 
 @contextlib.contextmanager
 def running_monitor(directory):
-    with (
-        http.server.ThreadingHTTPServer(("127.0.0.1", 0), Exporter) as exporter,
-        contextlib.ExitStack() as cleanup,
-    ):
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Exporter) as exporter, contextlib.ExitStack() as cleanup:
         exporter.metrics = {}
         threading.Thread(target=exporter.serve_forever, daemon=True).start()
         cleanup.callback(exporter.shutdown)
@@ -267,15 +209,7 @@ def fixture_monitor(tmp_path_factory, browser):
     """Starts after the browser, so that the generated day has only just ended."""
     directory = tmp_path_factory.mktemp("prometheus")
     (directory / "day").write_text("".join(last_day()))
-    command = [
-        "promtool",
-        "tsdb",
-        "create-blocks-from",
-        "--max-block-duration=54h",
-        "openmetrics",
-        "day",
-        "data",
-    ]
+    command = ["promtool", "tsdb", "create-blocks-from", "--max-block-duration=54h", "openmetrics", "day", "data"]
     subprocess.run(command, cwd=directory, check=True)
     with running_monitor(directory) as monitor:
         yield monitor
@@ -290,14 +224,7 @@ def fixture_page(browser, monitor):
 
 def test_healthy(page):
     page.show(
-        {},
-        "(IMAP) up",
-        "seat1, seat4 mail1",
-        "leader mail1",
-        "firewall fw1",
-        "left 273 s",
-        "99.999 %",
-        "peak 80",
+        {}, "(IMAP) up", "seat1, seat4 mail1", "leader mail1", "firewall fw1", "left 273 s", "99.999 %", "peak 80"
     )
     page.screenshot("healthy")
 
@@ -305,21 +232,12 @@ def test_healthy(page):
 def test_graphs_show_outages_and_gaps(page):
     page.show({}, "(IMAP) interrupted", "(SMTP) partly unknown", "peak 1500")
     assert page.count("rect.bad") in (1, 2)
-    smtp, queue = (
-        page.count(f".row:nth-of-type({number}) rect.unknown") for number in (1, 5)
-    )
+    smtp, queue = (page.count(f".row:nth-of-type({number}) rect.unknown") for number in (1, 5))
     assert 4 <= smtp <= 7 and 6 <= queue <= 8
 
 
 def test_degraded(page):
-    page.show(
-        DEGRADED,
-        "Degraded",
-        "NodeDown on mail3",
-        "mail3 no answer",
-        "mail1 must not fail",
-        "one copy: 412",
-    )
+    page.show(DEGRADED, "Degraded", "NodeDown on mail3", "mail3 no answer", "mail1 must not fail", "one copy: 412")
     assert page.count('a[href="https://docs.test/#nodedown"]') == 1
     page.screenshot("degraded")
     page.browser.resize(1150)
@@ -329,35 +247,18 @@ def test_degraded(page):
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
-        (
-            {'probe_up{service="smtp"}': 0, "check_time_seconds": None},
-            ["Outage", "(SMTP) down", "cluster checks"],
-        ),
-        (
-            {'probe_seat_down_seconds{seat="seat2"}': 40},
-            ["Outage", "seat2 down for 40 s"],
-        ),
-        (
-            {'address_holder{address="vip3"}': 0, 'address_masters{address="vip3"}': 2},
-            ["vip3 2 VRRP masters"],
-        ),
+        ({'probe_up{service="smtp"}': 0, "check_time_seconds": None}, ["Outage", "(SMTP) down", "cluster checks"]),
+        ({'probe_seat_down_seconds{seat="seat2"}': 40}, ["Outage", "seat2 down for 40 s"]),
+        ({'address_holder{address="vip3"}': 0, 'address_masters{address="vip3"}': 2}, ["vip3 2 VRRP masters"]),
         ({'node_in_maintenance{node="lb1"}': 1}, ["lb1 in maintenance"]),
         ({'firewall_reachable{node="fw2"}': 0}, ["Degraded", "fw2 no answer"]),
         ({"error_budget_spent_seconds": 400}, ["Budget left none"]),
-        (
-            {"probe_time_seconds": -60},
-            ["Status unknown", "(IMAP) unknown", "Budget left unknown"],
-        ),
+        ({"probe_time_seconds": -60}, ["Status unknown", "(IMAP) unknown", "Budget left unknown"]),
         ({"probe_time_seconds": 600}, ["Status unknown"]),
-        (
-            {'probe_up{service="imap"}': None},
-            ["Status unknown", "(IMAP) unknown", "(SMTP) up"],
-        ),
-        (
-            {"check_time_seconds": -150},
-            ["Status unknown", "mail1 unknown", "seats unknown", "leader unknown"],
-        ),
+        ({'probe_up{service="imap"}': None}, ["Status unknown", "(IMAP) unknown", "(SMTP) up"]),
+        ({"check_time_seconds": -150}, ["Status unknown", "mail1 unknown", "seats unknown", "leader unknown"]),
         ({"firewall_check_time_seconds": -4000}, ["Active firewall unknown"]),
+        ({'probe_down_seconds{service="imap"}': 0, 'probe_up{service="imap"}': 0}, ["Status unknown"]),
         ({"test_heartbeat": None}, ["Status unknown", "Alerts unknown"]),
     ],
     ids=lambda value: next(iter(value)),
@@ -374,11 +275,7 @@ def test_annotations_stay_text(page):
 def test_no_data(browser, tmp_path):
     with running_monitor(tmp_path) as monitor:
         page = Page(browser, monitor)
-        page.show(
-            dict.fromkeys(HEALTHY),
-            "Status unknown",
-            "probes, cluster checks, alert rules",
-        )
+        page.show(dict.fromkeys(HEALTHY), "Status unknown", "probes, cluster checks, alert rules")
         assert page.count(".good") == 0
         page.screenshot("no-data")
 
@@ -389,9 +286,7 @@ def test_a_service_that_is_not_probed(browser, tmp_path):
         Page(browser, monitor).show(changes, "Healthy", "(IMAP) not probed")
 
 
-@pytest.mark.parametrize(
-    "fault", [signal.SIGKILL, signal.SIGSTOP], ids=["dead", "hung"]
-)
+@pytest.mark.parametrize("fault", [signal.SIGKILL, signal.SIGSTOP], ids=["dead", "hung"])
 def test_an_open_tab_notices_the_loss_and_return_of_its_server(page, monitor, fault):
     monitor.process.send_signal(fault)
     try:

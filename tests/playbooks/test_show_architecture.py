@@ -13,16 +13,8 @@ from test_check_redundancy import fixture_check  # noqa: F401
 @pytest.fixture(name="page")
 def fixture_page(check, tmp_path):
     def text_of(inventory, **variables):
-        variables |= {
-            "mail_state_dir": str(tmp_path / "state"),
-            "mail_secrets_dir": str(tmp_path / "secrets"),
-        }
-        result = check(
-            "-e",
-            json.dumps(variables),
-            inventory=inventory,
-            playbook="show-architecture.yml",
-        )
+        variables |= {"mail_state_dir": str(tmp_path / "state"), "mail_secrets_dir": str(tmp_path / "secrets")}
+        result = check("-e", json.dumps(variables), inventory=inventory, playbook="show-architecture.yml")
         path = tmp_path / "state/architecture.html"
         assert path.exists(), result
         assert not (tmp_path / "secrets").exists()
@@ -37,12 +29,8 @@ def test_racks_contacts_and_receivers_without_their_secrets(page):
     text = page(
         "lab",
         mail_monitoring=True,
-        mail_contacts=[
-            {"name": "Zoë <script> & Co", "role": "on call", "phone": "+1 555 0100"}
-        ],
-        mail_alert_receivers=[
-            {"name": "pager", "type": "webhook", "url": "https://pager.test/SECRET"}
-        ],
+        mail_contacts=[{"name": "Zoë <script> & Co", "role": "on call", "phone": "+1 555 0100"}],
+        mail_alert_receivers=[{"name": "pager", "type": "webhook", "url": "https://pager.test/SECRET"}],
         mail_alert_heartbeat_url="https://heartbeat.test/SECRET",
     )
     assert "Zoë <script> & Co on call +1 555 0100" in text
@@ -54,9 +42,7 @@ def test_racks_contacts_and_receivers_without_their_secrets(page):
 def test_three_machines_without_monitoring(page):
     text = page("three", mail_monitoring=False, mail_objectives={"rto": {"imap": 12}})
     assert "mail.example.org: 192.0.2.101, 192.0.2.102" in text
-    assert (
-        "site site_a (mail1, mail2, mail3) down down down not set up not set up" in text
-    )
+    assert "site site_a (mail1, mail2, mail3) down down down not set up not set up" in text
     assert "Reading (IMAP) 12 s" in text
     assert "No alerts are sent" in text
     assert "Firewalls" not in text
