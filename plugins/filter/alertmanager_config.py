@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import (
-    alertmanager_config,
-)
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config
 
 
 class FilterModule:

@@ -69,13 +69,8 @@ open:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring import (
-    alertmanager_api,
-)
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import (
-    LONGEST_MINUTES,
-    acknowledge,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import LONGEST_MINUTES, acknowledge
 
 
 def main() -> None:
@@ -93,13 +88,9 @@ def main() -> None:
     )
     params = module.params
     if not 0 <= params["minutes"] <= LONGEST_MINUTES:
-        module.fail_json(
-            msg=f"minutes: found {params['minutes']}, expected 0 to {LONGEST_MINUTES}; correct it"
-        )
+        module.fail_json(msg=f"minutes: found {params['minutes']}, expected 0 to {LONGEST_MINUTES}; correct it")
     try:
-        result = acknowledge(
-            alertmanager_api.Alertmanager(params), params, check_mode=module.check_mode
-        )
+        result = acknowledge(alertmanager_api.Alertmanager(params), params, check_mode=module.check_mode)
     except alertmanager_api.AlertmanagerError as error:
         module.fail_json(msg=str(error))
     else:

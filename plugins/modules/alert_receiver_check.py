@@ -63,12 +63,8 @@ lines:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring import (
-    alertmanager_api,
-)
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import (
-    check_receivers,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import check_receivers
 
 
 def main() -> None:
@@ -86,31 +82,18 @@ def main() -> None:
     try:
         server = alertmanager_api.Alertmanager(params)
         problems = check_receivers(
-            server,
-            params["receivers"],
-            params["monitor"],
-            params["timeout"],
-            check_mode=module.check_mode,
+            server, params["receivers"], params["monitor"], params["timeout"], check_mode=module.check_mode
         )
     except alertmanager_api.AlertmanagerError as error:
         module.fail_json(msg=str(error))
         return
-    success = (
-        "configured; check mode sends no page"
-        if module.check_mode
-        else "accepted the test page"
-    )
+    success = "configured; check mode sends no page" if module.check_mode else "accepted the test page"
     lines = [
-        f"{params['monitor']} -> {name}: "
-        + (f"FAILED: {problem}" if problem else success)
+        f"{params['monitor']} -> {name}: " + (f"FAILED: {problem}" if problem else success)
         for name, problem in problems.items()
     ]
     if not problems or any(problems.values()):
-        module.fail_json(
-            msg="\n".join(lines) or "Found no receiver, expected one or more.",
-            lines=lines,
-            passed=False,
-        )
+        module.fail_json(msg="\n".join(lines) or "Found no receiver, expected one or more.", lines=lines, passed=False)
     module.exit_json(changed=False, lines=lines, passed=True)
 
 

@@ -20,12 +20,8 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests/playbooks")]
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring import (
-    alertmanager_api,
-)  # noqa: E402
-from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import (
-    alertmanager_config,
-)  # noqa: E402
+from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api  # noqa: E402
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config  # noqa: E402
 
 HOST = "127.0.0.1"
 STATUS_URL = f"https://{HOST}/status.html"
@@ -52,9 +48,7 @@ def listens(port):
 class Hook(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.owner.posts.append(
-            body | {"path": self.path, "login": self.headers["Authorization"]}
-        )
+        self.server.owner.posts.append(body | {"path": self.path, "login": self.headers["Authorization"]})
         if self.path == "/hangs":
             self.rfile.read(1)
         else:
@@ -81,29 +75,12 @@ class Relay(socketserver.StreamRequestHandler):
         while command := self.rfile.readline()[:4]:
             if command == b"STAR":
                 self.wfile.write(b"220 ready\r\n")
-                self.request = self.server.owner.context.wrap_socket(
-                    self.request, server_side=True
-                )
+                self.request = self.server.owner.context.wrap_socket(self.request, server_side=True)
                 self.setup()
                 continue
-            offer = (
-                b"AUTH PLAIN"
-                if isinstance(self.request, ssl.SSLSocket)
-                else b"STARTTLS"
-            )
-            replies = {
-                b"EHLO": b"250-relay\r\n250 " + offer,
-                b"AUTH": b"235 ok",
-                b"QUIT": b"221 bye",
-            }
-            self.wfile.write(
-                (
-                    self.receive()
-                    if command == b"DATA"
-                    else replies.get(command, b"250 ok")
-                )
-                + b"\r\n"
-            )
+            offer = b"AUTH PLAIN" if isinstance(self.request, ssl.SSLSocket) else b"STARTTLS"
+            replies = {b"EHLO": b"250-relay\r\n250 " + offer, b"AUTH": b"235 ok", b"QUIT": b"221 bye"}
+            self.wfile.write((self.receive() if command == b"DATA" else replies.get(command, b"250 ok")) + b"\r\n")
 
     def receive(self):
         self.wfile.write(b"354 send\r\n")
@@ -123,21 +100,14 @@ class Monitor(alertmanager_api.Alertmanager):
     def fire(self, name, seconds=600, **labels):
         alert = {
             "labels": {"alertname": name, "severity": "page", **labels},
-            "annotations": {
-                "summary": "Größe <b> {{ .x }}",
-                "runbook_url": f"https://{HOST}/#runbook",
-            },
+            "annotations": {"summary": "Größe <b> {{ .x }}", "runbook_url": f"https://{HOST}/#runbook"},
             "startsAt": alertmanager_api.from_now(0),
             "endsAt": alertmanager_api.from_now(seconds),
         }
         self.api("POST", "alerts", [alert])
 
     def suppressed(self, cause="silencedBy"):
-        alerts = [
-            alert["labels"]
-            for alert in self.api("GET", "alerts")
-            if alert["status"][cause]
-        ]
+        alerts = [alert["labels"] for alert in self.api("GET", "alerts") if alert["status"][cause]]
         return {(labels["alertname"], labels.get("node")) for labels in alerts}
 
 
@@ -155,9 +125,7 @@ class Servers(contextlib.ExitStack):
         (directory / "password").write_text("secret\n")
         web = {
             "tls_server_config": {"cert_file": "crt", "key_file": "key"},
-            "basic_auth_users": {
-                "admin": bcrypt.hashpw(b"secret", bcrypt.gensalt(4)).decode()
-            },
+            "basic_auth_users": {"admin": bcrypt.hashpw(b"secret", bcrypt.gensalt(4)).decode()},
         }
         (directory / "web.yml").write_text(yaml.safe_dump(web))
         self.url = f"http://{HOST}:{self.serve(Hook)}"
@@ -171,13 +139,8 @@ class Servers(contextlib.ExitStack):
         return server.server_address[1]
 
     def start(self, port, *argv):
-        environment = {
-            "PATH": os.environ["PATH"],
-            "SSL_CERT_FILE": str(self.directory / "crt"),
-        }
-        process = self.enter_context(
-            subprocess.Popen(argv, cwd=self.directory, env=environment)
-        )
+        environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": str(self.directory / "crt")}
+        process = self.enter_context(subprocess.Popen(argv, cwd=self.directory, env=environment))
         self.callback(process.kill)
         until(lambda: process.poll() is not None or listens(port))
         assert process.poll() is None
@@ -188,14 +151,7 @@ class Servers(contextlib.ExitStack):
 
     def email(self, name, **keys):
         addresses = {"from": "alerts@other.test", "to": [f"{name}@other.test"]}
-        return {
-            "name": name,
-            "type": "email",
-            "relay": HOST,
-            "port": self.relay_port,
-            **addresses,
-            **keys,
-        }
+        return {"name": name, "type": "email", "relay": HOST, "port": self.relay_port, **addresses, **keys}
 
     def ntfy(self):
         port = free_port()
@@ -203,12 +159,8 @@ class Servers(contextlib.ExitStack):
         self.start(port, "ntfy", "serve", "--config=ntfy.yml")
         return {"name": "ntfy", "type": "ntfy", "url": f"http://{HOST}:{port}/topic"}
 
-    def monitor(
-        self, receivers, heartbeat_url="", cluster=("--cluster.listen-address=",)
-    ):
-        assert all(
-            HOST in item.get("url", item.get("relay", "")) for item in receivers
-        ), "no hosted service in tests"
+    def monitor(self, receivers, heartbeat_url="", cluster=("--cluster.listen-address=",)):
+        assert all(HOST in item.get("url", item.get("relay", "")) for item in receivers), "no hosted service in tests"
         port = free_port()
         config = alertmanager_config(receivers, heartbeat_url, STATUS_URL)
         config["route"]["group_interval"] = "1s"
@@ -224,25 +176,13 @@ class Servers(contextlib.ExitStack):
             "--log.level=warn",
             *cluster,
         )
-        files = {
-            "ca_file": str(self.directory / "crt"),
-            "password_file": str(self.directory / "password"),
-        }
+        files = {"ca_file": str(self.directory / "crt"), "password_file": str(self.directory / "password")}
         return Monitor({"address": HOST, "port": port, **files}, process)
 
     def pair(self, receivers):
         addresses = [f"{HOST}:{free_port()}" for _ in range(2)]
-        options = [
-            f"--cluster.peer={addresses[0]}",
-            "--cluster.peer-timeout=3s",
-            "--cluster.settle-timeout=1s",
-        ]
-        return [
-            self.monitor(
-                receivers, cluster=[f"--cluster.listen-address={own}", *options]
-            )
-            for own in addresses
-        ]
+        options = [f"--cluster.peer={addresses[0]}", "--cluster.peer-timeout=3s", "--cluster.settle-timeout=1s"]
+        return [self.monitor(receivers, cluster=[f"--cluster.listen-address={own}", *options]) for own in addresses]
 
     def got(self, name):
         return [post for post in self.posts if post["path"] == f"/{name}"]

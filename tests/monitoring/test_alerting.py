@@ -9,12 +9,8 @@ import pytest
 from alerting_servers import ROOT, STATUS_URL, Servers, until
 from test_check_inventory import Site, words
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import (
-    acknowledge,
-)
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import (
-    check_receivers,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import acknowledge
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import check_receivers
 
 REQUEST = {"alert": "", "node": "", "minutes": 60, "author": "anna", "comment": ""}
 
@@ -26,18 +22,12 @@ def fixture_servers(tmp_path):
 
 
 def published(receiver):
-    with urllib.request.urlopen(
-        f"{receiver['url']}/json?poll=1", timeout=10
-    ) as response:
+    with urllib.request.urlopen(f"{receiver['url']}/json?poll=1", timeout=10) as response:
         return [json.loads(line) for line in response]
 
 
 def names(posts):
-    return sorted(
-        post["commonLabels"]["alertname"]
-        for post in posts
-        if post["status"] == "firing"
-    )
+    return sorted(post["commonLabels"]["alertname"] for post in posts if post["status"] == "firing")
 
 
 def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
@@ -55,26 +45,13 @@ def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
     until(lambda: servers.posts)
     assert 1.9 < time.monotonic() - began < 8
     until(lambda: len(servers.posts) == 3 and servers.mails)
-    title, text = (
-        "page: DiskFull on mail1",
-        "Größe <b> {{ .x }}\nRunbook: https://127.0.0.1/#runbook",
-    )
+    title, text = ("page: DiskFull on mail1", "Größe <b> {{ .x }}\nRunbook: https://127.0.0.1/#runbook")
     push = until(lambda: published(ntfy))[0]
-    assert (push["title"], push["message"], push["priority"], push["click"]) == (
-        title,
-        text,
-        5,
-        STATUS_URL,
-    )
+    assert (push["title"], push["message"], push["priority"], push["click"]) == (title, text, 5, STATUS_URL)
     assert servers.got("hook")[0]["login"] == "Bearer abc"
     event = servers.got("duty")[0]
-    assert (event["routing_key"], event["payload"]["severity"]) == (
-        "k{{{ey}}",
-        "critical",
-    )
-    assert servers.got("slack")[0]["attachments"][0]["text"] == text.replace(
-        "<b>", "&lt;b&gt;"
-    )
+    assert (event["routing_key"], event["payload"]["severity"]) == ("k{{{ey}}", "critical")
+    assert servers.got("slack")[0]["attachments"][0]["text"] == text.replace("<b>", "&lt;b&gt;")
     assert servers.mails[0]["Subject"] == title
     assert text in servers.mails[0].get_body().get_content().replace("\r", "")
 
@@ -82,58 +59,38 @@ def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
     until(lambda: servers.got("duty")[-1]["event_action"] == "resolve")
     until(lambda: published(ntfy)[-1]["title"] == "resolved: DiskFull on mail1")
     expected = {receiver["name"]: "" for receiver in receivers}
-    assert (
-        check_receivers(monitor, list(expected), "ops1", 30, check_mode=False)
-        == expected
-    )
-    assert (
-        published(ntfy)[-1]["message"]
-        == "Test of receiver ntfy from ops1. No action is needed."
-    )
+    assert check_receivers(monitor, list(expected), "ops1", 30, check_mode=False) == expected
+    assert published(ntfy)[-1]["message"] == "Test of receiver ntfy from ops1. No action is needed."
 
 
 def test_only_open_unacknowledged_alerts_escalate(servers):
     monitor = servers.monitor(
-        [
-            servers.hook("first"),
-            servers.hook("second", after_minutes=0.15),
-            servers.hook("desk", levels=["ticket"]),
-        ]
+        [servers.hook("first"), servers.hook("second", after_minutes=0.15), servers.hook("desk", levels=["ticket"])]
     )
     for name in ("Acknowledged", "Ended", "Open"):
         monitor.fire(name)
     until(lambda: len(servers.got("first")) == 3)
     assert not servers.got("second")
-    acknowledge(
-        monitor, REQUEST | {"alert": "acknowledged", "minutes": 0.2}, check_mode=False
-    )
+    acknowledge(monitor, REQUEST | {"alert": "acknowledged", "minutes": 0.2}, check_mode=False)
     monitor.fire("Ended", seconds=0)
     monitor.fire("Open", seat="later")
     assert len(until(lambda: servers.got("second"))[0]["alerts"]) == 1
     assert names(servers.got("second")) == ["Open"]
-    until(
-        lambda: names(servers.got("second")) == ["Acknowledged", "Open", "Open"]
-    )  # the silence has expired
+    until(lambda: names(servers.got("second")) == ["Acknowledged", "Open", "Open"])  # the silence has expired
     assert not servers.got("desk")
 
 
 def test_a_node_inhibits_only_its_own_alerts(servers):
     monitor = servers.monitor([])
     monitor.fire("NodeInMaintenance", severity="note", node="a")
-    for name, nodes in {
-        "NodeDown": "ab",
-        "MaintenanceTooLong": "ab",
-        "DiskFull": "abc",
-    }.items():
+    for name, nodes in {"NodeDown": "ab", "MaintenanceTooLong": "ab", "DiskFull": "abc"}.items():
         for node in nodes:
             monitor.fire(name, node=node)
     monitor.fire("NodeDown")
     monitor.fire("ServiceDown")
     inhibited = {("NodeDown", "a"), ("DiskFull", "a"), ("DiskFull", "b")}
     until(lambda: monitor.suppressed("inhibitedBy") == inhibited, 10)
-    assert acknowledge(monitor, REQUEST | {"alert": "DiskFull"}, check_mode=True)[
-        "alerts"
-    ] == ["DiskFull node=c"]
+    assert acknowledge(monitor, REQUEST | {"alert": "DiskFull"}, check_mode=True)["alerts"] == ["DiskFull node=c"]
     assert monitor.api("GET", "silences") == []
 
 
@@ -141,66 +98,31 @@ def test_the_heartbeat_repeats_and_cannot_be_acknowledged(servers):
     monitor = servers.monitor([servers.hook("desk")], f"{servers.url}/switch")
     for level in ("heartbeat", "ticket", "note"):
         monitor.fire(level.title(), severity=level)
-    assert (
-        acknowledge(monitor, REQUEST | {"alert": "Heartbeat"}, check_mode=False)[
-            "alerts"
-        ]
-        == []
-    )
+    assert acknowledge(monitor, REQUEST | {"alert": "Heartbeat"}, check_mode=False)["alerts"] == []
     until(lambda: names(servers.got("switch")) == ["Heartbeat"] * 2)
     assert names(servers.got("desk")) == ["Ticket"]
 
 
 def test_only_an_accepted_test_page_counts(servers):
-    receivers = [
-        *map(servers.hook, ["good", "302", "403", "500", "hangs"]),
-        servers.email("spam", tls=False),
-    ]
+    receivers = [*map(servers.hook, ["good", "302", "403", "500", "hangs"]), servers.email("spam", tls=False)]
     monitor = servers.monitor(receivers)
-    assert check_receivers(monitor, ["good"], "ops1", 5, check_mode=True) == {
-        "good": ""
-    }
+    assert check_receivers(monitor, ["good"], "ops1", 5, check_mode=True) == {"good": ""}
     assert monitor.api("GET", "alerts") == []
-    result = check_receivers(
-        monitor,
-        [item["name"] for item in receivers] + ["new"],
-        "ops1",
-        5,
-        check_mode=False,
-    )
+    result = check_receivers(monitor, [item["name"] for item in receivers] + ["new"], "ops1", 5, check_mode=False)
     assert [name for name, problem in result.items() if not problem] == ["good"]
-    assert (
-        "refused" in result["403"]
-        and "hangs" in result["hangs"]
-        and "site.yml" in result["new"]
-    )
+    assert "refused" in result["403"] and "hangs" in result["hangs"] and "site.yml" in result["new"]
 
     # Neither the earlier success nor a real page is evidence.
-    silence = {
-        "createdBy": "ben",
-        "comment": "x",
-        "startsAt": "2020-01-01T00:00:00Z",
-        "endsAt": "2100-01-01T00:00:00Z",
-    }
-    monitor.api(
-        "POST",
-        "silences",
-        silence
-        | {"matchers": [{"name": "monitor", "value": "ops1", "isRegex": False}]},
-    )
+    silence = {"createdBy": "ben", "comment": "x", "startsAt": "2020-01-01T00:00:00Z", "endsAt": "2100-01-01T00:00:00Z"}
+    monitor.api("POST", "silences", silence | {"matchers": [{"name": "monitor", "value": "ops1", "isRegex": False}]})
     monitor.fire("Real")
-    assert (
-        "no confirmation"
-        in check_receivers(monitor, ["good"], "ops1", 5, check_mode=False)["good"]
-    )
+    assert "no confirmation" in check_receivers(monitor, ["good"], "ops1", 5, check_mode=False)["good"]
     assert names(servers.got("good")) == ["Real", "TestPage"]
 
 
 def test_the_unit_counts_requests_by_receiver():
     unit = ROOT / "roles/monitoring/templates/prometheus-alertmanager.service.j2"
-    assert "receiver-name-in-metrics" in unit.read_text(), (
-        "check-alerts.yml needs this feature"
-    )
+    assert "receiver-name-in-metrics" in unit.read_text(), "check-alerts.yml needs this feature"
 
 
 @pytest.fixture(name="play")
@@ -208,11 +130,7 @@ def fixture_play(tmp_path):
     """Runs a playbook on a site with two monitors; one that is not given is unreachable."""
     site = Site("example", tmp_path)
     site.without_firewalls()
-    local = {
-        "ansible_connection": "local",
-        "ansible_python_interpreter": sys.executable,
-        "ansible_become": False,
-    }
+    local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "ansible_become": False}
 
     def play(playbook, monitors, **variables):
         hosts = {"ops-a1": {}, "db-a1": {}}
@@ -236,9 +154,7 @@ def test_acknowledge_playbook(servers, play):
     code, output = play("acknowledge", monitors, node="a", comment="{{ 1 + 1 }}")
     assert code == 0 and "DiskFull node=a: acknowledged for 60 min" in output
     assert [monitor.suppressed() for monitor in monitors] == [{("DiskFull", "a")}] * 2
-    assert (
-        monitors[0].api("GET", "silences")[0]["comment"] == "Acknowledged: {{ 1 + 1 }}"
-    )
+    assert monitors[0].api("GET", "silences")[0]["comment"] == "Acknowledged: {{ 1 + 1 }}"
 
     monitors[0].process.kill()
     code, output = play("acknowledge", monitors[1:])
@@ -247,39 +163,18 @@ def test_acknowledge_playbook(servers, play):
     assert play("acknowledge", monitors, minutes="0")[0] == 0
     assert not monitors[1].suppressed()
     code, output = play("acknowledge", monitors, alert=".*")
-    assert (
-        code == 2 and "Open alerts: DiskFull node=a, DiskFull node=b, Slow." in output
-    )
+    assert code == 2 and "Open alerts: DiskFull node=a, DiskFull node=b, Slow." in output
 
 
 def test_check_alerts_playbook(servers, play):
-    receivers = [
-        servers.hook("late", after_minutes=30, levels=["ticket"]),
-        servers.hook("403", token="s3cret"),
-    ]
+    receivers = [servers.hook("late", after_minutes=30, levels=["ticket"]), servers.hook("403", token="s3cret")]
     monitors = servers.pair(receivers)
-    assert (
-        play("check-alerts", monitors, mail_alert_receivers=receivers, receiver="late")[
-            0
-        ]
-        == 0
-    )
-    assert sorted(post["commonLabels"]["monitor"] for post in servers.posts) == [
-        "db-a1",
-        "ops-a1",
-    ]
-    code, output = play(
-        "check-alerts", monitors, mail_alert_receivers=receivers, check_alerts_timeout=8
-    )
-    assert (
-        code == 2
-        and "ops-a1 -> 403: FAILED" in output
-        and "ops-a1 -> late: accepted" in output
-    )
+    assert play("check-alerts", monitors, mail_alert_receivers=receivers, receiver="late")[0] == 0
+    assert sorted(post["commonLabels"]["monitor"] for post in servers.posts) == ["db-a1", "ops-a1"]
+    code, output = play("check-alerts", monitors, mail_alert_receivers=receivers, check_alerts_timeout=8)
+    assert code == 2 and "ops-a1 -> 403: FAILED" in output and "ops-a1 -> late: accepted" in output
     assert "s3cret" not in output and servers.url not in output
-    code, output = play(
-        "check-alerts", monitors[:1], mail_alert_receivers=receivers[:1]
-    )
+    code, output = play("check-alerts", monitors[:1], mail_alert_receivers=receivers[:1])
     assert code == 2 and "db-a1: FAILED" in output
 
 

@@ -7,13 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import (
-    TEST_ALERT,
-)
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import (
-    Alertmanager,
-    from_now,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST_ALERT
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import Alertmanager, from_now
 
 Labels = Mapping[str, str]
 
@@ -27,46 +22,26 @@ def is_selected(labels: Labels, alert: str, node: str) -> bool:
     if labels.get("severity") == "heartbeat" or (node and labels.get("node") != node):
         return False
     name = labels.get("alertname", "")
-    return (
-        name.lower() == alert.lower()
-        if alert
-        else labels.get("severity") == "page" and name != TEST_ALERT
-    )
+    return name.lower() == alert.lower() if alert else labels.get("severity") == "page" and name != TEST_ALERT
 
 
 def describe(labels: Labels) -> str:
     """An alert in one line."""
-    details = [
-        f"{key}={labels[key]}"
-        for key in sorted(labels.keys() - {"alertname", "severity", "job", "instance"})
-    ]
+    details = [f"{key}={labels[key]}" for key in sorted(labels.keys() - {"alertname", "severity", "job", "instance"})]
     return " ".join([labels.get("alertname", ""), *details])
 
 
-def acknowledge(
-    server: Alertmanager, params: Mapping[str, Any], *, check_mode: bool
-) -> dict[str, list[str]]:
+def acknowledge(server: Alertmanager, params: Mapping[str, Any], *, check_mode: bool) -> dict[str, list[str]]:
     """Create, renew or end silences; parameters and result are those of the module alert_acknowledgement."""
     # An inhibited alert was sent to no one, and must be sent if it outlasts its cause.
-    alerts = [
-        alert["labels"]
-        for alert in server.api("GET", "alerts")
-        if not alert["status"]["inhibitedBy"]
-    ]
+    alerts = [alert["labels"] for alert in server.api("GET", "alerts") if not alert["status"]["inhibitedBy"]]
     silences = {
-        silence["id"]: {
-            matcher["name"]: matcher["value"] for matcher in silence["matchers"]
-        }
+        silence["id"]: {matcher["name"]: matcher["value"] for matcher in silence["matchers"]}
         for silence in server.api("GET", "silences")
-        if silence["status"]["state"] != "expired"
-        and silence["comment"].partition(":")[0] == _MARK
+        if silence["status"]["state"] != "expired" and silence["comment"].partition(":")[0] == _MARK
     }
     candidates = alerts if params["minutes"] else list(silences.values())
-    selected = [
-        labels
-        for labels in candidates
-        if is_selected(labels, params["alert"], params["node"])
-    ]
+    selected = [labels for labels in candidates if is_selected(labels, params["alert"], params["node"])]
     if not check_mode:
         # The new silences come first, so that no notification slips through.
         for labels in selected if params["minutes"] else []:
@@ -76,20 +51,13 @@ def acknowledge(
                 server.api("DELETE", f"silence/{identifier}")
     return {
         "alerts": sorted(set(map(describe, selected))),
-        "open": sorted(
-            describe(labels)
-            for labels in alerts
-            if labels.get("severity") != "heartbeat"
-        ),
+        "open": sorted(describe(labels) for labels in alerts if labels.get("severity") != "heartbeat"),
     }
 
 
 def _silence(labels: Labels, params: Mapping[str, Any]) -> dict[str, Any]:
     return {
-        "matchers": [
-            {"name": name, "value": value, "isRegex": False}
-            for name, value in sorted(labels.items())
-        ],
+        "matchers": [{"name": name, "value": value, "isRegex": False} for name, value in sorted(labels.items())],
         "startsAt": from_now(0),
         "endsAt": from_now(params["minutes"] * 60),
         "createdBy": params["author"],

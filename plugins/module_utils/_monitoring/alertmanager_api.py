@@ -17,11 +17,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "address": {"type": "str", "required": True},
     "port": {"type": "int", "default": 9093},
     "ca_file": {"type": "path", "default": "/etc/ha-mail/tls/ca.crt"},
-    "password_file": {
-        "type": "path",
-        "default": "/etc/ha-mail/monitoring/password",
-        "no_log": False,
-    },
+    "password_file": {"type": "path", "default": "/etc/ha-mail/monitoring/password", "no_log": False},
 }
 _TIMEOUT_SECONDS = 10
 
@@ -32,9 +28,7 @@ class AlertmanagerError(Exception):
 
 def from_now(seconds: float) -> str:
     """A time in the format of the API."""
-    return (
-        datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)
-    ).isoformat()
+    return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)).isoformat()
 
 
 class Alertmanager:
@@ -44,9 +38,7 @@ class Alertmanager:
         self._endpoint = (params["address"], params["port"])
         try:
             self._context = ssl.create_default_context(cafile=params["ca_file"])
-            login = (
-                b"admin:" + pathlib.Path(params["password_file"]).read_bytes().strip()
-            )
+            login = b"admin:" + pathlib.Path(params["password_file"]).read_bytes().strip()
         except OSError as error:
             raise AlertmanagerError(
                 f"cannot read {error.filename or params['ca_file']} ({error.strerror}), expected an installed "
@@ -59,19 +51,14 @@ class Alertmanager:
 
     def api(self, method: str, path: str, body: object = None) -> Any:
         """Call API v2."""
-        return json.loads(
-            self._request(method, f"/api/v2/{path}", json.dumps(body) if body else None)
-            or "null"
-        )
+        return json.loads(self._request(method, f"/api/v2/{path}", json.dumps(body) if body else None) or "null")
 
     def metrics(self) -> str:
         """Its own metrics as text."""
         return self._request("GET", "/metrics", None)
 
     def _request(self, method: str, path: str, body: str | None) -> str:
-        connection = http.client.HTTPSConnection(
-            *self._endpoint, timeout=_TIMEOUT_SECONDS, context=self._context
-        )
+        connection = http.client.HTTPSConnection(*self._endpoint, timeout=_TIMEOUT_SECONDS, context=self._context)
         try:
             connection.request(method, path, body, self._headers)
             response = connection.getresponse()

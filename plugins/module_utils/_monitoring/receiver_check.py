@@ -11,20 +11,12 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import (
-    TEST,
-    TEST_ALERT,
-    receiver_name,
-)
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import (
-    Alertmanager,
-    from_now,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import Alertmanager, from_now
 
 # These count finished requests; alertmanager_notifications_total also counts one that still hangs.
 _SAMPLE = re.compile(
-    r'^alertmanager_notification_requests_(failed_)?total\{[^}]*receiver_name="([^"]*)"[^}]*\} (\S+)$',
-    re.MULTILINE,
+    r'^alertmanager_notification_requests_(failed_)?total\{[^}]*receiver_name="([^"]*)"[^}]*\} (\S+)$', re.MULTILINE
 )
 _POLL_SECONDS = 0.5
 _SEE_LOG = 'see "journalctl -u prometheus-alertmanager"'
@@ -41,29 +33,20 @@ def count_requests(metrics: str) -> tuple[Counter[str], Counter[str]]:
 
 
 def check_receivers(
-    server: Alertmanager,
-    names: Sequence[str],
-    monitor: str,
-    timeout: float,
-    *,
-    check_mode: bool,
+    server: Alertmanager, names: Sequence[str], monitor: str, timeout: float, *, check_mode: bool
 ) -> dict[str, str]:
     """For each receiver its problem, or '' if it accepted the page (in check mode: if it is configured)."""
     targets = {name: receiver_name(name, TEST) for name in names}
     accepted_before, failed_before = count_requests(server.metrics())
     known = [name for name in names if targets[name] in accepted_before]
-    result = dict.fromkeys(
-        names, "Alertmanager has no counters for this receiver; run site.yml"
-    )
+    result = dict.fromkeys(names, "Alertmanager has no counters for this receiver; run site.yml")
     if check_mode or not known:
         return result | dict.fromkeys(known, "")
 
     # Unique labels keep the page from being dropped as a duplicate of another run's or another monitor's.
     run = uuid.uuid4().hex[:12]
     pages = [_page(name, monitor, run) for name in known]
-    server.api(
-        "POST", "alerts", [page | {"endsAt": from_now(timeout + 10)} for page in pages]
-    )
+    server.api("POST", "alerts", [page | {"endsAt": from_now(timeout + 10)} for page in pages])
     deadline = time.monotonic() + timeout
     seen: set[str] = set()
     while True:
@@ -88,15 +71,7 @@ def check_receivers(
 
 def _page(name: str, monitor: str, run: str) -> dict[str, Any]:
     return {
-        "labels": {
-            "alertname": TEST_ALERT,
-            "severity": "page",
-            "receiver": name,
-            "monitor": monitor,
-            "run": run,
-        },
-        "annotations": {
-            "summary": f"Test of receiver {name} from {monitor}. No action is needed."
-        },
+        "labels": {"alertname": TEST_ALERT, "severity": "page", "receiver": name, "monitor": monitor, "run": run},
+        "annotations": {"summary": f"Test of receiver {name} from {monitor}. No action is needed."},
         "startsAt": from_now(0),
     }

@@ -8,29 +8,16 @@ import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import (
-    HOST_ADDRESSES,
-    parse_address,
-)
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import HOST_ADDRESSES, parse_address
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.alert_receivers import (
     Finding,
     check_receiver,
     check_url,
 )
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
-    WARNING,
-    finding,
-)
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.overlay import (
-    PUBLIC_ADDRESSES,
-)
-from ansible_collections.mail.ha.plugins.plugin_utils._inventory.variables import (
-    as_bool,
-)
-from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_receivers import (
-    Receiver,
-    with_defaults,
-)
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import WARNING, finding
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.overlay import PUBLIC_ADDRESSES
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.variables import as_bool
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_receivers import Receiver, with_defaults
 
 Values = Mapping[str, Any]
 
@@ -50,19 +37,11 @@ def check_monitoring(data: Values, values: Values) -> list[Finding]:
     result = [item for receiver in receivers for item in check_receiver(receiver)]
     # A receiver with an error may be the one that takes the pages.
     unreadable = any(item["variable"] == RECEIVERS for item in data["unreadable"])
-    if (
-        not result
-        and not unreadable
-        and values.get(RECEIVERS) == data["values"].get(RECEIVERS)
-    ):
+    if not result and not unreadable and values.get(RECEIVERS) == data["values"].get(RECEIVERS):
         result += _check_unique([receiver["name"] for receiver in receivers])
-        result += _check_pages(
-            receivers, _own_relays(data, values), _own_domains(data["values"])
-        )
+        result += _check_pages(receivers, _own_relays(data, values), _own_domains(data["values"]))
     if values.get("mail_alert_heartbeat_url"):
-        result += check_url(
-            "mail_alert_heartbeat_url", str(values["mail_alert_heartbeat_url"])
-        )
+        result += check_url("mail_alert_heartbeat_url", str(values["mail_alert_heartbeat_url"]))
     return [*_check_monitors(data["groups"].get("monitors", [])), *result]
 
 
@@ -86,36 +65,15 @@ def _check_monitors(monitors: Sequence[str]) -> Iterator[Finding]:
 
 def _check_unique(names: Sequence[str]) -> Iterator[Finding]:
     for name in sorted({name for name in names if names.count(name) > 1}):
-        yield finding(
-            RECEIVERS,
-            f"several receivers are named {name}",
-            "unique names",
-            "rename one",
-        )
+        yield finding(RECEIVERS, f"several receivers are named {name}", "unique names", "rename one")
 
 
-def _check_pages(
-    receivers: Sequence[Receiver], relays: set[str], domains: set[str]
-) -> Iterator[Finding]:
-    paged = [
-        (item, _dependency(item, relays, domains))
-        for item in receivers
-        if "page" in item["levels"]
-    ]
+def _check_pages(receivers: Sequence[Receiver], relays: set[str], domains: set[str]) -> Iterator[Finding]:
+    paged = [(item, _dependency(item, relays, domains)) for item in receivers if "page" in item["levels"]]
     delays = [item["after_minutes"] for item, dependency in paged if not dependency]
     if not paged:
-        found = (
-            "no receiver takes pages"
-            if receivers
-            else "there is no receiver, so no alert is sent"
-        )
-        yield finding(
-            RECEIVERS,
-            found,
-            "one with the level page",
-            f"{_ADD_ONE} (docs/alerts.md)",
-            severity=WARNING,
-        )
+        found = "no receiver takes pages" if receivers else "there is no receiver, so no alert is sent"
+        yield finding(RECEIVERS, found, "one with the level page", f"{_ADD_ONE} (docs/alerts.md)", severity=WARNING)
     elif not delays:
         yield finding(
             RECEIVERS,
@@ -139,9 +97,7 @@ def _dependency(receiver: Receiver, relays: set[str], domains: set[str]) -> str:
         return ""
     if _canonical(receiver["relay"]) in relays:
         return f"{receiver['name']} uses it as its relay"
-    if all(
-        _canonical(address.rpartition("@")[2]) in domains for address in receiver["to"]
-    ):
+    if all(_canonical(address.rpartition("@")[2]) in domains for address in receiver["to"]):
         return f"all recipients of {receiver['name']} are in mail_domains"
     return ""
 
@@ -149,24 +105,16 @@ def _dependency(receiver: Receiver, relays: set[str], domains: set[str]) -> str:
 def _own_relays(data: Values, values: Values) -> set[str]:
     """Names and addresses at which a monitor would reach this mail service."""
     groups = data["groups"]
-    serving = {*groups.get("loadbalancers", []), *groups.get("mailservers", [])} & data[
-        "hosts"
-    ].keys()
+    serving = {*groups.get("loadbalancers", []), *groups.get("mailservers", [])} & data["hosts"].keys()
     relays = [
         values.get("mail_service_name"),
         *values.get("mail_service_alternative_names", []),
         *values.get("mail_floating_addresses", []),
-        *(
-            item["address"]
-            for name in ("mail_service_vips", "mail_seats")
-            for item in values.get(name, [])
-        ),
+        *(item["address"] for name in ("mail_service_vips", "mail_seats") for item in values.get(name, [])),
     ]
     for host in serving:
         relays += [host, f"{host}.{values.get('mail_internal_domain')}"]
-        relays += [
-            data["hosts"][host].get(key) for key in (*HOST_ADDRESSES, *PUBLIC_ADDRESSES)
-        ]
+        relays += [data["hosts"][host].get(key) for key in (*HOST_ADDRESSES, *PUBLIC_ADDRESSES)]
     if serving.intersection(groups.get("monitors", [])):
         relays.append("localhost")
     return {_canonical(relay) for relay in relays if relay}

@@ -6,11 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import (
-    TEST,
-    TEST_ALERT,
-    receiver_name,
-)
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
 from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_receivers import (
     TYPES,
     Config,
@@ -30,16 +26,10 @@ _INHIBITORS = {
 
 
 def alertmanager_config(
-    receivers: Iterable[Receiver] | None,
-    heartbeat_url: str | None = "",
-    status_url: str = "",
+    receivers: Iterable[Receiver] | None, heartbeat_url: str | None = "", status_url: str = ""
 ) -> Config:
     """The content of alertmanager.yml, with secrets, for receivers that the inventory check has accepted."""
-    branches = [
-        branch
-        for receiver in receivers or []
-        for branch in _branches(with_defaults(receiver), status_url)
-    ]
+    branches = [branch for receiver in receivers or [] for branch in _branches(with_defaults(receiver), status_url)]
     if heartbeat_url:
         branches.append(_heartbeat(heartbeat_url))
     return {
@@ -48,10 +38,7 @@ def alertmanager_config(
             # A group for each alert: one that joined an older group would skip the escalation delays.
             "group_by": ["..."],
             "group_interval": "30s",
-            "routes": [
-                {"receiver": target["name"], **route, "continue": True}
-                for route, target in branches
-            ],
+            "routes": [{"receiver": target["name"], **route, "continue": True} for route, target in branches],
         },
         "receivers": [{"name": "none"}, *(target for _route, target in branches)],
         "inhibit_rules": [
@@ -72,14 +59,10 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
 
     def target(suffix: str, level: str) -> Config:
         # PagerDuty keeps an incident open until it hears of its end, even for a note.
-        resolved = suffix != TEST and (
-            level != "note" or receiver["type"] == "pagerduty"
-        )
+        resolved = suffix != TEST and (level != "note" or receiver["type"] == "pagerduty")
         return {
             "name": receiver_name(receiver["name"], suffix),
-            kind.section: [
-                {**kind.build(receiver, level, status_url), "send_resolved": resolved}
-            ],
+            kind.section: [{**kind.build(receiver, level, status_url), "send_resolved": resolved}],
         }
 
     for level in receiver["levels"]:
@@ -95,10 +78,6 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
 
 def _heartbeat(url: str) -> tuple[Config, Config]:
     # Repeats are due only at a group_interval, so this is once a minute. A "resolved" would count as a sign of life.
-    route = {
-        "matchers": ['severity="heartbeat"'],
-        "group_wait": "0s",
-        "repeat_interval": "40s",
-    }
+    route = {"matchers": ['severity="heartbeat"'], "group_wait": "0s", "repeat_interval": "40s"}
     webhook = {"url": url, "send_resolved": False, "http_config": http_config({})}
     return route, {"name": "heartbeat", "webhook_configs": [webhook]}

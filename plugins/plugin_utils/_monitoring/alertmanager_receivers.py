@@ -23,7 +23,9 @@ _TITLE = (
 )
 _SUMMARY = "{{ or .CommonAnnotations.summary .CommonLabels.alertname }}"
 _RUNBOOK = "{{ with .CommonAnnotations.runbook_url }}\nRunbook: {{ . }}{{ end }}"
-_SLACK_SUMMARY = '{{ .CommonAnnotations.summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}'
+_SLACK_SUMMARY = (
+    '{{ .CommonAnnotations.summary | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;" }}'
+)
 
 
 def with_defaults(receiver: Receiver) -> Config:
@@ -48,10 +50,7 @@ def http_config(receiver: Receiver) -> Config:
     if "token" in receiver:
         config["authorization"] = {"credentials": str(receiver["token"])}
     if "username" in receiver:
-        config["basic_auth"] = {
-            "username": str(receiver["username"]),
-            "password": str(receiver["password"]),
-        }
+        config["basic_auth"] = {"username": str(receiver["username"]), "password": str(receiver["password"])}
     return config
 
 
@@ -71,14 +70,10 @@ def _ntfy(receiver: Receiver, level: str, status_url: str) -> Config:
         for key, template in (("title", _TITLE), ("message", _SUMMARY + _RUNBOOK))
     }
     priority = {"page": "urgent", "ticket": "default", "note": "low"}[level]
-    query = urlencode(
-        {"template": "yes", **templates, "priority": priority, "click": status_url}
-    )
+    query = urlencode({"template": "yes", **templates, "priority": priority, "click": status_url})
     url = urlsplit(receiver["url"])
     return {
-        "url": url._replace(
-            path=url.path.rstrip("/"), query="&".join(filter(None, [url.query, query]))
-        ).geturl(),
+        "url": url._replace(path=url.path.rstrip("/"), query="&".join(filter(None, [url.query, query]))).geturl(),
         "http_config": http_config(receiver),
     }
 
@@ -111,23 +106,15 @@ def _email(receiver: Receiver, _level: str, status_url: str) -> Config:
     relay, port = str(receiver["relay"]), int(receiver.get("port", 587))
     return {
         "smarthost": f"[{relay}]:{port}" if ":" in relay else f"{relay}:{port}",
-        "hello": receiver["from"].rpartition("@")[
-            2
-        ],  # many relays refuse the default, localhost
+        "hello": receiver["from"].rpartition("@")[2],  # many relays refuse the default, localhost
         "from": _literal(receiver["from"]),
         "to": _literal(", ".join(receiver["to"])),
         # This means STARTTLS, which a connection that begins with TLS does not offer.
         "require_tls": uses_tls(receiver) and port != _IMPLICIT_TLS_PORT,
         "headers": {"Subject": _TITLE},
         "html": "",
-        "text": _SUMMARY
-        + _RUNBOOK
-        + (f"\nStatus: {_literal(status_url)}" if status_url else ""),
-        **{
-            f"auth_{key}": str(receiver[key])
-            for key in ("username", "password")
-            if key in receiver
-        },
+        "text": _SUMMARY + _RUNBOOK + (f"\nStatus: {_literal(status_url)}" if status_url else ""),
+        **{f"auth_{key}": str(receiver[key]) for key in ("username", "password") if key in receiver},
     }
 
 
@@ -143,20 +130,9 @@ class ReceiverType:
 
 COMMON_KEYS = ("name", "type", "levels", "after_minutes")
 TYPES = {
-    "webhook": ReceiverType(
-        "webhook_configs", _webhook, ("url",), ("token", "username", "password")
-    ),
-    "ntfy": ReceiverType(
-        "webhook_configs", _ntfy, ("url",), ("token", "username", "password")
-    ),
-    "pagerduty": ReceiverType(
-        "pagerduty_configs", _pagerduty, ("routing_key",), ("url",)
-    ),
+    "webhook": ReceiverType("webhook_configs", _webhook, ("url",), ("token", "username", "password")),
+    "ntfy": ReceiverType("webhook_configs", _ntfy, ("url",), ("token", "username", "password")),
+    "pagerduty": ReceiverType("pagerduty_configs", _pagerduty, ("routing_key",), ("url",)),
     "slack": ReceiverType("slack_configs", _slack, ("url",)),
-    "email": ReceiverType(
-        "email_configs",
-        _email,
-        ("relay", "from", "to"),
-        ("port", "tls", "username", "password"),
-    ),
+    "email": ReceiverType("email_configs", _email, ("relay", "from", "to"), ("port", "tls", "username", "password")),
 }
