@@ -111,3 +111,8 @@ def test_seats():
     assert errors == [
         'seat a cannot be removed: it still has 3 account(s); give them another seat first (mail.ha.mail_account with seat)'
     ]
+
+
+def test_a_probe_account_is_removed_only_with_its_seat():
+    statements = schema.probe_statements(['a'], {'a': 'a@probe.test', 'b': 'b@probe.test'})
+    assert [values for _statement, values, _words in statements] == [('b@probe.test',)]
