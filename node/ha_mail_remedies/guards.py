@@ -5,7 +5,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
-
 from ha_mail_remedies.probes import OK
 
 State = dict[str, Any]  # of one node, see Remedies.state

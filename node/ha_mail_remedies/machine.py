@@ -8,7 +8,6 @@ import ssl
 import time
 
 from ansible_collections.mail.ha.plugins.module_utils._operations import lease
-
 from ha_mail import Problem, commands, maintenance
 from ha_mail_remedies import probes
 
@@ -100,7 +99,7 @@ class Machine:
         return "\n".join(lines)
 
     def kill(self, service: str) -> None:
-        """Kill all processes of a unit, which Restart=always then starts again.
+        """Kill all processes of a unit, which systemd then starts again.
 
         "systemctl restart" would send SIGCONT: a Dovecot would resume writing to seats that have moved. It would also
         wait for the stop timeout, and start a unit that an administrator has just stopped.
