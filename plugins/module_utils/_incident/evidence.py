@@ -101,8 +101,9 @@ class Evidence:
             self._monitoring['alerts'] = alerts.history(json.loads(body), query['step'])
 
     def _outage(self, outage: t.Mapping[str, t.Any]) -> Event:
-        start, end = max(outage['start'], self._since), min(outage['end'] or self._until, self._until)
-        ending = 'and still down' if end >= self._until or outage.get('ongoing') else f'until {utc(end)}'
+        start, end = max(outage['start'], self._since), min(outage['end'], self._until)
+        # The prober's history lags, so an end before that of the period does not prove a recovery.
+        ending = f'last seen down at {utc(end)}'
         return Event(start, 'outage', f"{outage['service']} down for {end - start:.1f} s, {ending}: {outage['detail']}")
 
     def _journal(self, arguments: list[str]) -> t.Iterator[str]:

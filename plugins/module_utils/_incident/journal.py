@@ -13,7 +13,7 @@ from ansible_collections.mail.ha.plugins.module_utils._operations.drill import j
 
 MAX_CHANGES = 1000
 MAX_LOGS = 150
-MAX_LOGS_PER_PROGRAM = 30
+MAX_LOGS_PER_PROGRAM = 50
 # After so long a pause, a repeated line gets a new row.
 REPEAT_SECONDS = 600
 # One failure moves several addresses within this time.

@@ -77,6 +77,6 @@ def _evidence(result: t.Mapping[str, t.Any]) -> tuple[list[Event], list[str]]:
         return digest.events(), digest.problems() + ([cut] if len(lines) >= FIREWALL_LINES else [])
     if result.get('skipped') and not result.get('unreachable'):
         return [], ["the log of a firewall appliance is not read; add its failovers from the device's own log."]
-    message = str(result.get('stdout') or result.get('msg') or 'no answer')
+    message = str(result.get('stdout') or result.get('msg') or 'no answer').removeprefix('Task failed: ')
     reason = access_errors.explain(message) or f'{one_line(message).rstrip(".:")}. Run this again when it is back.'
     return [], [f'nothing could be read: {reason}']
