@@ -23,6 +23,7 @@ from ha_mail_health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, is_good
 CHECK_INTERVAL = 60
 LONGEST = {"vrrp": MIN_INTERVAL, "certificates": MAX_INTERVAL, "maintenance": MAX_INTERVAL}
 MAX_ENTRIES = 20
+Series = dict[tuple[str, ...], float]
 
 
 def compact(name: str, result: CheckResult) -> CheckResult:
@@ -105,20 +106,21 @@ class Health:
     def metrics(self) -> str:
         """In Prometheus's text format."""
         results, now, gauges = self.results(), self._clock(), Gauges("ha_mail")
-        good = {(name,): is_good(result) for name, result in results.items()}
+        good: Series = {(name,): is_good(result) for name, result in results.items()}
         gauges.add("check_ok", "Whether the check has a current result without problems.", ["check"], good)
-        succeeded = {(command["name"],): command["ok"] for command in results["node"]["results"]}
+        succeeded: Series = {(command["name"],): command["ok"] for command in results["node"]["results"]}
         gauges.add("command_ok", "Whether the command has a current, good result.", ["command"], succeeded)
-        ages = {(name,): age for name, age in self.ages().items()}
+        ages: Series = {(name,): age for name, age in self.ages().items()}
         gauges.add("check_age_seconds", "Age of the check's last result.", ["check"], ages)
         for label, jobs in (("check", self.checks.values()), ("command", self.commands)):
-            costs = {(job.name,): round(job.cost(), 4) for job in jobs}
+            costs: Series = {(job.name,): round(job.cost(), 4) for job in jobs}
             gauges.add(f"{label}_cpu_seconds", "CPU time of one run, which sets the interval.", [label], costs)
         drained = maintenance.read_state()[0] in ("drain", "maint")
         gauges.add("maintenance", "Whether the node is drained or in maintenance.", [], {(): drained})
         if (single := results.get("mail_store", {}).get("single_copy")) is not None:
             gauges.add("mailboxes_single_copy", "Mailboxes with changes that only this node has.", [], {(): single})
-        expected, working = {}, {}
+        expected: Series = {}
+        working: Series = {}
         for device, job in self.devices:
             labels = (device["kind"], device["name"])
             expected[labels], working[labels] = hardware.expected(device), job.result(now).get("working", 0)

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult
 
 # The share of one core that a job may use. A mail server with a database has about 20 jobs.
-CPU_SHARE = 0.001
+CPU_SHARE = 0.0007
 # Seconds.
 MIN_INTERVAL, MAX_INTERVAL, MIN_RETRY = 15, 300, 10
 # A failing job runs this many times as often.
