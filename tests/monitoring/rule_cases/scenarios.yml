@@ -1,0 +1,50 @@
+# An hour of a cluster, with every alert that fires in it. The series are written as in alerts.yml.
+idle:
+  alerts: [Heartbeat]
+  series: &idle
+    ha_mail_probe_time_seconds: 0+60x60
+    ha_mail_check_time_seconds: 0+60x60
+    ha_mail_probe_down_seconds{service="imap"}: 0
+    ha_mail_probe_last_outage_seconds{service="imap"}: 0
+    ha_mail_probe_last_outage_end_timestamp_seconds{service="imap"}: 0
+    ha_mail_error_budget_seconds: 315
+    ha_mail_healthy: 1
+    ha_mail_node_critical: 0
+    ha_mail_database_leader: 1
+    ha_mail_address_masters{address="seat01"}: 1
+    node_filesystem_size_bytes: 100
+    node_filesystem_avail_bytes: 39
+no data:
+  alerts: [Heartbeat, MonitoringBlind, ProberStale, VerdictStale]
+  series: {}
+good failover, and the node is back after five minutes:
+  alerts: [Heartbeat, NodeDown, ObjectiveKept]
+  series:
+    <<: *idle
+    up{node="mail1"}: 1 0x4 1x55
+    ha_mail_healthy: 1 0x6 1x53
+    ha_mail_node_critical: 0 1x6 0x53
+    ha_mail_database_leader: 1 0 1x59
+    ha_mail_address_masters{address="seat01"}: 1 0 1x4 2 1x53
+    ha_mail_probe_down_seconds{service="imap"}: 0 4 0x59
+    ha_mail_probe_seat_down_seconds{seat="seat01"}: 0 4 0x59
+    ha_mail_probe_seconds_total{service="imap",state="bad"}: 0 4 5x59
+    ha_mail_probe_last_outage_seconds{service="imap"}: 0 0 5x59
+    ha_mail_probe_last_outage_end_timestamp_seconds{service="imap"}: 0 0 61x59
+rolling upgrade that is never seen fully redundant:
+  alerts: [Heartbeat, NodeDown, NodeInMaintenance]  # Alertmanager inhibits NodeDown
+  series:
+    <<: *idle
+    ha_mail_node_in_maintenance{node="mail1"}: 1x17 0x42
+    ha_mail_node_in_maintenance{node="mail2"}: 0x19 1x17 0x22
+    ha_mail_node_in_maintenance{node="mail3"}: 0x39 1x17 0x2
+    up{node="mail1"}: 1 0x14 1x44
+    ha_mail_node_answered{node="mail1"}: 1 0x14 1x44
+    ha_mail_replicator_peer_oldest{peer="mail1"}: 0+60x17 0x42
+    ha_mail_healthy: 0
+    ha_mail_node_critical: 1
+    ha_mail_mailboxes_single_copy: 100
+    ha_mail_check_ok{check="etcd"}: 0
+    ha_mail_check_ok{check="patroni"}: 0
+    ha_mail_check_ok{check="mail_store"}: 0
+    node_filesystem_avail_bytes: 39x20 30 22x38

@@ -1,0 +1,103 @@
+"""The alert rules under "promtool test rules". The cases are in rule_cases/."""
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+import yaml
+from alert_rules import RUNBOOK_URL, TEMPLATES, THRESHOLDS, alerts, groups
+
+FOLDER = Path(__file__).with_name("rule_cases")
+CASES = yaml.safe_load((FOLDER / "alerts.yml").read_text())
+SCENARIOS = yaml.safe_load((FOLDER / "scenarios.yml").read_text())
+NODE = {"node": "n"}
+
+
+def input_series(series, minutes, faulty=True):
+    result = []
+    for selector, given in series.items():
+        values = given[0 if faulty else 1] if isinstance(given, list) else given
+        name, _, labels = selector.rstrip("}").partition("{")
+        result.append(
+            {
+                "series": selector if "node=" in labels else f'{name}{{node="n",{labels}}}',
+                "values": values if isinstance(values, str) else f"{values}x{minutes}",
+            }
+        )
+    return result
+
+
+def expect(expression, minute, label_sets):
+    texts = [",".join(f'{key}="{value}"' for key, value in labels.items()) for labels in label_sets]
+    samples = [{"labels": f"{{{text}}}", "value": 1} for text in texts]
+    return {"expr": expression, "eval_time": f"{minute}m", "exp_samples": samples}
+
+
+def promtool(folder, tests):
+    # The other groups read what "cluster" records.
+    order = sorted((group["name"] for group in groups()), key=lambda name: name != "cluster")
+    suite = {"rule_files": ["rules.yml"], "evaluation_interval": "1m", "group_eval_order": order, "tests": tests}
+    (folder / "rules.yml").write_text(json.dumps({"groups": groups()}))
+    (folder / "test.yml").write_text(json.dumps(suite))
+    result = subprocess.run(
+        ["promtool", "test", "rules", "test.yml"], cwd=folder, capture_output=True, text=True, check=False
+    )
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_every_alert_has_a_case_and_a_unique_name():
+    names = [rule["alert"] for group in groups() for rule in group["rules"] if "alert" in rule]
+    assert sorted(names) == sorted(name for name, cases in CASES.items() if cases)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_alert_fires_on_time_and_not_below_its_threshold(name, tmp_path):
+    firing = f'sum without (alertname, alertstate, severity) (ALERTS{{alertname="{name}",alertstate="firing"}})'
+    tests = []
+    for case in CASES[name]:
+        minute = case["at"]
+        checks = [expect(firing, minute, [case.get("labels", NODE)])]
+        if minute:
+            checks.append(expect(firing, minute - 1, []))
+        tests.append({"input_series": input_series(case["series"], minute), "promql_expr_test": checks})
+        if name != "Heartbeat":
+            healthy = input_series(case["series"], minute, faulty=False)
+            tests.append({"input_series": healthy, "promql_expr_test": [expect(firing, minute, [])]})
+    promtool(tmp_path, tests)
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_scenario_raises_exactly_its_alerts(name, tmp_path):
+    fired = 'group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[2h]))'
+    check = expect(fired, 60, [{"alertname": alert} for alert in SCENARIOS[name]["alerts"]])
+    promtool(tmp_path, [{"input_series": input_series(SCENARIOS[name]["series"], 60), "promql_expr_test": [check]}])
+
+
+@pytest.mark.parametrize(
+    ("name", "summary"),
+    [
+        ("ServiceDown", "Service smtp has been down for 30s."),
+        ("DiskFull", "/ on n is full or will be within hours: 1 % free."),
+    ],
+)
+def test_page_as_it_is_sent(name, summary, tmp_path):
+    case = CASES[name][0]
+    alert = {
+        "exp_labels": {**case["labels"], "severity": "page"},
+        "exp_annotations": {"summary": summary, "runbook_url": f"{RUNBOOK_URL}#{name.lower()}"},
+    }
+    check = {"alertname": name, "eval_time": f"{case['at']}m", "exp_alerts": [alert]}
+    promtool(tmp_path, [{"input_series": input_series(case["series"], case["at"]), "alert_rule_test": [check]}])
+
+
+def test_summaries_name_only_labels_that_the_alert_has():
+    for name, rule in alerts().items():
+        labels = {label for case in CASES[name] for label in case.get("labels", NODE)}
+        assert set(re.findall(r"\$labels\.(\w+)", rule["annotations"]["summary"])) <= labels, name
+
+
+def test_every_threshold_is_used():
+    text = "".join(path.read_text() for path in TEMPLATES)
+    assert set(re.findall(r"monitoring_thresholds\.(\w+)", text)) == set(THRESHOLDS)
