@@ -15,7 +15,7 @@ SCENARIOS = yaml.safe_load((FOLDER / "scenarios.yml").read_text())
 NODE = {"node": "n"}
 
 
-def input_series(series, minutes, faulty=True):
+def input_series(series: dict, minutes: int, faulty: bool = True) -> list[dict]:
     result = []
     for selector, given in series.items():
         values = given[0 if faulty else 1] if isinstance(given, list) else given
@@ -29,13 +29,13 @@ def input_series(series, minutes, faulty=True):
     return result
 
 
-def expect(expression, minute, label_sets):
+def expect(expression: str, minute: int, label_sets: list[dict]) -> dict:
     texts = [",".join(f'{key}="{value}"' for key, value in labels.items()) for labels in label_sets]
     samples = [{"labels": f"{{{text}}}", "value": 1} for text in texts]
     return {"expr": expression, "eval_time": f"{minute}m", "exp_samples": samples}
 
 
-def promtool(folder, tests):
+def promtool(folder: Path, tests: list[dict]) -> None:
     # The other groups read what "cluster" records.
     order = sorted((group["name"] for group in groups()), key=lambda name: name != "cluster")
     suite = {"rule_files": ["rules.yml"], "evaluation_interval": "1m", "group_eval_order": order, "tests": tests}
@@ -47,13 +47,13 @@ def promtool(folder, tests):
     assert result.returncode == 0, result.stdout + result.stderr
 
 
-def test_every_alert_has_a_case_and_a_unique_name():
+def test_every_alert_has_a_case_and_a_unique_name() -> None:
     names = [rule["alert"] for group in groups() for rule in group["rules"] if "alert" in rule]
     assert sorted(names) == sorted(name for name, cases in CASES.items() if cases)
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_alert_fires_on_time_and_not_below_its_threshold(name, tmp_path):
+def test_alert_fires_on_time_and_not_below_its_threshold(name: str, tmp_path: Path) -> None:
     firing = f'sum without (alertname, alertstate, severity) (ALERTS{{alertname="{name}",alertstate="firing"}})'
     tests = []
     for case in CASES[name]:
@@ -69,7 +69,7 @@ def test_alert_fires_on_time_and_not_below_its_threshold(name, tmp_path):
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
-def test_scenario_raises_exactly_its_alerts(name, tmp_path):
+def test_scenario_raises_exactly_its_alerts(name: str, tmp_path: Path) -> None:
     fired = 'group by (alertname) (max_over_time(ALERTS{alertstate="firing"}[2h]))'
     check = expect(fired, 60, [{"alertname": alert} for alert in SCENARIOS[name]["alerts"]])
     promtool(tmp_path, [{"input_series": input_series(SCENARIOS[name]["series"], 60), "promql_expr_test": [check]}])
@@ -82,7 +82,7 @@ def test_scenario_raises_exactly_its_alerts(name, tmp_path):
         ("DiskFull", "/ on n is full or will be within hours: 1 % free."),
     ],
 )
-def test_page_as_it_is_sent(name, summary, tmp_path):
+def test_page_as_it_is_sent(name: str, summary: str, tmp_path: Path) -> None:
     case = CASES[name][0]
     alert = {
         "exp_labels": {**case["labels"], "severity": "page"},
@@ -92,12 +92,12 @@ def test_page_as_it_is_sent(name, summary, tmp_path):
     promtool(tmp_path, [{"input_series": input_series(case["series"], case["at"]), "alert_rule_test": [check]}])
 
 
-def test_summaries_name_only_labels_that_the_alert_has():
+def test_summaries_name_only_labels_that_the_alert_has() -> None:
     for name, rule in alerts().items():
         labels = {label for case in CASES[name] for label in case.get("labels", NODE)}
         assert set(re.findall(r"\$labels\.(\w+)", rule["annotations"]["summary"])) <= labels, name
 
 
-def test_every_threshold_is_used():
+def test_every_threshold_is_used() -> None:
     text = "".join(path.read_text() for path in TEMPLATES)
     assert set(re.findall(r"monitoring_thresholds\.(\w+)", text)) == set(THRESHOLDS)

@@ -11,11 +11,11 @@ RUNBOOKS = dict(re.findall(r"(?ms)^### (\w+)\n(.*?)(?=^##|\Z)", TEXT))
 COMMAND = re.compile(r"(control\$|(?:node|loadbalancers|mailservers|databases|monitors)#) (.+)")
 
 
-def steps(name):
+def steps(name: str) -> dict[str, str]:
     return dict(re.findall(r"(?s)\*\*([\w ]+)\*\*:(.*?)(?=\*\*|\Z)", RUNBOOKS[name]))
 
 
-def test_every_alert_links_to_its_section_and_no_section_is_left_over():
+def test_every_alert_links_to_its_section_and_no_section_is_left_over() -> None:
     links = {name: rule["annotations"]["runbook_url"] for name, rule in alerts().items()}
     assert links == {name: f"{RUNBOOK_URL}#{name.lower()}" for name in RUNBOOKS}
 
@@ -23,18 +23,18 @@ def test_every_alert_links_to_its_section_and_no_section_is_left_over():
 @pytest.mark.parametrize(
     ("heading", "severities"), [("Pages", ["page"]), ("Tickets", ["ticket"]), ("Notes", ["note", "heartbeat"])]
 )
-def test_alerts_are_listed_under_their_level(heading, severities):
+def test_alerts_are_listed_under_their_level(heading: str, severities: list[str]) -> None:
     chapters = "".join(chapter for chapter in TEXT.split("\n## ") if chapter.startswith(heading))
     assert set(re.findall(r"### (\w+)", chapters)) == set(alerts(*severities))
 
 
-def test_pages_and_tickets_have_all_steps():
+def test_pages_and_tickets_have_all_steps() -> None:
     for name in alerts("page", "ticket"):
         assert list(steps(name)) == ["Meaning", "Effect on users", "Diagnosis", "Repair", "Verify"], name
 
 
 @pytest.mark.parametrize("name", alerts("page"))
-def test_commands_of_a_page_say_where_they_run(name):
+def test_commands_of_a_page_say_where_they_run(name: str) -> None:
     for step in ("Diagnosis", "Repair", "Verify"):
         commands = [COMMAND.fullmatch(line) for line in re.findall(r"(?m)^    (.*)", steps(name)[step])]
         assert commands, step
@@ -42,12 +42,12 @@ def test_commands_of_a_page_say_where_they_run(name):
         subprocess.run(["sh", "-n"], input="\n".join(command[2] for command in commands), text=True, check=True)
 
 
-def test_programs_and_units_exist():
+def test_programs_and_units_exist() -> None:
     programs = set(re.findall(r"/usr/local/lib/ha-mail/([\w-]+)", TEXT))
     assert programs <= {path.name for path in ROOT.glob("node/bin/*")}
     tasks = "".join(path.read_text() for path in ROOT.glob("roles/*/*/*.yml"))
     assert set(re.findall(r" (ha-mail-[\w-]+)", TEXT)) <= set(re.findall(r"ha-mail-[\w-]+", tasks))
 
 
-def test_every_threshold_is_explained():
+def test_every_threshold_is_explained() -> None:
     assert [name for name in THRESHOLDS if f"`{name}`" not in TEXT] == []

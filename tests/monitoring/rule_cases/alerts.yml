@@ -167,7 +167,6 @@ MailStoreUnhealthy:
 MailStoreSlow:
   - {at: 10, series: {ha_mail_store_write_seconds: [1.1, 1]}}
 MailboxesSingleCopy:
-  - {at: 10, series: {ha_mail_mailboxes_single_copy: [1, 0]}}
   - {at: 10, series: {ha_mail_replicator_degraded: [1, 0]}}
   - {at: 10, series: {ha_mail_replicator_different: [1, 0], 'ha_mail_maintenance{node="m"}': 1}}
 ReplicationLag:

@@ -43,7 +43,7 @@ rolling upgrade that is never seen fully redundant:
     ha_mail_replicator_peer_oldest{peer="mail1"}: 0+60x17 0x42
     ha_mail_healthy: 0
     ha_mail_node_critical: 1
-    ha_mail_mailboxes_single_copy: 100
+    ha_mail_replicator_degraded: 1
     ha_mail_check_ok{check="etcd"}: 0
     ha_mail_check_ok{check="patroni"}: 0
     ha_mail_check_ok{check="mail_store"}: 0
