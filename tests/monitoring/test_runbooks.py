@@ -39,7 +39,8 @@ def test_commands_of_a_page_say_where_they_run(name: str) -> None:
         commands = [COMMAND.fullmatch(line) for line in re.findall(r"(?m)^    (.*)", steps(name)[step])]
         assert commands, step
         assert all(commands), step
-        subprocess.run(["sh", "-n"], input="\n".join(command[2] for command in commands), text=True, check=True)
+        script = "\n".join(command[2] for command in commands if command)
+        subprocess.run(["sh", "-n"], input=script, text=True, check=True)
 
 
 def test_programs_and_units_exist() -> None:
