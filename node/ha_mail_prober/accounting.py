@@ -29,7 +29,10 @@ class Target:
         """Add a result. A change of state is placed halfway between the results on either side of it."""
         state = BAD if error else GOOD
         if self.state == UNKNOWN or self.is_stale(end):
-            change, self.down_since = end, None
+            change = end
+            # The timeout applies to each response, so a probe can outlast max_gap. Its outage must still page.
+            if self.is_stale(start):
+                self.down_since = None
         else:
             change = (self.last_result + (start if error else end)) / 2
             self.spans += [Span(self.last_result, change, self.state, self.detail), Span(change, end, state, error)]

@@ -95,7 +95,10 @@ class Clients:
             if protocol == "submission":
                 # login() would repeat a failed attempt with each mechanism.
                 client.user, client.password = self.settings.account(seat), self.settings.password
-                client.auth("PLAIN", client.auth_plain)
+                code, text = client.auth("PLAIN", client.auth_plain)
+                # smtplib takes 503 for "already logged in". Postfix also sends it if authentication is off.
+                if code != 235:
+                    raise smtplib.SMTPAuthenticationError(code, text)
             yield client
             with contextlib.suppress(*ERRORS):
                 client.quit()

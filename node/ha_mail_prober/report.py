@@ -38,15 +38,28 @@ def parse_time(name: str, text: str, now: float) -> float:
     return max(0, moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp())
 
 
+def _failed_deliveries(settings: Settings, history: History) -> list[Span]:
+    """When only the round trip failed. The monitor reached the service then, so the fault was not on its side."""
+    margin = settings.round_trip_interval + settings.round_trip_timeout
+    others = (span for name, spans in history.items() if name != "round_trip" for span in spans if span.state == BAD)
+    periods = [(span.start - margin, span.end + margin) for span in others]
+    return timeline.bad_outside(history.get("round_trip", []), periods)
+
+
 def _merged(settings: Settings, monitors: Mapping[str, History]) -> History:
     intervals = {"imap": settings.seat_interval, "round_trip": settings.round_trip_interval}
-    return {
+    merged = {
         name: timeline.merge(
             [history.get(name, []) for history in monitors.values()],
             intervals.get(name, settings.interval) + settings.timeout,
         )
         for name in settings.services
     }
+    if "round_trip" in merged:
+        # Another monitor's success does not refute these: it sent other messages, to other seats.
+        failed = [span for history in monitors.values() for span in _failed_deliveries(settings, history)]
+        merged["round_trip"] = timeline.flatten([*merged["round_trip"], *failed])
+    return merged
 
 
 def period(

@@ -60,6 +60,12 @@ def all_of(parts: Sequence[Sequence[Span]]) -> list[Span]:
     return join(span for span, good in _slices(itertools.chain(*parts)) if span.state == BAD or good == len(parts))
 
 
+def bad_outside(spans: Iterable[Span], periods: Iterable[tuple[float, float]]) -> list[Span]:
+    """The bad time of a flat timeline that none of the periods covers."""
+    slices = _slices([*spans, *(Span(start, end, GOOD) for start, end in periods)])
+    return join(span for span, good in slices if not good)
+
+
 def merge(monitors: Sequence[Sequence[Span]], resolution: float) -> list[Span]:
     """Combine what several monitors saw of one service.
 

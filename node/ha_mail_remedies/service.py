@@ -131,7 +131,9 @@ class Remedies:
                 self._history.save()
             due = [*self._for_hangs(), *self._for_queue()] if self._mode in {"act", "report"} else []
             for name in self._withheld.keys() - {remedy.name for remedy in due}:
-                del self._withheld[name]
+                # The queue is not checked in every step, and the reason would be logged again each time.
+                if name != "flush_queue" or self._delivery_failed_at is None:
+                    del self._withheld[name]
             for remedy in due:
                 if self._attempt(remedy):
                     break
@@ -162,7 +164,8 @@ class Remedies:
     def _for_hangs(self) -> Iterator[Remedy]:
         for service in filter(self._has_hung, self._services):
             restart = self._restart_remedy(service)
-            if self._history.allows(restart.name, self._machine.wall_time()):
+            # A drained node gets no restart when the hour is over, so its alert must last.
+            if not self._history.drained and self._history.allows(restart.name, self._machine.wall_time()):
                 yield restart
                 continue
             self._exhausted.add(restart.name)

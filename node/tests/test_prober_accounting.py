@@ -91,6 +91,27 @@ def test_monitors_fill_gaps_and_overrule_only_long_disagreements():
     assert (result["verdict"], result["budget"]["is_spent"]) == ("missed", False)
 
 
+@pytest.mark.parametrize(("cut_off", "bad"), [([], 300), ([Span(1030, 1290, BAD)], 0), ([Span(10, 200, BAD)], 300)])
+def test_a_failed_round_trip_is_overruled_only_while_its_monitor_is_cut_off(cut_off, bad):
+    site = dataclasses.replace(SITE, endpoints=[{"protocol": "smtp"}, {"protocol": "imap"}])
+    good = {name: [Span(0, 2000, GOOD)] for name in site.services}
+    failing = {"smtp": cut_off, "round_trip": [Span(1000, 1300, BAD)]}
+    assert report.build(site, {"a": failing, "b": good}, 0, 2000)["overall"]["bad_seconds"] == bad
+
+
+def test_probes_that_fail_slowly_are_one_outage():
+    (target,) = service.targets(SITE, "smtp", 0)
+    tally = Tally([target], 0)
+    for now in range(1, 201):
+        if now % 20 == 0:  # four responses of 4 s each, then a refusal
+            target.record(now - 20, now, "451")
+        tally.settle(now)
+    assert target.down_seconds(200) == 180
+    assert tally.totals[GOOD] == 0
+    target.record(900, 901, "451")
+    assert target.down_seconds(901) == 0
+
+
 @pytest.mark.parametrize(("until", "verdict"), [(1000, "met"), (1001, "unknown")])
 def test_unknown_time_does_not_meet_the_objective(until, verdict):
     assert report.build(SITE, {"a": {"smtp": [Span(0, 1000, GOOD)]}}, 0, until)["verdict"] == verdict

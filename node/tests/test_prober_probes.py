@@ -35,7 +35,7 @@ class Session(socketserver.StreamRequestHandler):
         self.send("220 ready")
         while verb := self.rfile.readline()[:4].decode().upper():
             replies = {"EHLO": "250-x\r\n250 STARTTLS", "STAR": "220 go", "AUTH": "235 ok", "DATA": "354 go"}
-            self.send("451 later" if verb in site.refused else replies.get(verb, "250 ok"))
+            self.send(site.refusal if verb in site.refused else replies.get(verb, "250 ok"))
             if verb == "STAR":
                 self.start_tls()
             elif verb == "DATA":
@@ -75,7 +75,7 @@ def fixture_site(tmp_path):
             f"-keyout {name}.key -out {name}.crt"
         )
         subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)
-    site = types.SimpleNamespace(inbox={}, deleted={}, refused=set(), uids=itertools.count(10))
+    site = types.SimpleNamespace(inbox={}, deleted={}, refused=set(), refusal="451 later", uids=itertools.count(10))
     site.target, site.context = site.inbox, ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     site.context.load_cert_chain(tmp_path / "mail.crt", tmp_path / "mail.key")
     with contextlib.ExitStack() as stack:
@@ -115,6 +115,11 @@ def test_lost_message_fails_the_round_trip(site):
 def test_refusal_is_a_failure(site, name, verb):
     site.refused.add(verb)
     assert "451" in service.Service(site.settings).probe(name, "127.0.0.1", 0)
+
+
+def test_submission_without_authentication_is_a_failure(site):
+    site.refused, site.refusal = {"AUTH"}, "503 5.5.1 Error: authentication not enabled"
+    assert "503" in service.Service(site.settings).probe("submission", "127.0.0.1", 0)
 
 
 @pytest.mark.parametrize("change", [{"certificates": ""}, {"server_name": "other.test"}])

@@ -287,6 +287,30 @@ def test_the_queue_is_flushed_once_after_an_outage(cluster, kind):
     assert cluster.run(600) == [("mail1", "flush")]
 
 
+def test_a_withheld_flush_stays_visible_between_checks_of_the_queue(cluster):
+    queue = cluster["mail1"].results["postfix_queue"]
+    queue["own"] = {"recipients": 3, "oldest": 900}
+    queue["queues"]["deferred"]["messages"] = 3
+    cluster["mail2"].lock = cluster["mail2"].silent = True
+    cluster.run(30)
+    cluster["mail2"].silent = False
+    cluster.run(60)
+    for _ in range(4):
+        assert not cluster.run(5)
+        assert "lock" in cluster["mail1"].remedies.state()["withheld"]["flush_queue"]
+    queue["own"] = queue["undelivered"] = {"recipients": 0}
+    cluster.run(15)
+    assert not cluster["mail1"].remedies.state()["withheld"]
+
+
+def test_a_drained_node_that_still_hangs_stays_exhausted_after_a_restart_of_the_daemon(cluster):
+    cluster.hang("mail1", "postfix", 3)
+    cluster.now += 4000
+    cluster["mail1"].start()
+    assert len(cluster.run(80)) == 3
+    assert 'exhausted{remedy="restart_postfix"} 1' in cluster["mail1"].metrics_file.read_text()
+
+
 def interleave(cluster, names, rng):
     """Run three steps of each node, and let ``rng`` choose which one continues at each request, response and act."""
     turns, back, errors = {name: threading.Semaphore(0) for name in names}, threading.Semaphore(0), []
