@@ -190,6 +190,16 @@
               again when they are gone.
             quiet: true
 
+        # A removed monitor would keep paging, and its heartbeat would hide the failure of the others.
+        - name: Remove monitoring
+          ansible.builtin.include_role:
+            name: "{{ __remove_role }}"
+            tasks_from: remove
+          loop: [monitoring, prober, node_monitor]
+          loop_control:
+            loop_var: __remove_role
+          when: __monitored
+
         - name: Read which of our services there are
           ansible.builtin.command: systemctl list-unit-files --no-legend --plain --state=enabled # noqa: command-instead-of-module
           register: __remove_units

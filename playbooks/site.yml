@@ -180,8 +180,18 @@
   gather_facts: false
   roles:
     - {role: node_monitor, tags: [node_monitor], when: __monitored}
-    - {role: prober, tags: [prober], when: __is_monitor}
+    - {role: prober, tags: [prober, certificates], when: __is_monitor}
     - {role: monitoring, tags: [monitoring], when: __is_monitor}
+  tasks:
+    - name: Remove the monitoring roles that this node no longer has
+      ansible.builtin.include_role:
+        name: "{{ __site_removed_role }}"
+        tasks_from: remove
+        apply: {tags: [monitoring]}
+      loop: "{{ ([] if __is_monitor else ['monitoring', 'prober']) + ([] if __monitored else ['node_monitor']) }}"
+      loop_control:
+        loop_var: __site_removed_role
+      tags: [monitoring]
 
 - name: 8. Record the configuration checksums for upgrade.yml
   hosts: loadbalancers:mailservers:databases:monitors:backups

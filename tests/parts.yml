@@ -102,6 +102,13 @@ areas:
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
   postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
   queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*']
+  node_monitor: [node/bin/node-monitor, 'node/ha_mail_health/*', 'node/ha_mail_remedies/*']
+  monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
+               playbooks/acknowledge.yml, playbooks/check-alerts.yml, inventories/lab/files/monitoring.yml,
+               playbooks/tasks/publish-metrics.yml]
+  prober: [node/bin/prober, 'node/ha_mail_prober/*', 'playbooks/*availability*',
+           playbooks/tasks/warn-of-error-budget.yml]
+  incidents: ['plugins/*incident*', 'playbooks/*incident*']
   node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
   # What a node records about the release and the configuration that it has.
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
@@ -120,6 +127,7 @@ areas:
                        'plugins/*/_inventory/*', 'playbooks/*_plugins/*', 'tools/new*', 'plugins/*/check_inventory.py',
                        playbooks/check-inventory.yml]
   reports: ['playbooks/show-*', playbooks/check-redundancy.yml, 'plugins/*/redundancy*', 'plugins/*/show.py',
+            playbooks/templates/architecture.html.j2,
             'plugins/callback/*', 'plugins/*/backup_promises.py']
   awx: ['awx/*', playbooks/awx.yml, 'playbooks/meta/*', 'plugins/*/awx_jobs.*']
   lab: ['lab/*', 'playbooks/lab-*', tests/interrupted, 'molecule/default/*']
@@ -136,6 +144,7 @@ parts:
       lab/enter tests/run-unit tests/playbooks
       --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
+             incidents,
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     reads: [docs/first-site.md, 'tests/layouts/*']
@@ -164,6 +173,11 @@ parts:
   lock-simulated:
     run: lab/enter tests/run-unit tests/playbooks/test_cluster_lock.py
     covers: [lock, tests/playbooks/test_cluster_lock.py]
+  # Alert rules, receivers and the status page, with real daemons on the loopback interface.
+  monitoring-local:
+    run: lab/enter tests/run-monitoring
+    covers: [monitoring, tests/run-monitoring, 'tests/monitoring/*']
+    reads: [docs/runbooks.md]
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
   # all at once and beside all else, hence the patience.
   check-mode:
@@ -409,6 +423,49 @@ parts:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore
     covers: [backup, playbooks/restore.yml, tests/torture/site_restore.py]
     alters: true
+    lab: cluster
+  # Turns monitoring on in a running site. The parts up to monitoring-off need that.
+  monitoring-on:
+    run: >-
+      MONITORING=1 lab/enter ansible-playbook playbooks/site.yml
+      --tags firewall_pair,host_firewall,etcd,dovecot,node_monitor,prober,monitoring
+    covers: [node_monitor, prober, monitoring]
+    together: &monitored [monitoring-on, role-node_monitor, role-prober, role-monitoring, paging, remedies,
+                          monitoring-off]
+    alters: true
+    lab: cluster
+  role-node_monitor:
+    run: lab/enter molecule verify -s node_monitor -- -i $PWD/inventories/lab/files/monitoring.yml
+    covers: [node_monitor]
+    together: *monitored
+    lab: cluster
+  role-prober:
+    run: lab/enter molecule verify -s prober -- -i $PWD/inventories/lab/files/monitoring.yml
+    covers: [prober]
+    together: *monitored
+    lab: cluster
+  role-monitoring:
+    run: lab/enter molecule verify -s monitoring -- -i $PWD/inventories/lab/files/monitoring.yml
+    covers: [monitoring]
+    together: *monitored
+    lab: cluster
+  paging:
+    run: MONITORING=1 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_paging.py
+    covers: [monitoring, prober, tests/e2e/test_paging.py]
+    together: *monitored
+    lab: cluster
+  remedies:
+    run: MONITORING=1 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_remedies.py
+    covers: [node_monitor, tests/e2e/test_remedies.py]
+    together: *monitored
+    lab: cluster
+  monitoring-off:
+    run: >-
+      lab/enter ansible-playbook playbooks/site.yml --tags monitoring &&
+      lab/enter ansible 'site_a:!firewalls' -m shell
+      -a '! systemctl is-active "prometheus*" ha-mail-health ha-mail-prober ha-mail-verdict'
+    covers: [node_monitor, prober, monitoring]
+    together: *monitored
     lab: cluster
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, removes: true}
 

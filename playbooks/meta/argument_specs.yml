@@ -374,3 +374,60 @@ argument_specs:
       before:
         type: str
         description: Only messages that arrived before this day.
+  acknowledge:
+    short_description: Stop the escalation of open alerts for some time
+    options:
+      alert:
+        type: str
+        description: Name of the alert. By default all open pages.
+      node:
+        type: str
+        description: Only alerts about this node.
+      minutes:
+        type: int
+        default: 60
+        description: Minutes until the acknowledgement expires, at most 10080. 0 withdraws it.
+      comment:
+        type: str
+        description: A note for your colleagues.
+  check-alerts:
+    short_description: Send a test page through every receiver
+    options:
+      receiver:
+        type: str
+        description: Name of the only receiver to test. By default all.
+      check_alerts_timeout:
+        type: int
+        default: 60
+        description: Seconds to wait for the receivers.
+  incident-report:
+    short_description: Draft a postmortem with a timeline and the effect on users
+    options:
+      since:
+        type: str
+        required: true
+        description: Start of the period, such as 2 hours ago or 2026-01-31 08:00, in UTC.
+      until:
+        type: str
+        default: now
+        description: End of the period, at most 31 days later.
+  show-architecture:
+    short_description: Write the site's diagram, addresses, failure domains, objectives and contacts as a printable page
+    options: {}
+  show-availability:
+    short_description: How available was the service, and which outages were there?
+    options:
+      since:
+        type: str
+        description: Start of the period in UTC, such as 2026-03-01 or "7 days ago". By default 30 days before its end.
+      until:
+        type: str
+        description: End of the period. By default the latest measurement.
+      show_availability_format:
+        type: str
+        choices: [text, json]
+        default: text
+        description: How the report is printed.
+      show_availability_html:
+        type: str
+        description: File on the control node to which the report is also written as one HTML page.

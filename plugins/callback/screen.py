@@ -29,7 +29,7 @@ from ansible import constants as C
 
 from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation
 
-REPORTS = ('check-', 'show-', 'trace-', 'lab-summary')
+REPORTS = ('check-', 'show-', 'trace-', 'incident-', 'lab-summary')
 # Of a run shorter than this many seconds nobody asks where the time went.
 LONG = 30
 SLOWEST = 5

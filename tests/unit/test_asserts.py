@@ -130,6 +130,9 @@ ASSERTS = {
         "postgresql",
         "Check the variables that depend on each other",
     ): "all of it follows from other variables (wiring, objectives)",
+    ("prober", "Check the intervals and timeouts of the prober"): [
+        ({"prober_interval": 0}, "prober_interval: found 0, expected 1 s, or more")
+    ],
 }
 
 

@@ -26,7 +26,14 @@ NOT_ASKED = {
     "login_guard",
     "replicator",
     "wireguard",
+    "dovecot_metrics",
+    "etcd_metrics",
     "vxlan",  # no TLS
+    "node_exporter",
+    "node_monitor",
+    "prometheus",
+    "alertmanager",
+    "alertmanager_cluster",  # optional; the monitors verify these certificates whenever they connect
     "replicator_copies",
     "replicator_questions",
     "replicator_backups",

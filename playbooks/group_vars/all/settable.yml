@@ -12,11 +12,13 @@ __settable:
   directory_writer_password: all
   dovecot_backup_password: all
   dovecot_guard_secret: mailservers
+  monitoring_password: all
   overlay_secret: all
   postgresql_patroni_api_password: databases
   postgresql_replication_password: databases
   postgresql_rewind_password: databases
   postgresql_superuser_password: databases
+  prober_password: all
   # Older inventories set it. A site that has another port for clients, or does without one, says so in mail_further_services and mail_services_off.
   haproxy_services: loadbalancers
   # Depends on the address from which other servers see a node's mail, which a firewall outside of this project may translate.

@@ -27,6 +27,11 @@ LEAST = {
     'mail_store_min_free_percent': (0, '%'),
     'dovecot_deleted_limit_mb': (0, 'MB'),
     'dovecot_deleted_fallback_limit_mb': (1, 'MB'),
+    'prober_interval': (1, 's'),
+    'prober_seat_interval': (1, 's'),
+    'prober_timeout': (1, 's'),
+    'prober_round_trip_interval': (1, 's'),
+    'prober_round_trip_timeout': (1, 's'),
     'drill_runs': (1, 'runs'),
     **dict.fromkeys(
         ('drill_settle', 'drill_hold', 'drill_heal', 'drill_margin', 'drill_deadline', 'drill_allowance'), (0, 's')

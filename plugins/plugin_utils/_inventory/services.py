@@ -18,6 +18,16 @@ FURTHER, OFF = 'mail_further_services', 'mail_services_off'
 # The health of the nodes is judged by these, the way of a mail through the cluster too.
 NEEDED = ('smtp', 'submissions', 'submission', 'imaps')
 SSH = 22
+# Sites without monitoring may use these ports for their own services.
+MONITORING_PORTS = (
+    'node_exporter',
+    'node_monitor',
+    'dovecot_metrics',
+    'etcd_metrics',
+    'prometheus',
+    'alertmanager',
+    'alertmanager_cluster',
+)
 # It names sections of HAProxy, listeners of Dovecot and lines in the log of Postfix.
 _NAME = re.compile(r'^[a-z][a-z0-9_]{0,30}$')
 # HAProxy has a section of its own under this name.
@@ -35,7 +45,10 @@ def check_services(values: Mapping[str, Any], groups: Mapping[str, Sequence[str]
     result = _check_off(off, [service['name'] for service in ours])
     names = {service['name'] for service in ours} | {_STATUS} | set(values.get('mail_cluster_ports') or {})
     owners = {SSH: 'ssh'} | {
-        port: name for name, ports in (values.get('mail_cluster_ports') or {}).items() for port in _range(ports)
+        port: name
+        for name, ports in (values.get('mail_cluster_ports') or {}).items()
+        if values.get('mail_monitoring') or name not in MONITORING_PORTS
+        for port in _range(ports)
     }
     for service in ours:
         if service['name'] not in off or service['name'] in NEEDED:

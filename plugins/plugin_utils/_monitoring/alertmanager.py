@@ -21,7 +21,7 @@ _REPEAT = {"page": "1h", "ticket": "24h", "note": "96h"}
 # Alerts that inhibit the others of their node, and the exceptions.
 _INHIBITORS = {
     "NodeDown": "NodeDown|NodeInMaintenance|MaintenanceTooLong",
-    "NodeInMaintenance": "NodeInMaintenance|MaintenanceTooLong",
+    "NodeInMaintenance": "NodeInMaintenance|MaintenanceTooLong|RemedyExhausted|NodeDrainedByRemedy",
 }
 
 

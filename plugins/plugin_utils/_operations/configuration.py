@@ -38,6 +38,9 @@ IGNORED_INPUTS = frozenset(
         'mail_store_renew_copy',
         'postgresql_health_max_lag',
         'postgresql_health_timeout',
+        'prober_directory',
+        'prober_directory_nodes',
+        'prober_directory_password',
     }
 )
 

@@ -11,3 +11,7 @@ node_monitor_members:
   mailservers: "{{ __mailservers }}"
   databases: "{{ __databases }}"
 node_monitor_patroni_url: "{{ cluster_gate_patroni_url if __is_database else '' }}"
+
+__node_monitor_registers:
+  - groups: [nodes]
+    alerts: [hardware, remedies]

@@ -46,7 +46,7 @@ __postfix_registers:
         delivery_socket: "{{ cluster_gate_delivery_socket }}"
         max_undelivered: 60
         domains: "{{ cluster_gate_domains }}"
-        max_waiting: "{{ cluster_gate_max_waiting }}"
+        max_waiting: "{{ cluster_gate_max_waiting | default(120) }}"
     drift:
       subjects: [postfix]
       packages: [postfix*]

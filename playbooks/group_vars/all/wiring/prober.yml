@@ -19,3 +19,7 @@ prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if _
 prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}
 prober_directory_password: "{{ directory_writer_password }}"
 prober_directory_nodes: "{{ __databases | map(attribute='name') | list }}"
+
+__prober_registers:
+  - groups: [monitors]
+    alerts: [service]

@@ -66,7 +66,7 @@ def test_bad_periods_are_refused(since, until, message):
 def test_any_text_is_a_period_or_is_refused_by_name():
     rng = random.Random(41)
     parts = ["2026-12-28", "9999-12-31", "T", " ", "08:00", "-", "+", "@", "2", "9" * 30, "h", " ago", "Z", "\0"]
-    for _ in range(5000):
+    for _round in range(5000):
         try:
             times = period("".join(rng.choices(parts, k=rng.randint(1, 4))), "", NOW)
         except ValueError as error:

@@ -110,3 +110,13 @@ def test_only_what_nothing_needs_can_be_switched_off():
         "mail_services_off: there is no service 'pop3', expected only pop3s; write 'pop3s', or remove it.",
         "mail_services_off: there is no service 'http', expected only pop3s; remove it.",
     ]
+
+
+@pytest.mark.parametrize('monitored', [False, True])
+def test_the_ports_of_monitoring_are_reserved_only_where_it_is_on(monitored):
+    values = {
+        'mail_monitoring': monitored,
+        'mail_cluster_ports': {'prometheus': 9090},
+        'mail_further_services': [{'name': 'own', 'port': 9090, 'protocol': 'submission', 'tls': 'implicit'}],
+    }
+    assert bool(check_services(OURS | values, {})) == monitored

@@ -1,0 +1,102 @@
+"""Real outages reach a receiver within a minute, and the reports show them.
+
+Runs on the control host of a healthy lab (LAB) that was converged with inventories/lab/files/monitoring.yml.
+"""
+
+import contextlib
+import json
+import pathlib
+import time
+
+import pytest
+from test_node_loss import LAB, run
+from test_remedies import BALANCERS, on, wait_for
+
+PAGE_SECONDS = 60
+RECEIVED = "/run/received-alerts.jsonl"
+
+
+def received(since, status="firing", **labels):
+    alerts = map(json.loads, on("outside", "cat", RECEIVED, check=False).splitlines())
+    return [
+        alert
+        for alert in alerts
+        if alert["received"] > since and alert["status"] == status and labels.items() <= alert["labels"].items()
+    ]
+
+
+def first_received(since, seconds, status="firing", **labels):
+    return wait_for(lambda: received(since, status, **labels), seconds, lambda: received(since))[0]
+
+
+def open_pages():
+    query = ["amtool", "alert", "query", "--active", "--silenced", "--inhibited", "--output=json", "severity=page"]
+    return [alert["labels"] for monitor in ("ops1", "mail3") for alert in json.loads(on(monitor, *query))]
+
+
+def playbook(name, *arguments, check=True):
+    return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=400, check=check)
+
+
+@contextlib.contextmanager
+def stopped(unit, nodes):
+    """Yields the time at which the last node was told to stop the unit."""
+    try:
+        for node in nodes:
+            since = time.time()
+            on(node, "systemctl", "stop", unit)
+        yield since
+    finally:
+        for node in nodes:
+            on(node, "systemctl", "start", unit)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fixture_receiver():
+    program = (pathlib.Path(__file__).parent / "outside/alert_receiver.py").read_text()
+    on("outside", "systemctl", "stop", "alert-receiver", check=False)
+    on("outside", "systemd-run", "--collect", "--unit=alert-receiver", "python3", "-c", program, RECEIVED)
+
+
+@pytest.fixture(autouse=True)
+def fixture_pages_end():
+    yield
+    wait_for(lambda: not open_pages(), 300, open_pages)
+
+
+def test_a_healthy_lab_sends_heartbeats_and_a_requested_test_page():
+    since = time.time()
+    assert not open_pages()
+    playbook("check-alerts")
+    assert [alert for alert in received(since) if "Test" in alert["labels"]["alertname"]]
+    first_received(since, 150, alertname="Heartbeat")
+
+
+def test_a_service_outage_pages_with_one_monitor_dead_and_is_reported():
+    run("podman", "pause", f"{LAB}-ops1")
+    try:
+        with stopped("haproxy", BALANCERS) as since:
+            delay = first_received(since, 2 * PAGE_SECONDS, alertname="ServiceDown")["received"] - since
+            repaired = time.time()
+    finally:
+        run("podman", "unpause", f"{LAB}-ops1")
+    print(f"ServiceDown after {delay:.1f} s")
+    assert delay <= PAGE_SECONDS
+    first_received(since, 180, "resolved", alertname="ServiceDown")
+
+    period = [f"--since={int(since) - 10}", f"--until={int(time.time())}"]
+    report = json.loads(on("mail3", "/usr/local/lib/ha-mail/prober", "report", *period))
+    bad_seconds = report["services"]["smtp"]["bad_seconds"]
+    print(f"HAProxy was stopped for {repaired - since:.1f} s, SMTP was reported down for {bad_seconds} s")
+    assert -5 <= bad_seconds - (repaired - since) <= 20  # HAProxy has to start, and the VIPs have to return
+    frozen = json.loads(on("ops1", "/usr/local/lib/ha-mail/prober", "report", *period))["services"]["smtp"]
+    assert frozen["unknown_seconds"] + frozen["bad_seconds"] >= repaired - since
+
+
+def test_a_seat_outage_pages_and_can_be_acknowledged():
+    with stopped("dovecot", ["mail1", "mail2"]) as since:
+        delay = first_received(since, 2 * PAGE_SECONDS, alertname="SeatDown")["received"] - since
+        playbook("acknowledge", "-e", "alert=SeatDown minutes=2")
+        assert "SeatDown" in on("mail3", "amtool", "alert", "query", "--silenced")
+    print(f"SeatDown after {delay:.1f} s")
+    assert delay <= PAGE_SECONDS
