@@ -40,7 +40,8 @@
     - name: Read logs, remedies, alerts and availability
       mail.ha.incident_evidence_info:
         since: "{{ hostvars['localhost'].__incident_period.since }}"
-        until: "{{ hostvars['localhost'].__incident_period.until }}"
+        # ansible-lint mistakes this option for the task keyword.
+        until: "{{ hostvars['localhost'].__incident_period.until }}" # noqa: jinja[spacing]
         remedies_file: "{{ '/var/lib/ha-mail-health/remedies.jsonl' if __monitored else omit }}"
         prober: "{{ '/usr/local/lib/ha-mail/prober' if __is_monitor else omit }}"
         prometheus_url: "{{ 'https://' ~ mail_address ~ ':' ~ mail_ports.prometheus if __is_monitor else omit }}"

@@ -31,7 +31,7 @@ labs:
 
 # Every tracked file is in one of these three lists or is covered by a part; tests/unit/test_suite.py checks that.
 # Only parts that name these under `reads` depend on them.
-documentation: ['*.md', 'plugins/filter/*.yml', 'plugins/test/*.yml']
+documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.yml']
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, .config/requirements.in, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
@@ -435,17 +435,17 @@ parts:
     alters: true
     lab: cluster
   role-node_monitor:
-    run: lab/enter molecule verify -s node_monitor -- -i $PWD/inventories/lab/files/monitoring.yml
+    run: lab/enter molecule verify -s node_monitor
     covers: [node_monitor]
     together: *monitored
     lab: cluster
   role-prober:
-    run: lab/enter molecule verify -s prober -- -i $PWD/inventories/lab/files/monitoring.yml
+    run: lab/enter molecule verify -s prober
     covers: [prober]
     together: *monitored
     lab: cluster
   role-monitoring:
-    run: lab/enter molecule verify -s monitoring -- -i $PWD/inventories/lab/files/monitoring.yml
+    run: lab/enter molecule verify -s monitoring
     covers: [monitoring]
     together: *monitored
     lab: cluster

@@ -15,16 +15,21 @@ ObjectiveMissed:
       ha_mail_probe_last_outage_seconds{service="imap"}: [8, 7]
       ha_mail_probe_last_outage_end_timestamp_seconds{service="imap"}: 0
 ObjectiveKept:
-  - at: 0
+  - at: 2
     labels: {service: smtp}
     series:
       ha_mail_probe_last_outage_seconds{service="smtp"}: [5, 6]
       ha_mail_probe_last_outage_end_timestamp_seconds{service="smtp"}: 0
-  - at: 0
+  - at: 2
     labels: {service: smtp}
     series:
       ha_mail_probe_last_outage_seconds{service="smtp"}: 2
-      ha_mail_probe_last_outage_end_timestamp_seconds{service="smtp"}: [-899, -900]
+      ha_mail_probe_last_outage_end_timestamp_seconds{service="smtp"}: [-779, -780]
+  - at: 2
+    labels: {service: smtp}
+    series:
+      ha_mail_probe_last_outage_seconds{service="smtp"}: [2 2 2, 0 0 2]
+      ha_mail_probe_last_outage_end_timestamp_seconds{service="smtp"}: 0
 ErrorBudgetBurning:
   - at: 2
     labels: {service: smtp}
