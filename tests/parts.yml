@@ -104,8 +104,7 @@ areas:
   queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*']
   node_monitor: [node/bin/node-monitor, 'node/ha_mail_health/*', 'node/ha_mail_remedies/*']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
-               playbooks/acknowledge.yml, playbooks/check-alerts.yml, inventories/lab/files/monitoring.yml,
-               playbooks/tasks/publish-metrics.yml]
+               playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml]
   prober: [node/bin/prober, 'node/ha_mail_prober/*', 'playbooks/*availability*',
            playbooks/tasks/warn-of-error-budget.yml]
   incidents: ['plugins/*incident*', 'playbooks/*incident*']
@@ -287,6 +286,17 @@ parts:
     covers: [postgresql, etcd, directory, drill, ledger]
     lab: cluster
   drill-disk: {run: FAULTS=disk-hung lab/enter tests/drills, covers: [mail_store, drill, ledger], lab: cluster}
+  role-node_monitor: {run: lab/enter molecule verify -s node_monitor, covers: [node_monitor], lab: cluster}
+  role-prober: {run: lab/enter molecule verify -s prober, covers: [prober], lab: cluster}
+  role-monitoring: {run: lab/enter molecule verify -s monitoring, covers: [monitoring], lab: cluster}
+  paging:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_paging.py
+    covers: [monitoring, prober, tests/e2e/test_paging.py]
+    lab: cluster
+  remedies:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_remedies.py
+    covers: [node_monitor, tests/e2e/test_remedies.py]
+    lab: cluster
   role-maintenance_enter:
     run: lab/enter molecule test --destroy=never -s maintenance_enter
     covers: [maintenance_enter, playbooks/maintenance.yml, 'plugins/*/haproxy_sessions.py']
@@ -424,48 +434,9 @@ parts:
     covers: [backup, playbooks/restore.yml, tests/torture/site_restore.py]
     alters: true
     lab: cluster
-  # Turns monitoring on in a running site. The parts up to monitoring-off need that.
-  monitoring-on:
-    run: >-
-      MONITORING=1 lab/enter ansible-playbook playbooks/site.yml
-      --tags firewall_pair,host_firewall,etcd,dovecot,node_monitor,prober,monitoring
-    covers: [node_monitor, prober, monitoring]
-    together: &monitored [monitoring-on, role-node_monitor, role-prober, role-monitoring, paging, remedies,
-                          monitoring-off]
-    alters: true
-    lab: cluster
-  role-node_monitor:
-    run: lab/enter molecule verify -s node_monitor
-    covers: [node_monitor]
-    together: *monitored
-    lab: cluster
-  role-prober:
-    run: lab/enter molecule verify -s prober
-    covers: [prober]
-    together: *monitored
-    lab: cluster
-  role-monitoring:
-    run: lab/enter molecule verify -s monitoring
-    covers: [monitoring]
-    together: *monitored
-    lab: cluster
-  paging:
-    run: MONITORING=1 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_paging.py
-    covers: [monitoring, prober, tests/e2e/test_paging.py]
-    together: *monitored
-    lab: cluster
-  remedies:
-    run: MONITORING=1 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_remedies.py
-    covers: [node_monitor, tests/e2e/test_remedies.py]
-    together: *monitored
-    lab: cluster
-  monitoring-off:
-    run: >-
-      lab/enter ansible-playbook playbooks/site.yml --tags monitoring &&
-      lab/enter ansible 'site_a:!firewalls' -m shell
-      -a '! systemctl is-active "prometheus*" ha-mail-health ha-mail-prober ha-mail-verdict'
-    covers: [node_monitor, prober, monitoring]
-    together: *monitored
+  monitoring-switch:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_monitoring_switch.py
+    covers: [node_monitor, prober, monitoring, tests/e2e/test_monitoring_switch.py]
     lab: cluster
   lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, removes: true}
 

@@ -2,6 +2,8 @@
 # This file drives the containers, Molecule and site.yml alike; it holds addresses, and racks as a site would have them: one machine
 # carries the whole lab, but check-redundancy.yml proves on paper that any rack of such a site could go.
 all:
+  # Not in group_vars, which the layouts of tests/layouts share.
+  vars: {mail_monitoring: true}
   children:
     site_a:
       hosts:
@@ -28,7 +30,7 @@ all:
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     monitors:
-      hosts: {ops1: {}}
+      hosts: {ops1: {}, mail3: {}}
     backups:
       hosts: {ops1: {}}
     # Not part of the service: what a real site gets from its provider and the Internet.

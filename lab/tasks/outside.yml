@@ -5,7 +5,14 @@
     install_recommends: false
     policy_rc_d: 101
 
-- name: Configure name service and the foreign mail exchanger
+- name: Install the alert receiver
+  ansible.builtin.copy:
+    src: ../lab/alert_receiver.py
+    dest: /usr/local/lib/alert_receiver.py
+    mode: '0644'
+  register: __lab_receiver
+
+- name: Configure name service, the foreign mail exchanger and the alert receiver
   ansible.builtin.template:
     src: ../lab/templates/{{ item.src }}
     dest: "{{ item.dest }}"
@@ -13,6 +20,7 @@
   loop:
     - {src: dnsmasq.conf.j2, dest: /etc/dnsmasq.d/lab.conf, service: dnsmasq}
     - {src: foreign-main.cf.j2, dest: /etc/postfix/main.cf, service: postfix}
+    - {src: alert-receiver.service.j2, dest: /etc/systemd/system/alert-receiver.service, service: alert-receiver}
   loop_control:
     label: "{{ item.dest }}"
   register: __lab_outside
@@ -33,10 +41,11 @@
     mode: '0644'
   register: __lab_resolv
 
-- name: Run name service and the foreign mail exchanger
+- name: Run name service, the foreign mail exchanger and the alert receiver
   ansible.builtin.systemd_service:
     name: "{{ item.item.service }}"
-    state: "{{ 'restarted' if item is changed else 'started' }}"
+    state: "{{ 'restarted' if item is changed or __lab_receiver is changed else 'started' }}"
+    daemon_reload: "{{ item is changed }}"
     enabled: true
   loop: "{{ __lab_outside.results }}"
   loop_control:

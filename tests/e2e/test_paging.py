@@ -1,11 +1,10 @@
 """Real outages reach a receiver within a minute, and the reports show them.
 
-Runs on the control host of a healthy lab (LAB) that was converged with inventories/lab/files/monitoring.yml.
+Runs on the control host of a healthy lab (LAB) with monitoring.
 """
 
 import contextlib
 import json
-import pathlib
 import time
 
 import pytest
@@ -13,11 +12,11 @@ from test_node_loss import LAB, run
 from test_remedies import BALANCERS, on, wait_for
 
 PAGE_SECONDS = 60
-RECEIVED = "/run/received-alerts.jsonl"
+RECEIVED = "/var/log/alerts.jsonl"
 
 
 def received(since, status="firing", **labels):
-    alerts = map(json.loads, on("outside", "cat", RECEIVED, check=False).splitlines())
+    alerts = map(json.loads, on("outside", "cat", RECEIVED).splitlines())
     return [
         alert
         for alert in alerts
@@ -49,13 +48,6 @@ def stopped(unit, nodes):
     finally:
         for node in nodes:
             on(node, "systemctl", "start", unit)
-
-
-@pytest.fixture(scope="module", autouse=True)
-def fixture_receiver():
-    program = (pathlib.Path(__file__).parent / "outside/alert_receiver.py").read_text()
-    on("outside", "systemctl", "stop", "alert-receiver", check=False)
-    on("outside", "systemd-run", "--collect", "--unit=alert-receiver", "python3", "-c", program, RECEIVED)
 
 
 @pytest.fixture(autouse=True)

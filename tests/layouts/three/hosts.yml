@@ -1,6 +1,7 @@
 # Three machines in one network, each a load balancer, mail server and database.   make lab LAYOUT=three
 # What is the same as in the lab comes from there: lab/enter names inventories/lab/shared.yml first.
 all:
+  vars: {mail_monitoring: true}
   children:
     site_a:
       hosts:
@@ -13,6 +14,8 @@ all:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
+    monitors:
+      hosts: {mail2: {}, mail3: {}}
     lab_infrastructure:
       hosts:
         router1:

@@ -57,3 +57,7 @@ mail_objectives:
   rpo: {queue: 0, mailbox: 0, directory: 0, site: returns_with_site}
 # One machine and one network carry the whole lab; `outside` plays the only resolver. The racks of hosts.yml may go, one at a time.
 mail_accepted_single_points: [site_a, dns]
+# `outside` appends each notification to its /var/log/alerts.jsonl.
+mail_alert_receivers:
+  - {name: on-call, type: webhook, levels: [page, ticket, note], url: "http://{{ lab_management_prefix }}.41:8099/"}
+mail_alert_heartbeat_url: "http://{{ lab_management_prefix }}.41:8099/"

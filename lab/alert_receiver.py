@@ -1,4 +1,4 @@
-"""A webhook receiver for Alertmanager: appends each alert, with its time of arrival, to the file in argv[1]."""
+"""The lab's webhook receiver: appends each alert, with its time of arrival, to the file in argv[1]."""
 
 import http.server
 import json
@@ -7,7 +7,9 @@ import time
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
+    timeout = 2  # a monitor that is frozen in the middle of a request must not block the other one
+
+    def do_POST(self) -> None:
         notification = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         with open(sys.argv[1], "a", encoding="utf-8") as log:
             for alert in notification["alerts"]:
