@@ -10,11 +10,12 @@ from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._health import checks
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
+from ansible_collections.mail.ha.plugins.module_utils._health.maintenance import wanted
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckOptions, CheckResult
 from ansible_collections.mail.ha.plugins.module_utils._store import seat_placement
 from ha_mail import maintenance
 from ha_mail.metrics import Gauges
-from ha_mail_health import hardware
+from ha_mail_health import hardware, tls
 from ha_mail_health.queue_check import QueueCheck
 from ha_mail_health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, is_good
 
@@ -70,6 +71,7 @@ class Health:
         self.devices = [(device, _device_job(device)) for device in settings["hardware"]]
         self.jobs = [*self.checks.values(), *self.commands, *(job for _, job in self.devices)]
         self._placement, self._clock, self._started = settings["placement"], clock, clock()
+        self._tls_directory = settings["tls_directory"]
 
     def results(self) -> dict[str, CheckResult]:
         """The result of each check. As in check-health.yml, the commands together are the check "node"."""
@@ -96,9 +98,13 @@ class Health:
 
     def report(self) -> dict[str, Any]:
         """A NodeReport with the additional key "ages"."""
+        results = self.results()
+        # The node may shut down before the check runs again.
+        if "maintenance" in results and (state := maintenance.read_state()[0]) in ("drain", "maint"):
+            results["maintenance"] = {"old": wanted(state)}
         return {
             "round": datetime.datetime.now(datetime.UTC).isoformat(),
-            "checks": self.results(),
+            "checks": results,
             "placement": seat_placement.read() if self._placement else {},
             "ages": self.ages(),
         }
@@ -119,6 +125,8 @@ class Health:
         gauges.add("maintenance", "Whether the node is drained or in maintenance.", [], {(): drained})
         if (single := results.get("mail_store", {}).get("single_copy")) is not None:
             gauges.add("mailboxes_single_copy", "Mailboxes with changes that only this node has.", [], {(): single})
+        if (expiry := tls.ca_expiry(self._tls_directory)) is not None:
+            gauges.add("ca_expiry_timestamp_seconds", "When the internal CA expires.", [], {(): expiry})
         expected: Series = {}
         working: Series = {}
         for device, job in self.devices:

@@ -3,6 +3,7 @@
 import functools
 import json
 import pathlib
+import signal
 import threading
 import time
 from typing import Any
@@ -16,6 +17,8 @@ from ha_mail_remedies.service import Remedies
 
 # Seconds. The unit's WatchdogSec is 60.
 WATCHDOG_INTERVAL, REMEDIES_RETRY = 10, 60
+# Until every monitor has fetched a report: the interval of cluster-verdict and its timeout.
+ANNOUNCE_SECONDS = 20
 
 
 def fetch_peer(settings: dict[str, Any], contexts: Contexts, name: str) -> dict[str, Any] | None:
@@ -49,6 +52,19 @@ def _run_remedies(remedies: Remedies) -> None:
             time.sleep(REMEDIES_RETRY)
 
 
+def _stop(number: int, _frame: object) -> None:
+    """Keep answering until the monitors know of a recent drain, or they would take the reboot for a failure."""
+    signal.signal(number, signal.SIG_DFL)
+    try:
+        if maintenance.read_state()[0] in ("drain", "maint"):
+            age = time.time() - pathlib.Path(maintenance.STATE_FILE).stat().st_mtime
+            if 0 <= age < ANNOUNCE_SECONDS:
+                systemd.notify(f"EXTEND_TIMEOUT_USEC={(ANNOUNCE_SECONDS + 5) * 1_000_000}")
+                time.sleep(ANNOUNCE_SECONDS - age)
+    finally:
+        signal.raise_signal(number)
+
+
 def _start(settings: dict[str, Any]) -> tuple[Health, threading.Thread]:
     health, contexts = Health(settings), Contexts(settings["tls_directory"])
     remedies = Remedies(remedy_settings(settings), functools.partial(fetch_peer, settings, contexts), health.results)
@@ -77,6 +93,7 @@ def main(arguments: list[str]) -> str:
             f"cannot start: found {type(error).__name__}: {error}, expected valid settings in {arguments[0]}, "
             "the node's certificate and a free port. Run mail.ha.site."
         )
+    signal.signal(signal.SIGTERM, _stop)
     systemd.notify("READY=1")
     runner, state, notified = Runner(health.jobs), maintenance.read_state(), 0.0
     while listener.is_alive():

@@ -6,6 +6,15 @@ import ssl
 from ha_mail import log
 
 
+def ca_expiry(directory: str) -> int | None:
+    """When ca.crt expires, in seconds since 1970. None if it is unreadable, which the certificate checks report."""
+    try:
+        certificates = ssl.create_default_context(cafile=f"{directory}/ca.crt").get_ca_certs()
+    except OSError:
+        return None
+    return min((ssl.cert_time_to_seconds(str(entry["notAfter"])) for entry in certificates), default=None)
+
+
 class Contexts:
     """The contexts for ca.crt, node.crt and node.key of a directory."""
 

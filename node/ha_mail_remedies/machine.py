@@ -2,11 +2,13 @@
 
 import contextlib
 import functools
+import http.client
 import json
 import pathlib
 import ssl
 import time
 
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import patroni
 from ansible_collections.mail.ha.plugins.module_utils._operations import lease
 from ha_mail import Problem, commands, maintenance
 from ha_mail_remedies import probes
@@ -41,6 +43,16 @@ class Machine:
         except OSError:
             return probes.FAILING
         return probes.patroni(self._patroni_url, context, timeout)
+
+    def database_has_rejoined(self, timeout: float) -> bool:
+        """Whether PostgreSQL streams or leads. /health and /replica also pass on a replica that receives nothing."""
+        try:
+            status = patroni.fetch(f"{self._patroni_url}/patroni", self._ca_file, timeout)
+            return status["state"] == "running" and (
+                status["role"] == "primary" or status["replication_state"] == "streaming"
+            )
+        except (OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
+            return False
 
     def invocation(self, service: str) -> str:
         """The ID of the unit's current run; empty while it starts, stops, is stopped or is frozen by systemctl."""

@@ -22,6 +22,7 @@ PROBE_SECONDS = 3
 CONFIRM_SECONDS = 10  # timeout of the last probe, which a service that is only slow passes
 HANG_SECONDS = 60
 VERIFY_SECONDS = 40
+REJOIN_SECONDS = 90  # a former leader needs crash recovery and pg_rewind
 STALE_SECONDS = 45
 QUEUE_INTERVAL_SECONDS = 15
 QUEUE_STABLE_SECONDS = 30
@@ -274,15 +275,22 @@ class Remedies:
 
     def _restart(self, service: str) -> None:
         self._machine.kill(service)
-        deadline = self._machine.monotonic() + VERIFY_SECONDS
+        self._verify(service, "answer", VERIFY_SECONDS, lambda: self._observed[service].result == OK)
+        if service == "patroni":  # /liveness also passes while PostgreSQL cannot start
+            self._verify(
+                service, "streaming replica", REJOIN_SECONDS, lambda: self._machine.database_has_rejoined(PROBE_SECONDS)
+            )
+
+    def _verify(self, service: str, expected: str, seconds: int, is_met: Callable[[], bool]) -> None:
+        deadline = self._machine.monotonic() + seconds
         while self._machine.monotonic() < deadline:
             self._machine.sleep(1)
             # All of them, so that a second hang keeps its age.
             for name in self._services:
                 self._observe(name, PROBE_SECONDS)
-            if self._observed[service].result == OK:
+            if is_met():
                 return
-        raise Problem(f'found no answer, expected one within {VERIFY_SECONDS} s. See "journalctl -u {service}".')
+        raise Problem(f'found no {expected}, expected one within {seconds} s. See "journalctl -u {service}".')
 
     def _drain(self) -> None:
         # Saved first: after a crash the drain must not pass for an administrator's, which raises no alert.

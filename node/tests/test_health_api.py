@@ -1,15 +1,35 @@
 """The health daemon's HTTPS API, on the loopback interface."""
 
+import contextlib
+import json
+import os
 import shutil
+import signal
 import socket
 import subprocess
+import sys
 import threading
+import time
 
 import pytest
 
 from ha_mail import Problem
 from ha_mail_health import http_api, service
+from ha_mail_health.checks import Health
 from ha_mail_health.tls import Contexts
+
+# The daemon with its files in the current directory, and a maintenance check that is too slow to see the drain.
+DAEMON = """
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import maintenance as check
+from ha_mail import maintenance
+from ha_mail_health import service
+from unittest import mock
+maintenance.STATE_FILE, maintenance.read_state.__defaults__ = "state", ("state",)
+check.answer = lambda _: {"old": {"state": "ready", "vrrp_weight": 0}}
+service.Remedies, service.ANNOUNCE_SECONDS = mock.Mock(), 1000
+raise SystemExit(service.main(["settings"]))
+"""
+SETTINGS = {"checks": {"node": {"commands": []}, "maintenance": {}}, "placement": False, "hardware": []}
 
 
 def issue(directory):
@@ -75,3 +95,42 @@ def test_passthrough(server):
     for path, status in (("/metrics/bad", 502), ("/metrics/unknown", 404)):
         with pytest.raises(Problem, match=f"found status {status}"):
             get(server, path)
+
+
+def test_the_expiry_of_the_ca_is_exported_if_it_is_known(tmp_path):
+    name, health = "\nha_mail_ca_expiry_timestamp_seconds ", Health({**SETTINGS, "tls_directory": str(tmp_path)})
+    assert name not in health.metrics()
+    issue(tmp_path)
+    assert float(health.metrics().split(name)[1].split()[0]) == pytest.approx(time.time() + 30 * 86400, abs=600)
+    (tmp_path / "ca.crt").write_text("damaged")
+    assert name not in health.metrics()
+
+
+@pytest.mark.parametrize(("state", "age", "stays"), [("drain", 0, True), ("drain", 997, False), ("ready", 0, False)])
+def test_a_node_that_shuts_down_first_reports_a_recent_drain(tmp_path, state, age, stays):
+    contexts = issue(tmp_path)
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        port = listener.getsockname()[1]
+    settings = {"address": "127.0.0.1", "port": port, "tls_directory": ".", "scrape": [], "members": {}}
+    (tmp_path / "settings").write_text(json.dumps({**SETTINGS, **settings, "remedies": {"node": "a"}}))
+
+    def reported():
+        with contextlib.suppress(Problem, KeyError):
+            report = json.loads(http_api.fetch(f"https://127.0.0.1:{port}/report", contexts)[1])
+            return report["checks"]["maintenance"]["old"]["state"]
+
+    environment = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+    with subprocess.Popen([sys.executable, "-c", DAEMON], cwd=tmp_path, env=environment) as daemon:
+        try:
+            deadline = time.monotonic() + 120
+            while reported() != "ready":
+                assert daemon.poll() is None and time.monotonic() < deadline
+                time.sleep(0.2)
+            (tmp_path / "state").write_text(state)
+            os.utime(tmp_path / "state", (0, time.time() - age))
+            daemon.terminate()
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                daemon.wait(2 if stays else 30)
+            assert (daemon.returncode, reported()) == ((None, state) if stays else (-signal.SIGTERM, None))
+        finally:
+            daemon.kill()

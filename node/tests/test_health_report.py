@@ -16,6 +16,7 @@ def test_commands_give_the_result_of_check_health_until_they_are_stale(tmp_path)
     checks = {"node": {"commands": commands, "timeout": 5}, "haproxy": {"socket": str(tmp_path / "none")}}
     skipped = 0
     settings = {"checks": checks, "placement": False, "hardware": [{"kind": "bond", "name": "none"}]}
+    settings["tls_directory"] = str(tmp_path)
     health = Health(settings, lambda: time.monotonic() + skipped)
     runner = Runner(health.jobs)
     while not all(job.last for job in health.jobs):

@@ -29,6 +29,7 @@ class Node:
             self.results["patroni"]["this"]["primary"] = name == "mail2"
         self.faults, self.run_id, self.latency, self.skew = {}, "run", 0, 0
         self.maintenance = self.lock = self.disk_hung = self.silent = self.incurable = False
+        self.rejoins_at = 0
         self.start()
 
     def start(self, mode="act"):
@@ -47,6 +48,9 @@ class Node:
 
     def probe(self, service, timeout):
         return HUNG if timeout < self.latency else self.faults.get(service, OK)
+
+    def database_has_rejoined(self, _timeout):
+        return self.cluster.now >= self.rejoins_at
 
     def invocation(self, _service):
         return self.run_id
@@ -187,6 +191,15 @@ def test_patroni_needs_another_leader(cluster, change):
     cluster["mail2"].results["patroni"].update(change)
     assert not cluster.hang("mail1", "patroni")
     assert "leader" in cluster["mail1"].remedies.state()["withheld"]["restart_patroni"]
+
+
+@pytest.mark.parametrize(("rejoins_at", "outcome"), [(130, "repaired"), (1e6, "failed")])
+def test_patroni_is_repaired_only_when_postgresql_has_rejoined(cluster, rejoins_at, outcome):
+    cluster["mail1"].rejoins_at = rejoins_at
+    cluster.hang("mail1", "patroni")
+    assert cluster.now >= 130
+    assert len(cluster.run(300)) == 1, "a second kill could interrupt pg_rewind"
+    assert cluster["mail1"].outcomes() == [outcome]
 
 
 @pytest.mark.parametrize("skew", [0, -1e6])

@@ -94,3 +94,20 @@ def test_waiting_for_a_disk(tmp_path, monkeypatch, states, marker, expected):
         machine.disk_hung_file.touch()
     monkeypatch.setattr(probes, "process_state", lambda _: next(samples))
     assert machine.waits_for_disk("dovecot") == expected
+
+
+@pytest.mark.parametrize(
+    ("status", "expected"),
+    [
+        ({"state": "running", "role": "replica", "replication_state": "streaming"}, True),
+        ({"state": "running", "role": "primary"}, True),
+        ({"state": "running", "role": "replica"}, False),
+        ({"state": "starting", "role": "primary"}, False),
+        ([], False),
+    ],
+)
+def test_a_database_has_rejoined_if_it_streams_or_leads(tmp_path, status, expected):
+    machine = Machine(tmp_path.as_uri(), None)
+    assert not machine.database_has_rejoined(1)
+    (tmp_path / "patroni").write_text(json.dumps(status))
+    assert machine.database_has_rejoined(1) == expected
