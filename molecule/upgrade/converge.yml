@@ -16,6 +16,12 @@
         path: /var/lib/ha-mail-ledger/molecule-upgrade
         state: absent
 
+    - name: Empty the log of received alerts
+      ansible.builtin.copy:
+        content: ""
+        dest: /var/log/alerts.jsonl
+        mode: '0644'
+
 # The ledger does what LEDGER says, as for tests/drills.
 - name: Upgrade while mail flows
   hosts: localhost

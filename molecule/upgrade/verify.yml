@@ -37,3 +37,23 @@
       register: __verify_again
       changed_when: false
       failed_when: __verify_again.rc != 0 or 'There is nothing to upgrade.' not in __verify_again.stdout or __verify_again.stdout is search('changed=[1-9]')
+
+- name: The upgrade paged nobody
+  hosts: outside
+  gather_facts: false
+  tasks:
+    - name: Read the received alerts
+      ansible.builtin.command: cat /var/log/alerts.jsonl
+      register: __verify_alerts
+      changed_when: false
+
+    - name: Check that heartbeats arrived, and no page
+      ansible.builtin.assert:
+        that:
+          - __verify_fired | selectattr('severity', 'eq', 'heartbeat') | list | length > 0
+          - __verify_fired | selectattr('severity', 'eq', 'page') | list == []
+        fail_msg: "{{ __verify_fired | unique | to_json }}"
+      vars:
+        __verify_fired: >-
+          {{ __verify_alerts.stdout_lines | map('from_json') | selectattr('status', 'eq', 'firing')
+             | map(attribute='labels') | list }}
