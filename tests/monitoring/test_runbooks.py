@@ -2,17 +2,15 @@
 
 import re
 import subprocess
+import sys
 
 import pytest
 from alert_rules import ROOT, RUNBOOK_URL, THRESHOLDS, alerts
 
-TEXT = (ROOT / "docs/runbooks.md").read_text()
-RUNBOOKS = dict(re.findall(r"(?ms)^### (\w+)\n(.*?)(?=^##|\Z)", TEXT))
-COMMAND = re.compile(r"(control\$|(?:node|loadbalancers|mailservers|databases|monitors)#) (.+)")
+sys.path.insert(0, str(ROOT))
 
-
-def steps(name: str) -> dict[str, str]:
-    return dict(re.findall(r"(?s)\*\*([\w ]+)\*\*:(.*?)(?=\*\*|\Z)", RUNBOOKS[name]))
+from lab.game_day.runbooks import RUNBOOKS, TEXT, commands, steps
+from tests.e2e.test_runbooks_repair import CASES
 
 
 def test_every_alert_links_to_its_section_and_no_section_is_left_over() -> None:
@@ -33,13 +31,16 @@ def test_pages_and_tickets_have_all_steps() -> None:
         assert list(steps(name)) == ["Meaning", "Effect on users", "Diagnosis", "Repair", "Verify"], name
 
 
+def test_the_runbook_of_every_page_is_executed_on_the_lab() -> None:
+    assert set(CASES) == set(alerts("page")), "add a case to tests/e2e/test_runbooks_repair.py"
+
+
 @pytest.mark.parametrize("name", alerts("page"))
 def test_commands_of_a_page_say_where_they_run(name: str) -> None:
     for step in ("Diagnosis", "Repair", "Verify"):
-        commands = [COMMAND.fullmatch(line) for line in re.findall(r"(?m)^    (.*)", steps(name)[step])]
-        assert commands, step
-        assert all(commands), step
-        script = "\n".join(command[2] for command in commands if command)
+        script = "\n".join(command for _, command in commands(step, {"alertname": name, **CASES[name].labels}))
+        assert script, step
+        assert set(re.findall(r"\b[A-Z]{3,}\b", script)) <= {"KILL"}, "a word in capitals is no label of the alert"
         subprocess.run(["sh", "-n"], input=script, text=True, check=True)
 
 
