@@ -124,6 +124,13 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  probes:
+    description:
+      - Internal, for role prober. Marks the accounts as probe accounts, which backups and restores leave out, and
+        which are deleted with their seat. Fails if a user has one of the addresses.
+    type: bool
+    default: false
+    version_added: 1.1.0
   keep_mailbox:
     description: Days for which the mailbox of a removed account is kept. It can be given back until then.
     type: int
@@ -295,6 +302,7 @@ def main():
             }},
             'pause': {'type': 'str'},
             'replicated': {'type': 'bool', 'default': False},
+            'probes': {'type': 'bool', 'default': False},
             'keep_mailbox': {'type': 'int', 'default': 30},
             **connection.PASSWORD_ARGUMENTS,
         },
@@ -304,7 +312,8 @@ def main():
     repeated = addresses.check_repeated(wanted)
     if repeated:
         module.fail_json(msg='. '.join(repeated))
-    connection.run(module, directory.with_defaults(wanted), pause=module.params['pause'], keep_mailbox=module.params['keep_mailbox'],
+    complete = directory.as_probes(wanted) if module.params['probes'] else directory.with_defaults(wanted)
+    connection.run(module, complete, pause=module.params['pause'], keep_mailbox=module.params['keep_mailbox'],
                    replicated=module.params['replicated'], **connection.password_settings(module.params))
 
 

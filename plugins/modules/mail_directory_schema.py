@@ -53,7 +53,7 @@ options:
     type: dict
     required: true
   seats:
-    description: All seats. One that is not listed is removed, unless it has accounts; then the module fails.
+    description: All seats. One that is not listed is removed, unless it has accounts of users; then the module fails.
     type: list
     elements: dict
     required: true
@@ -119,7 +119,7 @@ import ipaddress
 import time
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
-from ansible_collections.mail.ha.plugins.module_utils._directory import connection, schema
+from ansible_collections.mail.ha.plugins.module_utils._directory import connection, probe_accounts, schema
 
 # The same for all who change the schema: a number of ours, for pg_advisory_lock.
 SCHEMA_LOCK = 7_245_246
@@ -157,12 +157,11 @@ def present_contents(cursor):
         return applied, {}, {}, {}
     cursor.execute('SELECT name, address, host FROM mail.seats')
     seats = {name: {'address': address, 'fqdn': host} for name, address, host in cursor.fetchall()}
-    # Role prober's account on the seat NAME.DOMAIN is NAME@probe.DOMAIN.
-    cursor.execute('SELECT a.seat, a.address FROM mail.accounts a JOIN mail.seats s ON s.name = a.seat '
-                   "WHERE a.address = s.name || '@probe' || substr(s.host, length(s.name) + 1)")
-    probes = dict(cursor.fetchall())
-    cursor.execute('SELECT seat, count(*) FROM mail.accounts GROUP BY seat')
-    return applied, seats, {seat: count - (seat in probes) for seat, count in cursor.fetchall()}, probes
+    cursor.execute('SELECT address, password, seat FROM mail.accounts WHERE starts_with(password, %s)',
+                   (probe_accounts.PREFIX,))
+    probes = {address: seat for address, stored, seat in cursor.fetchall() if probe_accounts.is_probe(address, stored)}
+    cursor.execute('SELECT seat, count(*) FROM mail.accounts WHERE address <> ALL (%s) GROUP BY seat', (list(probes),))
+    return applied, seats, dict(cursor.fetchall()), probes
 
 
 def plan(params, maintenance, contents):

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 import copy
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, passwords
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, passwords, probe_accounts
 
 DEFAULT_QUOTA = '1GB'
 KINDS = ('domains', 'accounts', 'aliases')
@@ -44,6 +44,13 @@ def with_defaults(wanted):
                 'aliases': {'enabled': True}}
     return {kind: [{**defaults[kind], **{key: value for key, value in entry.items() if value is not None}}
                    for entry in wanted.get(kind) or []] for kind in KINDS}
+
+
+def as_probes(wanted):
+    """Like :func:`with_defaults`, for probe accounts. An existing domain keeps its settings: it may have users."""
+    complete = with_defaults(wanted)
+    accounts = [{**entry, 'probe': True} for entry in complete['accounts']]
+    return {**complete, 'domains': wanted['domains'], 'accounts': accounts}
 
 
 def plan(current, wanted, scheme=passwords.DEFAULT_SCHEME, cost=None, update_password='always', force=False):
@@ -129,6 +136,9 @@ def _set_account(state, entry, scheme, cost, update_password):
     if entry.get('seat') is not None and entry['seat'] not in state['seats']:
         errors.append(f"account {address}: seat {entry['seat']!r} does not exist; there are {', '.join(sorted(state['seats'])) or 'none'}")
     new['seat'] = _given(entry, 'seat', new['seat'] or least_loaded_seat(state))
+    if old and new['seat'] != old['seat'] and not entry.get('probe') and probe_accounts.is_probe(address, old['password']):
+        errors.append(f"account {address}: found the probe account of {old['seat']}, expected a user's account; "
+                      'leave it on its seat, whose outages would otherwise go unnoticed')
     if new['seat'] is None:
         errors.append(f'account {address}: the directory has no seat; run role directory with directory_seats first')
     errors += [f'account {address}: {sentence}' for sentence in addresses.check_account_options(entry) + addresses.check_account_move(entry)]
@@ -165,6 +175,8 @@ def _with_options(account, entry):
 
 def _password(entry, old, scheme, cost, update_password):
     stored = old['password'] if old else None
+    if entry.get('probe'):
+        return _probe_password(entry['address'], entry.get('password'), stored)
     if old and update_password == 'on_create':
         return stored
     if entry.get('password_hash') is not None:
@@ -177,6 +189,16 @@ def _password(entry, old, scheme, cost, update_password):
     if not old:
         raise ValueError('it does not exist yet and has neither password nor password_hash; give one of them')
     return stored
+
+
+def _probe_password(address, password, stored):
+    if not password:
+        raise ValueError('found no password, expected one for a probe account; give it in clear')
+    # The first probe accounts had no mark, but only they have this password.
+    if stored and not probe_accounts.is_probe(address, stored) and not passwords.verify(password, stored):
+        raise ValueError("found an account with its own password, expected the address to be free for a probe account; "
+                         'remove it, or rename it with keep_old_address: false, with mail.ha.accounts')
+    return probe_accounts.marked_hash(address, password)
 
 
 def _set_alias(state, entry):

@@ -101,11 +101,11 @@ def probe_statements(wanted, probes):
     """Remove the probe accounts of seats that are removed. Their mailboxes are not kept, because no seat serves them.
 
     :param wanted: names of the seats that stay
-    :param probes: ``{seat: address of its probe account}``
+    :param probes: ``{address of a probe account: its seat}``
     """
     statement = "SET LOCAL mail.keep_days = '0'; DELETE FROM mail.accounts WHERE address = %s"
-    return [(statement, (probes[seat],), f'seat {seat}: remove its probe account')
-            for seat in sorted(probes) if seat not in wanted]
+    return [(statement, (address,), f'seat {seat}: remove its probe account')
+            for address, seat in sorted(probes.items()) if seat not in wanted]
 
 
 def seat_statements(wanted, present, accounts):

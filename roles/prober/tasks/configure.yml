@@ -25,8 +25,7 @@
     connection: "{{ prober_directory | combine({'password': prober_directory_password}) }}"
     domains: [{name: "{{ prober_domain }}"}]
     accounts: "{{ __prober_accounts }}"
-    # The password is long and random, so a slow hash would only cost CPU time at every probe.
-    scheme: SSHA512
+    probes: true
   delegate_to: >-
     {{ __prober_databases.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') | first
        | default(prober_directory_nodes | first) }}

@@ -13,7 +13,6 @@ prober_certificates: >-
 __prober_newline: "\n"
 prober_greeting_wait: "{{ hostvars[groups['mailservers'] | sort | first].postfix_greet_wait | default(2) }}"
 prober_seats: "{{ mail_seats | map(attribute='name') | sort }}"
-# mail.ha.mail_directory_schema recognizes probe accounts by this name.
 prober_domain: probe.{{ mail_internal_domain }}
 prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if __monitored else '' }}"
 prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}

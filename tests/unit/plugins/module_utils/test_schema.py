@@ -114,5 +114,5 @@ def test_seats():
 
 
 def test_a_probe_account_is_removed_only_with_its_seat():
-    statements = schema.probe_statements(['a'], {'a': 'a@probe.test', 'b': 'b@probe.test'})
+    statements = schema.probe_statements(['a'], {'a@probe.test': 'a', 'b@probe.test': 'b'})
     assert [values for _statement, values, _words in statements] == [('b@probe.test',)]
