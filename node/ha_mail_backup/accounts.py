@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from ha_mail import Problem
+from ha_mail_backup import probes
 
 Lists = dict[str, Any]
 # The lists that accounts.yml takes, and what their entries are known by.
@@ -147,8 +148,9 @@ def wanted(then: Lists, now: Lists, ownership: Ownership, as_it_was: bool) -> Li
         ``changes``, the number of entries that differ; and ``notes``
     :raises Problem: one owner of an address would get the mailbox of another
     """
-    addresses, kept = _match(then, now, ownership)
-    lists, back = (_as_it_was if as_it_was else _only_what_is_gone)(then, now, addresses, kept)
+    then, users_now = probes.leave_out(then, now)
+    addresses, kept = _match(then, users_now, ownership)
+    lists, back = (_as_it_was if as_it_was else _only_what_is_gone)(then, users_now, addresses, kept)
     changes, notes = sum(map(len, lists.values())), []
     today = {} if as_it_was else addresses
     disabled = {account["address"] for account in now["mail_accounts"] if not account["enabled"]}

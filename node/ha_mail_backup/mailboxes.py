@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
 from ha_mail_backup import doveadm, store
@@ -18,6 +19,8 @@ from ha_mail_backup.settings import Settings
 
 LIST = """SELECT address, mailbox, coalesce(seat_host, ''), coalesce(seat_name, ''), quota_bytes, active, removed,
                  paused, restoring, moved FROM mail.mailboxes_by_id ORDER BY mailbox"""
+PROBE_CANDIDATES = f"""SELECT a.address, l.password, a.mailbox FROM mail.active_accounts a
+    JOIN mail.logins l ON l.username = a.address WHERE starts_with(l.password, '{probe_accounts.PREFIX}')"""
 EXPIRED = "SELECT name FROM mail.removed_mailboxes WHERE kept_until < now() - interval '1 hour'"
 # A replica may not know the latest changes.
 READERS = ("service=directory target_session_attrs=primary", "service=directory")
@@ -79,12 +82,18 @@ def ask(query: str, connections: Iterable[str] = READERS) -> Iterator[list[str]]
     raise Problem(f"No database answers ({reason}).")
 
 
+def of_probes() -> set[str]:
+    """The ids of the probe accounts' mailboxes, which hold nothing worth a backup, and shrink all day."""
+    return {name for address, stored, name in ask(PROBE_CANDIDATES) if probe_accounts.is_probe(address, stored)}
+
+
 def all_of_them() -> list[Mailbox]:
-    """Every stored mailbox."""
+    """Every stored mailbox of a user."""
+    rows, probes = ask(LIST), of_probes()
     return [
         Mailbox(address, name, sys.intern(seat), sys.intern(seat_name), int(quota), *(flag == "t" for flag in flags))
-        for address, name, seat, seat_name, quota, *flags in ask(LIST)
-        if NAME.fullmatch(name)
+        for address, name, seat, seat_name, quota, *flags in rows
+        if NAME.fullmatch(name) and name not in probes
     ]
 
 

@@ -218,7 +218,8 @@ def everything(settings: Settings) -> dict[str, Any]:
                 proved |= {one.address: began for one in _prove_mailboxes(settings, snapshot, earlier, problems)}
             with run.collecting(problems, "Directory: "):
                 existing &= _prove_directory(settings, snapshot, rows)
-            absent = _absent(settings, snapshot, existing | on_disks - set(mailboxes.expired()))
+            expected = (existing | (on_disks - mailboxes.deleted_at().keys())) - mailboxes.of_probes()
+            absent = _absent(settings, snapshot, expected)
             if missing := [name for name in absent if name in existing]:
                 problems.append(f"The archive has no mailbox {state.named(missing)}, which the directory has.")
             if unknown := [name for name in absent if name not in existing]:

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem
-from ha_mail_backup import accounts, archive, directory, history, mailboxes, restore, state
+from ha_mail_backup import accounts, archive, directory, history, mailboxes, probes, restore, state
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies
 from ha_mail_backup.settings import Settings
@@ -119,6 +119,8 @@ def changes(
             domains and not then["mail_domains"]
         ):
             raise Problem(f"{', '.join(addresses + domains)} was not there then, expected a time at which it was.")
+        if addresses or domains:
+            probes.refuse_restore(then)
         if new_address:
             if len(then["mailboxes"]) != 1:
                 raise Problem(
