@@ -1,10 +1,9 @@
 """Availability figures for a period, from the histories of one or more monitors. Pure functions."""
 
-import datetime
-import re
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.times import DAY, parse_time
 from ha_mail import Problem
 from ha_mail_prober import timeline
 from ha_mail_prober.history import History
@@ -12,30 +11,9 @@ from ha_mail_prober.settings import Settings
 from ha_mail_prober.timeline import BAD, GOOD, Span
 
 OBJECTIVE = 0.99999
-DAY = 86400
 YEAR = 365 * DAY
-UNITS = {"second": 1, "minute": 60, "hour": 3600, "day": DAY, "week": 7 * DAY, "year": YEAR}
 # A running prober's history ends at most this long ago, with the default intervals.
 LAG_SECONDS = 150
-
-
-def parse_time(name: str, text: str, now: float) -> float:
-    """Seconds since the epoch. A time without a zone is UTC."""
-    if text == "now":
-        return now
-    if ago := re.fullmatch(rf"(\d{{1,9}}) ?({'|'.join(UNITS)})s? ago", text):
-        return max(0, now - int(ago[1]) * UNITS[ago[2]])
-    # Shorter numbers are more likely a year or a date.
-    if re.fullmatch(r"0|\d{9,10}(\.\d+)?", text):
-        return float(text)
-    try:
-        moment = datetime.datetime.fromisoformat(text)
-    except ValueError:
-        raise Problem(
-            f"{name}: found {text!r}, expected a time such as 2026-03-01, 2026-03-01T14:30, '7 days ago' or seconds "
-            "since the epoch. Give one of these."
-        ) from None
-    return max(0, moment.replace(tzinfo=moment.tzinfo or datetime.UTC).timestamp())
 
 
 def _failed_deliveries(settings: Settings, history: History) -> list[Span]:
@@ -67,8 +45,11 @@ def period(
 ) -> tuple[float, float]:
     """The period that was asked for. By default it has 30 days, within the first and the latest measurement."""
     known = timeline.clip(timeline.all_of(list(_merged(settings, monitors).values())), 0, now)
-    start = parse_time("since", since, now) if since else 0
-    end = min(now, parse_time("until", until or "now", now))
+    try:
+        start = parse_time("since", since, now) if since else 0
+        end = min(now, parse_time("until", until or "now", now))
+    except ValueError as error:
+        raise Problem(str(error)) from None
     if not until and known and known[-1].end > max(start, now - LAG_SECONDS):
         end = known[-1].end
     if not since:

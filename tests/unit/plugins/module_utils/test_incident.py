@@ -40,7 +40,18 @@ def program(path, script):
 
 
 @pytest.mark.parametrize(
-    "text", ["12 hours ago", "-720m", "today", "00:00", "2026-12-28", "2026-12-28T01:00+01:00", "@1798416000"]
+    "text",
+    [
+        "12 hours ago",
+        "-720m",
+        "today",
+        "00:00",
+        "2026-12-28",
+        "2026-12-28T01:00+01:00",
+        "@1798416000",
+        "1798416000",
+        "20261228",
+    ],
 )
 def test_forms_of_a_time(text):
     assert period(text, "", NOW) == {"since": NOW - 12 * 3600, "until": NOW}
