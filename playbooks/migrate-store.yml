@@ -75,6 +75,14 @@
     __migrate_waiting: >-
       {{ __migrate_all | selectattr('moved', 'equalto', __migrate_back)
          | selectattr('address', 'in' if __migrate_asked else 'ne', __migrate_asked or '') | list }}
+    # Probe accounts move last and together, so that seats go unmeasured only once. Nothing else depends on the names.
+    __migrate_probes: "{{ prober_seats | map('regex_replace', '$', '@' ~ prober_domain) | list }}"
+    __migrate_users: "{{ __migrate_all | rejectattr('address', 'in', __migrate_probes) | list }}"
+    __migrate_waiting_users: "{{ __migrate_waiting | rejectattr('address', 'in', __migrate_probes) | list }}"
+    __migrate_batches: >-
+      {{ __migrate_waiting_users | batch(at_once | default(50) | int) | list
+         + [__migrate_waiting | selectattr('address', 'in', __migrate_probes) | list] | select | list }}
+    __migrate_probers: "{{ groups['monitors'] if __monitored and __migrate_batch[0].address in __migrate_probes else [] }}"
   tasks:
     - name: Check that all mailservers take part
       ansible.builtin.assert:
@@ -109,13 +117,13 @@
     - name: Say what there is to do
       mail.ha.show:
         text: >-
-          {{ __migrate_all | selectattr('moved') | length }} of {{ __migrate_all | length }} mailboxes are on two mailservers each.
-          {{ __migrate_waiting | length }} {{ 'go back to the store that all share' if __migrate_back else 'go there' }} now.
+          {{ __migrate_users | selectattr('moved') | length }} of {{ __migrate_users | length }} mailboxes are on two mailservers each.
+          {{ __migrate_waiting_users | length }} {{ 'go back to the store that all share' if __migrate_back else 'go there' }} now.
       run_once: true
 
     - name: Move them, some at a time
       ansible.builtin.include_tasks: tasks/migrate-mailboxes.yml
-      loop: "{{ __migrate_waiting | batch(at_once | default(50) | int) | list }}"
+      loop: "{{ __migrate_batches }}"
       loop_control:
         loop_var: __migrate_batch
         index_var: __migrate_number

@@ -42,6 +42,10 @@ class Target:
             self.down_since = change
         self.last_result, self.state, self.detail, self.duration = end, state, error, end - start
 
+    def skip(self, end: float) -> None:
+        """Add a result that says nothing about the service. The time on either side of it is unknown."""
+        self.last_result, self.state = end, UNKNOWN
+
     def down_seconds(self, now: float) -> float:
         """The length of the current outage, or 0."""
         return 0 if self.down_since is None else now - self.down_since

@@ -6,13 +6,13 @@ import time
 from typing import Any
 
 from ha_mail import Problem, files, log, systemd
-from ha_mail_prober import history, metrics, probes, report, timeline
+from ha_mail_prober import history, metrics, pauses, probes, report, timeline
 from ha_mail_prober.accounting import Tally, Target
 from ha_mail_prober.clients import ERRORS, FALLBACK_SECONDS, Clients
 from ha_mail_prober.settings import Settings
 from ha_mail_prober.timeline import BAD, Span
 
-PUBLISH_SECONDS = 2
+PUBLISH_SECONDS = 1
 SAVE_SECONDS = 10
 # Retries of all failing targets together stay well below the firewalls' limit of 4 connections a second.
 RETRY_SECONDS_PER_TARGET = 1
@@ -90,6 +90,18 @@ class Service:
             return detail if detail.isprintable() else ascii(detail)[1:-1]
         return ""
 
+    def record(self, service: str, target: Target, start: float, error: str) -> None:
+        """Count a probe that has just ended. A pause affects only mailboxes, and excuses no outage from before it."""
+        may_be_pause = error and target.state != BAD and service not in self._settings.senders
+        if may_be_pause and pauses.was_paused(self._settings.state, clock() - start):
+            with self._lock:
+                target.skip(clock())
+            return
+        if bool(error) != (target.state == BAD):
+            log.notice("%s: %s", service, error or f"{target.name} has recovered")
+        with self._lock:
+            target.record(start, clock(), error)
+
     def _watch(self, service: str, index: int) -> None:
         siblings = self.tallies[service].targets
         target, turn = siblings[index], index
@@ -97,14 +109,13 @@ class Service:
         while not self.stopping.wait(pause):
             start = clock()
             error = self.probe(service, target.name, turn)
-            if bool(error) != (target.state == BAD):
-                log.notice("%s: %s", service, error or f"{target.name} has recovered")
+            self.record(service, target, start, error)
             with self._lock:
-                target.record(start, clock(), error)
                 failing = sum(one.state == BAD for tally in self.tallies.values() for one in tally.targets)
             # After a failure the same probe is repeated, or a success elsewhere would end the outage.
-            turn += not error
-            interval = min(target.interval, failing * RETRY_SECONDS_PER_TARGET) if error else target.interval
+            is_down = target.state == BAD
+            turn += not is_down
+            interval = min(target.interval, failing * RETRY_SECONDS_PER_TARGET) if is_down else target.interval
             pause = max(0, start + interval - clock())
 
     def publish(self, *, final: bool = False) -> None:

@@ -6,7 +6,7 @@ import random
 import pytest
 
 from ha_mail import Problem
-from ha_mail_prober import history, render, report, service, timeline
+from ha_mail_prober import history, pauses, render, report, service, timeline
 from ha_mail_prober.accounting import Tally, Target
 from ha_mail_prober.settings import Settings
 from ha_mail_prober.timeline import BAD, GOOD, UNKNOWN, Span
@@ -135,3 +135,34 @@ def test_errors_stay_text_in_the_page():
     assert result["budget"]["is_spent"]
     assert "550 &lt;a@b&gt;" in render.page(result)
     assert "Monitor b did not answer" in render.text(result)
+
+
+@pytest.mark.parametrize(
+    "since", ["-12h", "today", "00:00", "@1798416000", "1798416000.0", "20261228", "2026-12-28 UTC"]
+)
+def test_times_of_incident_reports_are_accepted_too(since):
+    assert report.period(SITE, {}, since, "", 1798459200)[0] == 1798416000
+
+
+@pytest.mark.parametrize(
+    ("name", "failing", "bad"),
+    [
+        ("imap", range(25, 60), 0),
+        ("smtp", range(25, 60), 35),
+        ("imap", range(10, 60), 50),
+        ("imap", range(25, 190), 49.5),
+    ],
+)
+def test_a_pause_excuses_only_new_mailbox_failures_and_expires(tmp_path, monkeypatch, name, failing, bad):
+    now = 0
+    monkeypatch.setattr(service, "clock", lambda: now)
+    monkeypatch.setattr(service.time, "time", lambda: 1e9 + now)
+    daemon = service.Service(dataclasses.replace(SITE, state=str(tmp_path), endpoints=[{"protocol": name}]))
+    tally = daemon.tallies[name]
+    for now in range(201):
+        if now == 20:
+            pauses.announce(str(tmp_path), pauses.LONGEST_SECONDS)
+        daemon.record(name, tally.targets[0], now, "unavailable" if now in failing else "")
+    tally.settle(now)
+    assert tally.totals[BAD] == bad
+    assert tally.totals[GOOD] <= 200 - len(failing)

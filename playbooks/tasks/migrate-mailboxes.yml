@@ -35,6 +35,17 @@
 
 - name: Move the mailboxes while no client has them open
   block:
+    # With run_once or any_errors_fatal, an unreachable monitor would end the play despite ignore_unreachable.
+    - name: Tell the probers that their accounts will be paused
+      ansible.builtin.command: runuser -u ha-mail-prober -- /usr/local/lib/ha-mail/prober pause
+      delegate_to: "{{ item }}"
+      loop: "{{ __migrate_probers }}"
+      when: inventory_hostname == ansible_play_hosts[0]
+      any_errors_fatal: false
+      changed_when: false
+      ignore_unreachable: true
+      failed_when: false # a monitor that is down must not stop the migration
+
     - name: Keep everybody out of them
       mail.ha.mail_pause:
         connection: "{{ __migrate_writer }}"
@@ -123,8 +134,20 @@
       delegate_to: "{{ __migrate_databases[0] }}"
       run_once: true
 
+    - name: Tell the probers that the pause has ended
+      ansible.builtin.command: runuser -u ha-mail-prober -- /usr/local/lib/ha-mail/prober resume
+      delegate_to: "{{ item }}"
+      loop: "{{ __migrate_probers }}"
+      when: inventory_hostname == ansible_play_hosts[0]
+      any_errors_fatal: false
+      changed_when: false
+      ignore_unreachable: true
+      failed_when: false # the announcement also expires
+
 - name: Say how far it is
   mail.ha.show:
     text: >-
-      {{ [(__migrate_number + 1) * at_once | default(50) | int, __migrate_waiting | length] | min }} of {{ __migrate_waiting | length }} mailboxes have moved.
+      {{ [(__migrate_number + 1) * at_once | default(50) | int, __migrate_waiting_users | length] | min }} of
+      {{ __migrate_waiting_users | length }} mailboxes have moved.
   run_once: true
+  when: __migrate_batch[0].address not in __migrate_probes

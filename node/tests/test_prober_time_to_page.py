@@ -1,0 +1,42 @@
+"""The timers between the outage of a seat and its page add up to less than a minute."""
+
+import pathlib
+import re
+
+import pytest
+import yaml
+
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring import alertmanager, thresholds
+from ha_mail_prober import service
+from ha_mail_prober.settings import Settings
+
+ROLES = pathlib.Path(__file__).resolve().parents[2] / "roles"
+# For the scrape itself, and the request to the receiver.
+MARGIN_SECONDS = 2
+
+
+def timer(template, pattern):
+    return int(re.search(rf"{pattern}(\d+)s", (ROLES / "monitoring/templates" / template).read_text())[1])
+
+
+@pytest.mark.parametrize("seats", [1, 3, 12, 200])
+def test_worst_case_with_one_monitor_dead(seats):
+    defaults = yaml.safe_load((ROLES / "prober/defaults/main.yml").read_text())
+    timers = {name: defaults[f"prober_{name}"] for name in ("interval", "seat_interval", "timeout")}
+    settings = Settings("ops1", "mail.test", [], [], list(map(str, range(seats))), "probe.test", "secret", **timers)
+    # The seat hangs right after a good probe.
+    target = service.targets(settings, "imap", 0)[-1]
+    target.record(0, 0, "")
+    target.record(target.interval, target.interval + settings.timeout, "timed out")
+    rules = (ROLES / "monitoring/templates/rules/service.yml.j2").read_text()
+    own_interval = re.search(r"- name: service\n(?: *#.*\n)*  interval: (\d+)s", rules)
+    delays = {
+        "threshold": max(target.last_result, target.down_since + thresholds.PAGE_SECONDS),
+        "metrics file": service.PUBLISH_SECONDS,
+        "scrape": timer("prometheus.yml.j2", r"__scrape_interval__\s+replacement: "),
+        "evaluation": int(own_interval[1]) if own_interval else timer("prometheus.yml.j2", "evaluation_interval: "),
+        "dead Alertmanager": timer("prometheus.yml.j2", " timeout: "),
+        "group_wait": alertmanager._WAIT_SECONDS["page"],
+        "dead peer": timer("prometheus-alertmanager.service.j2", "peer-timeout="),
+    }
+    assert sum(delays.values()) + MARGIN_SECONDS <= 60, delays
