@@ -28,13 +28,11 @@ def test_worst_case_with_one_monitor_dead(seats):
     target = service.targets(settings, "imap", 0)[-1]
     target.record(0, 0, "")
     target.record(target.interval, target.interval + settings.timeout, "timed out")
-    rules = (ROLES / "monitoring/templates/rules/service.yml.j2").read_text()
-    own_interval = re.search(r"- name: service\n(?: *#.*\n)*  interval: (\d+)s", rules)
     delays = {
         "threshold": max(target.last_result, target.down_since + thresholds.PAGE_SECONDS),
         "metrics file": service.PUBLISH_SECONDS,
         "scrape": timer("prometheus.yml.j2", r"__scrape_interval__\s+replacement: "),
-        "evaluation": int(own_interval[1]) if own_interval else timer("prometheus.yml.j2", "evaluation_interval: "),
+        "evaluation": timer("rules/service.yml.j2", r"name: service_pages\s+interval: "),
         "dead Alertmanager": timer("prometheus.yml.j2", " timeout: "),
         "group_wait": alertmanager._WAIT_SECONDS["page"],
         "dead peer": timer("prometheus-alertmanager.service.j2", "peer-timeout="),
