@@ -98,6 +98,9 @@
       ansible.builtin.assert:
         that:
           - __wrong_ports | length == 0
+          - >-
+            __verify_listeners.stdout | regex_findall('([^ ]+):' ~ __ports.dovecot_metrics ~ ' ')
+            == (['127.0.0.1'] if dovecot_metrics_port | int else [])
           - __verify_settings.stdout_lines == ['required', 'TLSv1.2', 'sdbox'] + __syncing + ['yes', '2s']
           - >-
             __verify_user.stdout | trim
@@ -113,7 +116,7 @@
           {{ __verify_listeners.stdout_lines | select('search', '"dovecot"') | map('split') | map(attribute=3)
              | map('regex_replace', '^.*:', '') | map('int') | unique
              | symmetric_difference(['imaps', 'pop3s', 'sieve', 'lmtp', 'quota_status', 'proxied_imaps', 'proxied_pop3s', 'proxied_sieve', 'doveadm']
-                          | map('extract', __ports)) }}
+                          | map('extract', __ports) | list + [dovecot_metrics_port | int] | select | list) }}
 
     # The answer 250 comes from whoever holds the account's seat, after the message is in the mailbox.
     - name: Deliver through this node to the account's seat, refuse an unknown one

@@ -19,7 +19,7 @@
         status: false
         arp: true
         addresses: "{{ (mail_service_vips + mail_seats) | map('ansible.utils.keep_keys', target=['name', 'address']) | list }}"
-      delegate_to: "{{ groups['monitors'][0] }}"
+      delegate_to: "{{ groups['monitors'] | reject('in', ansible_play_hosts_all) | first }}"
       when: inventory_hostname == groups['loadbalancers'][0]
       register: __verify_keepalived_seen
       failed_when: __verify_keepalived_seen is failed or __verify_keepalived_seen.neighbours | map(attribute='macs') | map('length') | unique != [1]
@@ -184,12 +184,15 @@
           failed_when: __verify_keepalived_left.stdout is search('ESTAB')
 
         - name: Expect the other ends to be gone at once on the node that has the seat now, too
-          ansible.builtin.command: ss --no-header --tcp --numeric state established dst {{ __verify_keepalived_seat }} dport = :{{ item }}
+          ansible.builtin.command: >-
+            ss --no-header --tcp --numeric --processes state established
+            dst {{ __verify_keepalived_seat }} dport = :{{ item }}
           delegate_to: "{{ __verify_keepalived_moving.holders[1] }}"
           loop: ["{{ dovecot_ports.imaps }}", "{{ dovecot_ports.lmtp }}"]
           register: __verify_keepalived_ends
           changed_when: false
-          failed_when: __verify_keepalived_ends.stdout != ''
+          # Only the two from above: Dovecot opens new ones for the probers.
+          failed_when: __verify_keepalived_ends.rc != 0 or __verify_keepalived_ends.stdout is search('"python3"')
       always:
         - name: End the maintenance
           ansible.builtin.command: /usr/local/lib/ha-mail/maintenance exit

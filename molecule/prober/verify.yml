@@ -30,5 +30,9 @@
       ansible.builtin.command: doveadm search -u {{ prober_seats | first }}@{{ prober_domain }} all
       register: __verify_prober_messages
       changed_when: false
-      failed_when: >-
-        __verify_prober_messages.rc != 0 or __verify_prober_messages.stdout_lines | length > groups['monitors'] | length
+      until:
+        - __verify_prober_messages.rc == 0
+        - __verify_prober_messages.stdout_lines | length <= groups['monitors'] | length
+      # Messages that an earlier test's outage has delayed stay until the seat's next round trip.
+      retries: "{{ (prober_seats | length + 1) * 6 }}"
+      delay: 10

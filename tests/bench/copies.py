@@ -19,7 +19,18 @@ import statistics
 import sys
 import time
 
-from nodes import MAILSERVERS, REPLICATOR, bring_clients, load, on, seats, status, wait_until, wait_until_settled
+from nodes import (
+    MAILSERVERS,
+    REPLICATOR,
+    bring_clients,
+    load,
+    on,
+    probers_stopped,
+    seats,
+    status,
+    wait_until,
+    wait_until_settled,
+)
 
 PARENT_DOMAIN = "copies.test"
 DOMAIN, PASSWORD = f"run{int(time.time())}.{PARENT_DOMAIN}", secrets.token_hex(12)
@@ -173,6 +184,7 @@ def measure_append(primary):
         print(f"added to the median, against {name}: {waiting - median:.1f} ms", flush=True)
 
 
+@probers_stopped()
 def measure_lag():
     before = sync_counts()
     rates = load("deliver", 10, LAG_MESSAGES, LAG_RATE, site=SITE)

@@ -9,6 +9,7 @@ import time
 
 LAB = os.environ["LAB"]
 MAILSERVERS = ("mail1", "mail2", "mail3")
+MONITORS = ("ops1", "mail3")
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
 WAIT_SECONDS = 240
 
@@ -51,6 +52,18 @@ def wait_until_settled():
         )
 
     wait_until(lambda: all(map(is_settled, MAILSERVERS)), "each seat is on its preferred holder, and fully redundant")
+
+
+@contextlib.contextmanager
+def probers_stopped():
+    """Each IMAP probe ends with an empty sync, which would improve the measured replication lag."""
+    try:
+        for node in MONITORS:
+            on(node, "systemctl", "stop", "ha-mail-prober")
+        yield
+    finally:
+        for node in MONITORS:
+            on(node, "systemctl", "start", "ha-mail-prober")
 
 
 def bring_clients():

@@ -8,7 +8,7 @@ import os
 import time
 
 import pytest
-from test_node_loss import LAB, power_off, run
+from test_node_loss import LAB, power_off, run, users
 from test_nodes_come_and_go import empty_machine, ledger, playbook
 from test_second_copies import MAILSERVERS, all_same, holders, mails, on, states, until
 
@@ -155,6 +155,6 @@ def test_each_message_is_stored_once_on_both(faults):
                 until(caught_up, 240, f"caught up after {fault.__name__} of {node}")
                 print(f"{fault.__name__}, {node}: {time.monotonic() - began:.0f} s", flush=True)
     until(all_same, 120, "nothing waits")
-    for user in on("mail1", "doveadm", "user", "*").split():
+    for user in users():
         first, second = holders(user)
         assert mails(first, user) == mails(second, user), user

@@ -51,6 +51,17 @@ def power_off(node):
     run("podman", "container", "cleanup", f"{LAB}-{node}")
 
 
+def is_probe(address):
+    """Whether it is a probe account, whose mail comes and goes during every test."""
+    return address.endswith("@probe.nodes.ha.test")
+
+
+def users():
+    """The addresses of all accounts but the probe accounts."""
+    addresses = run("podman", "exec", f"{LAB}-mail1", "doveadm", "user", "*").stdout.split()
+    return [address for address in addresses if not is_probe(address)]
+
+
 def healthy():
     """Whether every role's health check passes on every node."""
     return run("ansible-playbook", "playbooks/check-health.yml", timeout=300, check=False)

@@ -8,7 +8,7 @@ import time
 
 import pytest
 from test_ledger import LAB, on, run
-from test_node_loss import power_off
+from test_node_loss import is_probe, power_off
 
 ANNA, BEN = "anna@alpha.test", "ben@alpha.test"
 SINK, MAILDIR = "ledger-sink@foreign.test", "/var/mail/foreign"
@@ -93,7 +93,8 @@ def test_the_queue_of_a_lost_mailserver():
         lambda: run("podman", "exec", f"{LAB}-mail2", "systemctl", "is-active", "postfix", check=False).returncode == 0,
         60,
     )
-    assert on("mail2", "postqueue", "-j") == "", "others have delivered it"
+    queued = [line for line in on("mail2", "postqueue", "-j").splitlines() if not is_probe(json.loads(line)["sender"])]
+    assert queued == [], "others have delivered it"
     assert "others have delivered it" in on("mail2", "journalctl", "-b", "-u", "postfix", "-o", "cat")
     for user, subject in ((ANNA, "half"), (BEN, "none")):
         assert times(user, f"{mark}-{subject}") == 1

@@ -4,17 +4,17 @@ Runs on the control host of a lab (LAB) that is up, with accounts.
 """
 
 from test_ledger import on
+from test_node_loss import users
 from test_nodes_come_and_go import LAB, empty_machine, playbook, run, timed
 
 BURNT = ("mail1", "mail2", "mail3")
 
 
 def messages():
-    """Every message of every account, with its folder, where it is served."""
-    users = on("mail1", "doveadm", "user", "*").split()
+    """Every message of every user, with its folder, where it is served."""
     return {
         user: sorted(on("mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox guid", "all").splitlines()[1:])
-        for user in users
+        for user in users()
     }
 
 
