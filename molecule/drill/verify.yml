@@ -26,6 +26,12 @@
         fail_msg: "{{ __verify_evidence }}/{{ item }} is missing"
       loop: [verdict.md, verdict.json, report.html, report.json, ledger.jsonl, events.jsonl, writes, health-before.json, health-run-2.json, health-after.json]
 
+    - name: Check that both monitors were compared with the ledger, for three services in two runs
+      ansible.builtin.assert:
+        that: __verify_verdict.monitoring | selectattr('reported', 'defined') | length == 12
+      vars:
+        __verify_verdict: "{{ lookup('ansible.builtin.file', __verify_evidence ~ '/verdict.json') | from_json }}"
+
     - name: Find both faults and both cures in the time line
       ansible.builtin.assert:
         that: __verify_kinds | select('equalto', item) | length == 2

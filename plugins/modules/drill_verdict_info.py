@@ -66,6 +66,40 @@ options:
       - RV(rows[].usual) is measured before it.
     type: float
     version_added: 0.14.0
+  monitoring:
+    description:
+      - What the fault means for monitoring. Without it, alerts and reported outages are not judged.
+      - It needs C(monitoring.json) in O(directory), with the result of M(mail.ha.drill_monitor_info) by monitor, and
+        the names of the hosts that were hit as C(targets) in each run.
+    type: dict
+    version_added: 1.1.0
+    suboptions:
+      hold:
+        description: Planned duration of the fault in seconds.
+        type: float
+        required: true
+      alerts:
+        description:
+          - Alerts that must fire, as C(NAME) or C(NAME LABEL=VALUE), each with the seconds of fault that it needs, or
+            null if it does not apply to this site.
+        type: dict
+        default: {}
+      may_page:
+        description: Pages that may fire, each with its earliest time in seconds after the drill's first fault.
+        type: dict
+        default: {}
+      firewall:
+        description: Whether the fault hits a firewall.
+        type: bool
+        default: false
+      impairs_host:
+        description: Whether a monitor that is hit cannot see the cluster.
+        type: bool
+        default: false
+      isolates:
+        description: Whether such a monitor keeps running, and so finds the service down.
+        type: bool
+        default: false
 author:
   - ha-mail (@ha-mail)
 attributes:
@@ -96,7 +130,7 @@ EXAMPLES = r'''
 
 RETURN = r'''
 ok:
-  description: Whether no message was lost or doubled and every budget was kept.
+  description: Whether no message was lost or doubled and every budget was kept, and all of RV(monitoring) is ok.
   returned: always
   type: bool
   sample: true
@@ -189,6 +223,21 @@ steps:
       description: The same in words.
       type: str
       sample: "Run 1: a balancer gave up a server after 0.6 s, another node took over after 0.9 s, the last longest gap ended after 3.9 s."
+monitoring:
+  description:
+    - Findings with C(ok) and C(text), and the number of their C(run) if all monitors answered.
+    - Those on alerts also have C(alert), and C(after) in seconds after the fault or null.
+    - Those on outages have C(service), C(monitor), C(within_interval), and in seconds C(reported) and the range
+      C(ledger).
+  returned: with O(monitoring)
+  type: list
+  elements: dict
+  sample: [{ok: true, run: 1, alert: AddressMoved, after: 31.0, text: "Run 1: AddressMoved fired within 31 s."}]
+arguments:
+  description: The options of this call, with which the verdict can be recomputed.
+  returned: with O(monitoring)
+  type: dict
+  sample: {fault: mailserver-cut}
 table:
   description: The rows as lines of Markdown.
   returned: always
@@ -201,7 +250,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.mail.ha.plugins.module_utils._operations import drill
+from ansible_collections.mail.ha.plugins.module_utils._operations import drill, drill_monitoring
 
 
 class EvidenceError(Exception):
@@ -214,16 +263,17 @@ def read(place):
     :returns: ``(records, writes, report, events)`` as ``drill.judge`` takes them
     :raises EvidenceError: a file is missing or damaged
     """
-    found = []
-    for name, parse in (('ledger.jsonl', _each(json.loads)), ('writes', _each(float)), ('report.json', json.loads),
-                        ('events.jsonl', _each(json.loads))):
-        path = os.path.join(place, name)
-        try:
-            with open(path, encoding='utf-8') as handle:
-                found.append(parse(handle.read()))
-        except (OSError, ValueError) as error:
-            raise EvidenceError(f'{path} cannot be read ({error}), expected what a drill leaves there; run the drill again') from error
-    return tuple(found)
+    return (_read(place, 'ledger.jsonl', _each(json.loads)), _read(place, 'writes', _each(float)),
+            _read(place, 'report.json', json.loads), _read(place, 'events.jsonl', _each(json.loads)))
+
+
+def _read(place, name, parse):
+    path = os.path.join(place, name)
+    try:
+        with open(path, encoding='utf-8') as handle:
+            return parse(handle.read())
+    except (OSError, ValueError) as error:
+        raise EvidenceError(f'{path} cannot be read ({error}), expected what a drill leaves there; run the drill again') from error
 
 
 def _each(parse):
@@ -272,6 +322,14 @@ def main():
             'sessions_live': {'type': 'bool', 'default': False},
             'closed': {'type': 'dict', 'default': {}},
             'baseline_until': {'type': 'float'},
+            'monitoring': {'type': 'dict', 'options': {
+                'hold': {'type': 'float', 'required': True},
+                'alerts': {'type': 'dict', 'default': {}},
+                'may_page': {'type': 'dict', 'default': {}},
+                'firewall': {'type': 'bool', 'default': False},
+                'impairs_host': {'type': 'bool', 'default': False},
+                'isolates': {'type': 'bool', 'default': False},
+            }},
         },
         supports_check_mode=True,
     )
@@ -279,10 +337,17 @@ def main():
     try:
         runs, closed = times_of(params['runs']), seconds_of(params['closed'])
         records, writes, report, events = read(params['directory'])
+        monitors = _read(params['directory'], 'monitoring.json', json.loads) if params['monitoring'] else {}
     except (EvidenceError, ValueError) as error:
         module.fail_json(msg=str(error))
     verdict = drill.judge(params['fault'], params['failures'], records, writes, report, runs, events=events, allowance=params['allowance'],
                           sessions_live=params['sessions_live'], closed=closed, baseline_until=params['baseline_until'])
+    if params['monitoring']:
+        fault = drill_monitoring.Fault(**params['monitoring'])
+        evidence = drill_monitoring.Evidence(monitors, records, report, events)
+        findings = drill_monitoring.findings(fault, params['runs'], evidence, params['allowance'])
+        arguments = params | {'failures': list(drill.prediction(params['failures'], params['fault']).values())}
+        verdict = drill_monitoring.extend(verdict, findings) | {'arguments': arguments}
     module.exit_json(changed=False, table=drill.table([{'fault': params['fault'], 'runs': len(runs), **verdict}]), **verdict)
 
 

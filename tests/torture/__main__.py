@@ -18,15 +18,15 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.torture", description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--minutes", type=float, default=5, help="no round of faults starts after this time")
-    parser.add_argument("--faults", default="", help=f"none, or some of: {' '.join(schedule.KINDS)}")
+    parser.add_argument("--faults", default="", help=f"none, or some of: {' '.join(schedule.ALL_KINDS)}")
     parser.add_argument("--keep-disks", action="store_true", help="leave the loop-mounted disks for the next run")
     parser.add_argument("--restore", action="store_true", help="at the end, back up, empty all mail disks, and restore")
     parser.add_argument("--recovery-seconds", type=float, default=240, help="timeout of each wait for the cluster")
     parser.add_argument("--judge", type=pathlib.Path, metavar="DIRECTORY", help="only print the verdict of a saved run")
     arguments = parser.parse_args()
-    arguments.kinds = [] if arguments.faults == "none" else arguments.faults.split() or list(schedule.KINDS)
-    if unknown := sorted(set(arguments.kinds) - set(schedule.KINDS)):
-        parser.error(f"FAULTS: found {' '.join(unknown)}, expected none, or some of: {' '.join(schedule.KINDS)}")
+    arguments.kinds = [] if arguments.faults == "none" else arguments.faults.split() or list(schedule.ALL_KINDS)
+    if unknown := sorted(set(arguments.kinds) - set(schedule.ALL_KINDS)):
+        parser.error(f"FAULTS: found {' '.join(unknown)}, expected none, or some of: {' '.join(schedule.ALL_KINDS)}")
     return arguments
 
 
@@ -34,6 +34,10 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     """Do a run; returns its directory."""
     directory = ROOT / ".cache/torture" / f"{time.strftime('%Y%m%d-%H%M%S', time.gmtime())}-seed{arguments.seed}"
     lab = Lab(directory)
+    if not lab.having("prometheus"):
+        if named := sorted(set(arguments.faults.split()) & set(schedule.MONITORING_KINDS)):
+            raise LabError(f"lab {lab.name!r} has no monitoring, expected it for {' '.join(named)}; name other FAULTS")
+        arguments.kinds = [kind for kind in arguments.kinds if kind in schedule.KINDS]
     # The lock is a file of the lab itself, so it holds across checkouts and is removed with the lab.
     with open(f"/proc/{lab.outside.pid}/root/run/torture.lock", "w", encoding="utf-8") as lock:
         try:

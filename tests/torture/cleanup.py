@@ -1,10 +1,10 @@
 """Returns a lab to normal service from any state that a run may leave, without knowing what the run did."""
 
-from . import disks
+from . import disks, remedies
 from .accounts import PARENT_DOMAIN, queued, remove_from_directory
 from .faults import INJECTORS, PacketFilter, remove_filter
 from .lab import PROGRAMS, Lab, Node, in_parallel, wait_until
-from .schedule import UNITS
+from .schedule import MONITORING_UNITS, UNITS
 
 
 def heal_everything(lab: Lab) -> None:
@@ -35,6 +35,12 @@ def heal_everything(lab: Lab) -> None:
             node.run("systemctl", "start", "--no-block", UNITS["replicator"])
 
     in_parallel(heal, {node for unit in UNITS.values() for node in lab.having(unit)})
+    in_parallel(_heal_monitoring, [node for node in lab.having(remedies.UNIT) if node.pid])
+
+
+def _heal_monitoring(node: Node) -> None:
+    node.run("systemctl", "kill", "--signal", "CONT", *MONITORING_UNITS.values(), check=False)
+    remedies.reset_limits(node)
 
 
 def remove_accounts(lab: Lab) -> None:

@@ -4,6 +4,8 @@ import dataclasses
 import math
 from typing import Any
 
+from .schedule import OBSERVER_KINDS
+
 Record = dict[str, Any]
 
 # Flags are replicated after their OK, within a fraction of this time.
@@ -78,7 +80,8 @@ class Exceptions:
         confirmed = 0.0
         for event in events:
             is_open = bool(self.windows) and self.windows[-1].end == math.inf
-            if event["event"] == "fault":
+            # Users must not notice a fault of monitoring, so it excuses nothing.
+            if event["event"] == "fault" and event["kind"] not in OBSERVER_KINDS:
                 if not is_open:
                     degraded = event.get("degraded", False)
                     self.windows.append(Window(confirmed if degraded else event["time"], began_degraded=degraded))

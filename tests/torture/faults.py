@@ -7,13 +7,14 @@ import subprocess
 import threading
 import time
 
-from . import disks, messages
+from . import disks, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
-from .lab import Lab, LabError, Node, in_parallel
-from .schedule import DAEMON_KINDS, UNITS, Fault
+from .lab import Lab, LabError, Node, in_parallel, wait_until
+from .schedule import ALL_UNITS, DAEMON_KINDS, OBSERVER_KINDS, Fault
 
 PLAYBOOK_SECONDS = 600
+REMEDY_SECONDS = 240
 
 
 class Injector:
@@ -50,13 +51,52 @@ class Daemon(Injector):
 
     def inject(self) -> None:
         daemon, _, how = self.fault.kind.rpartition("-")
-        self.unit = f"{UNITS[daemon]}.service"
+        self.unit = f"{ALL_UNITS[daemon]}.service"
         # The other fault of the round may have stopped the service already.
         name = "KILL" if how == "killed" else "STOP"
         self.details["text"] = self.node.failure_of("systemctl", "kill", "--signal", name, self.unit)
 
     def heal(self) -> None:
         self.node.run("systemctl", "kill", "--signal", "CONT", self.unit, check=False)
+
+
+class Hung(Daemon):
+    """A service stays frozen until the node's remedy restarts it."""
+
+    def prepare(self) -> None:
+        remedies.reset_limits(self.node)
+        self.remedy, self.since = (
+            f"restart_{self.fault.kind.partition('-')[0]}",
+            time.time(),
+        )
+
+    def heal(self) -> None:
+        advice = f"see `journalctl -u {remedies.UNIT} -g Remedy` there"
+        what = f"{self.node.name} applies {self.remedy}"
+        wait_until(
+            lambda: remedies.acts(self.node, self.since),
+            REMEDY_SECONDS,
+            f"{what}; {advice}",
+        )
+        found = [(act["remedy"], act["outcome"]) for act in remedies.acts(self.node, self.since)]
+        if found != [(self.remedy, "repaired")]:
+            raise LabError(f"found {found}, expected that {what} once, with success; {advice}")
+        self.details["text"] = f"by {self.remedy}"
+
+
+class Drained(Hung):
+    """The service has had its two restarts of the hour, so the node drains itself. An operator then repairs it."""
+
+    def prepare(self) -> None:
+        super().prepare()
+        remedies.exhaust(self.node, self.remedy)
+        self.remedy = "drain"
+
+    def heal(self) -> None:
+        super().heal()
+        Daemon.heal(self)
+        self.node.run("/usr/local/lib/ha-mail/maintenance", "exit")
+        remedies.reset_limits(self.node)
 
 
 class PacketFilter(Injector):
@@ -333,7 +373,9 @@ class NewOwner(Playbook):
 
 
 INJECTORS: dict[str, type[Injector]] = {
-    **dict.fromkeys(DAEMON_KINDS, Daemon),
+    **dict.fromkeys(DAEMON_KINDS + OBSERVER_KINDS, Daemon),
+    **dict.fromkeys(("dovecot-hung", "postfix-hung", "haproxy-hung"), Hung),
+    "postfix-drained": Drained,
     "link-cut": LinkCut,
     "node-isolated": Isolated,
     "database-lag": DatabaseLag,

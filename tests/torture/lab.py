@@ -14,6 +14,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
 NODE_ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
 PROGRAMS = "/var/tmp/torture"
+# A node of the cluster has the first, and a host that only monitors it has the second.
+MEMBER_FILES = ("usr/local/lib/ha-mail/maintenance", "etc/ha-mail/node-monitor.json")
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -182,7 +184,7 @@ class Lab:
         return [
             node
             for node in self.nodes.values()
-            if (node.layer / "usr/local/lib/ha-mail/maintenance").exists()
+            if any((node.layer / path).exists() for path in MEMBER_FILES)
             and (node.layer / f"etc/systemd/system/multi-user.target.wants/{unit}.service").is_symlink()
         ]
 

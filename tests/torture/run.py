@@ -148,7 +148,7 @@ class Run:
     def torture(self, seconds: float, each_kind: bool) -> None:
         """Play rounds for this long; with `each_kind`, also until each kind has been played."""
         deadline, due = time.monotonic() + seconds, set(self.kinds if each_kind else ())
-        nodes = {daemon: [node.name for node in self.lab.having(unit)] for daemon, unit in schedule.UNITS.items()}
+        nodes = {daemon: [node.name for node in self.lab.having(unit)] for daemon, unit in schedule.ALL_UNITS.items()}
         time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
         for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
             new = {step.fault for step in steps + upcoming} - set(self.injectors)

@@ -1,6 +1,7 @@
 """The seeded schedule: rounds of one or two faults. Pure; the same seed, kinds and layout give the same rounds."""
 
 import dataclasses
+import itertools
 import random
 from collections.abc import Iterator, Sequence
 
@@ -24,6 +25,23 @@ PLAYBOOKS = ("maintenance", "account-moved", "account-renamed", "new-owner")
 NEED_DISKS = ("power-cut", "power-cut-all", "empty-disk", "rollback", "disk-full")
 STORE_KINDS = ("link-cut", "node-isolated", *NODE_DOWN, "files-removed", "disk-full")
 KINDS = (*DAEMON_KINDS, *STORE_KINDS, "database-lag", *PLAYBOOKS)
+
+MONITORING_UNITS = {
+    "health": "ha-mail-health",
+    "exporter": "prometheus-node-exporter",
+    "prober": "ha-mail-prober",
+    "verdict": "ha-mail-verdict",
+    "prometheus": "prometheus",
+    "alertmanager": "prometheus-alertmanager",
+}
+ALL_UNITS = UNITS | MONITORING_UNITS
+OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how in ("killed", "frozen"))
+# Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
+REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained")
+MONITORING_KINDS = (*OBSERVER_KINDS, *REMEDY_KINDS)
+ALL_KINDS = (*KINDS, *MONITORING_KINDS)
+# A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
+ORDINARY_ROUNDS = 5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,16 +97,27 @@ def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
 
 
 def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
-    """Endless rounds. Kinds are dealt from a shuffled deck, so each comes up before any comes up often.
+    """Endless rounds. Monitoring has its own decks, so a seed gives the same ordinary rounds with and without it.
 
-    `nodes` has the nodes of each daemon in UNITS; faults of the store hit those of dovecot.
+    `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
+    decks = [
+        (deal_rounds(seed, chosen, nodes), count)
+        for group, count in ((KINDS, ORDINARY_ROUNDS), (OBSERVER_KINDS, 1), (REMEDY_KINDS, 1))
+        if (chosen := [kind for kind in kinds if kind in group])
+    ]
+    for deck, count in itertools.cycle(decks):
+        yield from itertools.islice(deck, count)
+
+
+def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
+    """Kinds are dealt from a shuffled deck, so each comes up before any comes up often."""
     rng = random.Random(seed)
     deck: list[str] = []
 
     def deal(kind: str) -> Fault:
         deck.remove(kind)
-        candidates = nodes[kind.rpartition("-")[0] if kind in DAEMON_KINDS else "dovecot"]
+        candidates = nodes[kind.rpartition("-")[0] if kind in DAEMON_KINDS + MONITORING_KINDS else "dovecot"]
         everywhere = kind in ("power-cut-all", "database-lag", "account-moved", "account-renamed", "new-owner")
         return Fault(kind, "" if everywhere else rng.choice(candidates), rng.randrange(1 << 30))
 
@@ -103,7 +132,7 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
         partners = [
             kind
             for kind in deck
-            if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, [kind]))
+            if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, REMEDY_KINDS, [kind]))
         ]
         if partners and rng.random() < 0.65:
             faults.append(deal(partners[0]))

@@ -2,9 +2,9 @@
 
 import itertools
 
-from tests.torture import faults, schedule
+from tests.torture import exceptions, faults, schedule
 
-NODES = dict.fromkeys(schedule.UNITS, ("mail1", "mail2", "mail3")) | {"haproxy": ("lb1", "lb2")}
+NODES = dict.fromkeys(schedule.ALL_UNITS, ("mail1", "mail2", "mail3")) | {"haproxy": ("lb1", "lb2")}
 
 
 def rounds(seed, count=40, kinds=schedule.KINDS):
@@ -17,7 +17,26 @@ def test_the_seed_decides():
 
 def test_every_kind_is_drawn_and_can_be_injected():
     drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
-    assert drawn == set(schedule.KINDS) == set(faults.INJECTORS)
+    assert drawn == set(schedule.KINDS)
+    drawn = {step.fault.kind for steps in rounds(1, 84, schedule.ALL_KINDS) for step in steps}
+    assert drawn == set(schedule.ALL_KINDS) == set(faults.INJECTORS)
+
+
+def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
+    for seed in range(20):
+        mixed = rounds(seed, 56, schedule.ALL_KINDS)
+        assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
+        assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
+
+
+def test_the_first_minute_of_seed_1_has_only_ordinary_rounds():
+    first = itertools.takewhile(lambda steps: steps[0].fault.kind in schedule.KINDS, rounds(1, 9, schedule.ALL_KINDS))
+    assert sum(step.after_seconds for steps in first for step in steps) > 60
+
+
+def test_a_fault_of_monitoring_excuses_nothing():
+    for kind, windows in (("health-frozen", 0), ("dovecot-hung", 1)):
+        assert len(exceptions.Exceptions([{"event": "fault", "kind": kind, "time": 1}]).windows) == windows
 
 
 def test_kinds_can_be_restricted():

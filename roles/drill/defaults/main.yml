@@ -17,3 +17,6 @@ drill_directory_ca_file: /etc/ha-mail/tls/ca.crt
 drill_runner_events: ''
 drill_own_addresses: {}
 drill_more_faults: []
+drill_monitors: []
+drill_prometheus_port: 9090
+drill_alert_thresholds: {}

@@ -90,7 +90,9 @@ argument_specs:
       drill_hold:
         type: int
         default: 0
-        description: Seconds that the fault lasts. 0 means a little more than the longest predicted time.
+        description: >-
+          Seconds that the fault lasts. 0 means a little more than the longest predicted time, and up to 30 s more for
+          its alerts.
       drill_heal:
         type: int
         default: 0
@@ -142,3 +144,16 @@ argument_specs:
       drill_runner_events:
         type: path
         description: File with more events for the timeline, as JSON lines with `time`, `kind` and `text`.
+      drill_monitors:
+        type: list
+        elements: dict
+        default: []
+        description: Monitors as `name` and `address`. If empty, alerts and reported outages are not judged.
+      drill_prometheus_port:
+        type: int
+        default: 9090
+        description: Port of Prometheus on the monitors.
+      drill_alert_thresholds:
+        type: dict
+        default: {}
+        description: The monitors' thresholds, from the filter `mail.ha.alert_thresholds`. Required with monitors.

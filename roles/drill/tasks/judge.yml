@@ -36,6 +36,10 @@
     dest: "{{ __drill_evidence }}/"
     mode: '0644'
 
+- name: Collect what the monitors saw
+  ansible.builtin.import_tasks: monitors.yml
+  when: drill_monitors | length > 0
+
 - name: Judge each fault
   ansible.builtin.include_tasks: verdict.yml
   loop: "{{ __drill_sequence }}"

@@ -14,6 +14,7 @@
     closed: >-
       {{ __drill_closed
          | combine(__drill_closed_shared if 'store-brick-killed' in drill_failures | map(attribute='fault') else {}) }}
+    monitoring: "{{ __drill_monitoring if drill_monitors else omit }}"
   register: __drill_judged
 
 - name: Save the verdict
@@ -29,7 +30,8 @@
   vars:
     __drill_verdict_kept: >-
       {{ __drill_judged | dict2items
-         | selectattr('key', 'in', ['ok', 'rows', 'steps', 'lost', 'duplicated', 'sentences']) | items2dict }}
+         | selectattr('key', 'in', ['ok', 'rows', 'steps', 'lost', 'duplicated', 'sentences', 'monitoring', 'arguments'])
+         | items2dict }}
 
 - name: Add the verdict to the history
   ansible.builtin.include_tasks: remember.yml

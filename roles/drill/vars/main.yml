@@ -12,7 +12,18 @@ __drill_means: >-
 __drill_candidates: >-
   {{ {'firewall': drill_firewalls, 'loadbalancer': drill_loadbalancers, 'mailserver': drill_mailservers, 'database': drill_databases}[__drill_where] }}
 # Values of -e NAME=VALUE are strings, hence the conversions.
-__drill_seconds: "{{ drill_hold | int if drill_hold | int > 0 else [drill_failures | mail.ha.drill_hold(__drill_fault), __drill_least] | max }}"
+__drill_seconds: "{{ drill_hold | int if drill_hold | int > 0 else ([__drill_failover] + __drill_alert_holds) | max }}"
+__drill_failover: "{{ [drill_failures | mail.ha.drill_hold(__drill_fault), __drill_least] | max }}"
+# A fault is extended by at most 30 s for its alerts. Slower ones need a drill_hold.
+__drill_alert_holds: >-
+  {{ __drill_alerts.values() | select | select('le', __drill_failover + 30) | list if drill_monitors else [] }}
+__drill_monitoring:
+  hold: "{{ __drill_seconds }}"
+  alerts: "{{ __drill_alerts }}"
+  may_page: "{{ __drill_may_page | combine({'RedundancyExhausted': drill_alert_thresholds.redundancy_seconds}) }}"
+  firewall: "{{ __drill_where == 'firewall' }}"
+  impairs_host: "{{ __drill_means == 'power' or __drill_break in ['isolate', 'lossy'] }}"
+  isolates: "{{ __drill_break == 'isolate' }}"
 __drill_heal: "{{ drill_heal | int if drill_heal | int > 0 else 60 if __drill_break in ['kill', 'off'] else 45 }}"
 # Seconds after which the fault repairs itself.
 __drill_bound: "{{ __drill_seconds | int + drill_margin | int }}"
@@ -30,4 +41,7 @@ __drill_ledger_words:
   ledger_overrides: "{{ __drill_ledger_settings }}"
 __drill_ledger_settings: "{{ __drill_ledger | combine(drill_ledger, recursive=true) }}"
 __drill_ledger_state: "{{ __drill_services.ansible_facts.services['ha-mail-ledger.service'].state | default('missing') }}"
-__drill_verdict_words: "{{ __drill_judged.table + [''] + __drill_judged.steps | map(attribute='text') | list + __drill_judged.sentences }}"
+__drill_verdict_words: >-
+  {{ __drill_judged.table + [''] + __drill_judged.steps | map(attribute='text') | list
+     + __drill_judged.monitoring | default([]) | selectattr('ok') | map(attribute='text') | list
+     + __drill_judged.sentences }}

@@ -21,3 +21,8 @@ drill_power_commands: "{{ dict(groups['all'] | zip(groups['all'] | map('extract'
 drill_directory_port: "{{ mail_ports.postgresql }}"
 drill_directory_password: "{{ directory_writer_password }}"
 drill_evidence_dir: "{{ mail_state_dir }}/drills"
+drill_monitors: "{{ __monitors if __monitored else [] }}"
+drill_prometheus_port: "{{ mail_ports.prometheus }}"
+drill_alert_thresholds: >-
+  {{ __objectives | mail.ha.alert_thresholds(hostvars[__monitors[0].name].monitoring_threshold_overrides | default({}))
+     if __monitored else {} }}

@@ -12,3 +12,7 @@ __drill_break: |
 __drill_mend: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
   [ -e $here/mode ] && chmod $(cat $here/mode) $socket && rm $here/mode && postqueue -f
+# The check tolerates undelivered mail for 60 s.
+__drill_alerts: {CheckFailed check=postfix_queue: 150, LocalMailDelayed: 480}
+# The prober dates an outage back by up to one round trip.
+__drill_may_page: {ServiceDown service=round_trip: "{{ drill_alert_thresholds.round_trip_down_seconds - 60 }}"}

@@ -27,3 +27,5 @@ __drill_restore: |
   {{ lookup('ansible.builtin.file', role_path ~ '/vars/faults/own-disk.sh') }}
   timeout 60 sh -c 'while [ -e /run/mail-store-brick-full ]; do sleep 1; done' # mail-store-remedy starts what it stopped
   from_own_disk
+__drill_alerts: {CheckFailed check=mail_store: 90}
+__drill_may_page: {DiskFull: 600}

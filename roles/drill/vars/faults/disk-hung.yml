@@ -10,3 +10,4 @@ __drill_restore: |
   {{ lookup('ansible.builtin.file', role_path ~ '/vars/faults/own-disk.sh') }}
   timeout 660 sh -c 'while [ -e /run/mail-store-disk-hung ]; do sleep 1; done' # mail-store-disk starts what it took away
   from_own_disk
+__drill_alerts: {AddressMoved: 35}

@@ -2,3 +2,4 @@
 __drill_where: mailserver
 __drill_break: systemctl kill --signal=STOP dovecot
 __drill_mend: systemctl kill --signal=CONT dovecot
+__drill_alerts: {MailServerMarkedDown: 15}

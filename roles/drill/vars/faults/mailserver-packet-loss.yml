@@ -2,3 +2,5 @@
 __drill_where: mailserver
 __drill_break: lossy
 __drill_mend: rejoin
+# TCP hides the loss, and a packet filter causes no link errors.
+__drill_alerts: {}

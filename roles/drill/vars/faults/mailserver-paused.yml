@@ -2,3 +2,4 @@
 __drill_where: mailserver
 __drill_break: pause
 __drill_mend: unpause
+__drill_alerts: {NodeUnreachable: 30, NodeDown: 120}

@@ -3,3 +3,4 @@ __drill_where: mailserver
 __drill_least: 30
 __drill_break: systemctl kill --signal=STOP ha-mail-queue-journal
 __drill_mend: systemctl kill --signal=CONT ha-mail-queue-journal
+__drill_alerts: {DaemonRestarted name=ha-mail-queue-journal.service: 25}

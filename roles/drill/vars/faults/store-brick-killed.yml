@@ -2,3 +2,4 @@
 __drill_where: mailserver
 __drill_break: pkill -KILL -x glusterfsd
 __drill_mend: start_brick
+__drill_alerts: {CheckFailed check=mail_store: 90}

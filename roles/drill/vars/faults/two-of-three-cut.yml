@@ -9,3 +9,8 @@ __drill_mend: rejoin
 __drill_closed: {directory_write: 30}
 # Where each mailbox lies on two mailservers, those stay open that have a copy on the third one.
 __drill_closed_shared: {imap: 15}
+__drill_alerts:
+  NodeUnreachable: 30
+  # With more mail servers, these two may have no seat in common.
+  SeatDown: "{{ drill_alert_thresholds.imap_down_seconds + 40 if drill_mailservers | length <= 3 else none }}"
+__drill_may_page: {ServiceDown: 0, SeatDown: 0}
