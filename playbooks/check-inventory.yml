@@ -14,3 +14,11 @@
     - name: Report that the inventory has no errors
       mail.ha.show:
         text: The inventory has no errors; no host was touched.
+
+    # Not a warning of the check, which other playbooks would repeat.
+    - name: Say how to turn monitoring on
+      mail.ha.show:
+        text: |-
+          Monitoring is off, so nobody is paged. To turn it on, put two hosts into the group monitors and set
+          mail_monitoring: true (docs/monitoring.md). mail_monitoring: false hides this hint.
+      when: groups['all'] | map('extract', hostvars) | selectattr('mail_monitoring', 'defined') | list | length == 0

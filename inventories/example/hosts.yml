@@ -49,8 +49,8 @@ all:
     # An odd number, three or five: etcd and PostgreSQL need a majority.
     databases:
       hosts: {db-a1: {}, db-a2: {}, db-a3: {}}
-    # One machine can be both.
+    # Two, in different racks, so that one can report the loss of the other. They may have other jobs too.
     monitors:
-      hosts: {ops-a1: {}}
+      hosts: {ops-a1: {}, db-a1: {}}
     backups:
       hosts: {ops-a1: {}}

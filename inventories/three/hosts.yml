@@ -13,7 +13,9 @@ all:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
+    # Two, so that one can report the loss of the other.
+    monitors:
+      hosts: {mail2: {}, mail3: {}}
     # Optional. They are listed so that Ansible does not warn of unknown groups.
     firewalls: {}
-    monitors: {}
     backups: {}

@@ -24,5 +24,8 @@
       {{ dict(groups['all'] | zip(groups['all'] | map('extract', hostvars)
                                   | map(attribute='mail_public_address6', default=''))) }}
     __next_helo_name: "{{ hostvars[groups['mailservers'] | first].postfix_helo_name }}"
+    __next_paged: >-
+      {{ 'page' in mail_alert_receivers | default([], true) | map(attribute='levels', default=[])
+                   | map('default', ['page'], true) | flatten }}
     __next_command: ansible-playbook -i {{ ansible_inventory_sources | map('quote') | join(' -i ') }}
   when: not ansible_check_mode

@@ -1,5 +1,7 @@
 """Shared by the tests that build a new site on the stock machines of LAYOUT=hoster."""
 
+import json
+
 from hoster_lab import LAB, NODES, ROOT, address, on, public, run, until
 
 LAB_SECRETS = ROOT / "tests/layouts/hoster/secrets" / LAB / "ssh"
@@ -34,7 +36,27 @@ def create_machines():
 
 
 def answers():
-    return ["domain=HA.test.", f"machines={','.join(map(public, NODES))}", "free=none", "user=admin", "backup=none"]
+    machines = ",".join(map(public, NODES))
+    return ["domain=HA.test.", f"machines={machines}", "free=none", "user=admin", "backup=none", "alerts=webhook"]
+
+
+def store_url_command(screen):
+    """The command that new-site has printed, with the URL of the lab's receiver as its input."""
+    (command,) = (line for line in screen.splitlines() if "(umask" in line)
+    return ["sh", "-ec", f"echo http://{address('outside', 'wan0')}:8099/ | {command}"]
+
+
+def pages():
+    """The labels of each page that the lab's receiver has got."""
+    alerts = map(json.loads, on("outside", "cat /var/log/alerts.jsonl").stdout.splitlines())
+    return [one["labels"] for one in alerts if one["status"] == "firing" and one["labels"]["severity"] == "page"]
+
+
+def assert_both_monitors_page(run_check_alerts):
+    before = pages()
+    run_check_alerts()
+    senders = {page["monitor"] for page in pages() if page["alertname"] == "TestPage" and page not in before}
+    assert senders == {"mail2", "mail3"}
 
 
 def trust_ca(inventory):

@@ -13,7 +13,17 @@ import time
 
 import pytest
 from hoster_lab import LAB, NODES, ROOT, on, public, run, until
-from stock_site import LAB_SECRETS, USER, answers, create_machines, send_in_and_out, trust_ca
+from stock_site import (
+    LAB_SECRETS,
+    USER,
+    answers,
+    assert_both_monitors_page,
+    create_machines,
+    pages,
+    send_in_and_out,
+    store_url_command,
+    trust_ca,
+)
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
@@ -100,13 +110,14 @@ def test_new_site():
     FOLDER.mkdir(parents=True, mode=0o700)
     VAULT.write_text(secrets.token_hex())
     KNOWN_HOSTS.write_text(create_machines())
-    run("tools/new-site", str(SITE), *answers(), "encrypt=yes")
+    screen = run("tools/new-site", str(SITE), *answers(), "encrypt=yes").stdout
+    run(*store_url_command(screen), env=ENVIRONMENT | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT)})
     playbook("check-inventory")
 
 
 def test_check_mode_leaves_nothing():
     playbook("site", "--check", "--diff")
-    assert not [path for path in SITE.glob("secrets/**/*") if path.is_file()]
+    assert [path.name for path in SITE.glob("secrets/**/*") if path.is_file()] == ["alert_url"]
     for node in NODES:
         on(node, "test ! -e /etc/ha-mail")
 
@@ -140,6 +151,12 @@ def test_a_second_run_changes_nothing():
         assert changes and set(changes) == {"0"}
 
 
+def test_a_test_page_arrives_and_no_other():
+    assert_both_monitors_page(lambda: playbook("check-alerts"))
+    assert [page for page in pages() if page["alertname"] != "TestPage"] == []
+    assert [log.name for log in FOLDER.glob("*.log") if ":8099/" in log.read_text()] == [], "the URL is a secret"
+
+
 def test_upgrade_with_reboots_and_certificates_that_are_due():
     before = boots()
     with firmware():
@@ -157,6 +174,7 @@ def test_reboot_of_all_three():
         until(lambda: not {*before, "0\n"} & set(boots()), 300, "all three have started again")
     wait_until_healthy()
     carries_mail("rebooted")
+    assert_both_monitors_page(lambda: playbook("check-alerts"))
 
 
 def test_rebuild_of_one():
@@ -166,3 +184,4 @@ def test_rebuild_of_one():
     playbook("rebuild-node", "-e", "node=mail2", "-e", f"host_key={key}")
     wait_until_healthy()
     carries_mail("rebuilt")
+    assert_both_monitors_page(lambda: playbook("check-alerts"))

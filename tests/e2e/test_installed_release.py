@@ -1,4 +1,4 @@
-"""An ordinary user without a checkout installs a release, writes a site, builds it and sends mail.
+"""An ordinary user without a checkout installs a release, writes a site, builds it, sends mail and is paged.
 
 The tests build on each other. They create and remove the machines of LAYOUT=hoster; KEEP=1 leaves them and the site.
 """
@@ -13,7 +13,17 @@ import pytest
 from hoster_lab import NODES, ROOT, run
 from ordinary_user import OrdinaryUser
 from release_source import build_tarball, commit_working_tree, git
-from stock_site import LAB_SECRETS, USER, answers, create_machines, send_in_and_out, trust_ca
+from stock_site import (
+    LAB_SECRETS,
+    USER,
+    answers,
+    assert_both_monitors_page,
+    create_machines,
+    pages,
+    send_in_and_out,
+    store_url_command,
+    trust_ca,
+)
 
 INSTALL = ("ansible-galaxy", "collection", "install", "--offline")
 INSTALLATION = ".ansible/collections/ansible_collections/mail/ha"
@@ -82,7 +92,8 @@ def test_install_the_tarball_without_root_or_checkout(user, release):
 @pytest.mark.usefixtures("machines")
 def test_a_new_site_carries_mail(user):
     installed = modification_times(user.home / INSTALLATION)
-    user.run("ansible-playbook", "mail.ha.new_site", *(f"-e{answer}" for answer in answers()))
+    screen = user.run("ansible-playbook", "mail.ha.new_site", *(f"-e{answer}" for answer in answers()))
+    user.run(*store_url_command(screen))
     assert "mail.ha.accounts" in playbook(user, "site")
     assert USER in playbook(user, "accounts")
     assert "MAIL WORKS" in playbook(user, "check_service")
@@ -121,3 +132,9 @@ def test_the_installation_from_git_changes_nothing(user):
     changed_tasks = [task for task in screen.split("\n\n") if "\nchanged:" in task]
     assert set(NODES) <= set(changes) and set(changes.values()) == {"0"}, "\n".join(changed_tasks)
     carries_mail(user, "reinstalled")
+
+
+@pytest.mark.usefixtures("machines")
+def test_a_test_page_arrives_and_no_other(user):
+    assert_both_monitors_page(lambda: playbook(user, "check_alerts"))
+    assert [page for page in pages() if page["alertname"] != "TestPage"] == []

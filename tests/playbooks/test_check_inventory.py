@@ -89,6 +89,14 @@ def test_inventories_of_the_repository_are_good(source, tmp_path):
     assert "The inventory has no errors; no host was touched." in run.stdout
     assert not site.touched.exists()
     assert not (site.inventory / "secrets").exists(), "the check has made secrets"
+    assert "Monitoring is off" not in run.stdout
+
+
+@pytest.mark.parametrize(("setting", "hints"), [("", 1), ("mail_monitoring: false", 0)])
+def test_only_a_site_that_has_not_decided_is_told_of_monitoring(site, setting, hints):
+    site.edit("group_vars/all/site.yml", "mail_monitoring: true", setting)
+    run = site.check()
+    assert run.returncode == 0 and run.stdout.count("Monitoring is off") == hints, run.stdout
 
 
 # In layout "pair" one host stands for the whole service, so it is not a valid site.

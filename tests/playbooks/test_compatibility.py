@@ -51,6 +51,7 @@ def fixture_ansible_playbook(tmp_path):
             check=False,
         )
         assert done.returncode == 0, done.stdout
+        return done.stdout
 
     return run
 
@@ -117,7 +118,8 @@ def test_a_missing_commit_is_a_failure(tmp_path):
 
 @pytest.mark.parametrize(("commit", "inventory"), INVENTORIES)
 def test_old_inventories_pass_the_check(checkouts, ansible_playbook, commit, inventory):
-    ansible_playbook("-i", checkouts[commit] / inventory, "playbooks/check-inventory.yml")
+    screen = ansible_playbook("-i", checkouts[commit] / inventory, "playbooks/check-inventory.yml")
+    assert screen.count("mail_monitoring: true") == 1
 
 
 @pytest.fixture(name="with_old_wiring")

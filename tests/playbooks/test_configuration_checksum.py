@@ -12,7 +12,8 @@ from test_check_inventory import Site
 START, FINISH = plays_of("site.yml", "Compare the configuration", "8.")
 SECRETS = (
     "ca/ca.key ca/ca.crt directory_reader directory_writer login_guard dovecot_backup postgresql_superuser "
-    "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key"
+    "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key "
+    "monitoring prober"
 )
 
 
@@ -60,6 +61,7 @@ class RecordingSite(Site):
 
 def with_backup_host(site):
     site.edit("hosts.yml", "backups: {}", "backups: {hosts: {ops1: {mail_address: 192.0.2.31}}}")
+    site.edit("hosts.yml", "hosts: {mail2: {}, mail3: {}}", "hosts: {ops1: {}, mail3: {}}")  # a monitor within --limit
     return site
 
 
@@ -123,6 +125,13 @@ def test_a_value_a_secret_and_a_certificate_change_only_the_roles_that_use_them(
     }
     assert "lb1 haproxy" not in site.records(), "after an interrupted run, the old inventory must not look applied"
     assert not site.file("secrets/patroni_api").exists()
+
+
+def test_an_awx_job_without_monitoring_needs_none_of_its_secrets(site):
+    for name in ("monitoring", "prober"):
+        site.file(f"secrets/{name}").unlink()
+    plays = [START, *plays_of("site.yml", "Monitoring"), FINISH]
+    assert site.run("--check", plays=plays, mail_monitoring=False, mail_secrets_make=False) == set()
 
 
 def test_a_run_with_tags_records_only_its_roles(site):

@@ -6,6 +6,7 @@ Playbooks that need nodes get a syntax check with the page's options, and ssh on
 import re
 
 from interface import ROOT, load
+from test_new_site import ALERT_URL
 from test_package import SECRET, fixture_release, fixture_user, write  # noqa: F401
 
 PAGE = (ROOT / "docs/first-site.md").read_text(encoding="utf-8")
@@ -26,15 +27,17 @@ def test_the_commands_of_the_page(release, user, tmp_path):
         script = WITHOUT_NODES + block.replace("git+URL,COMMIT", release["git"])
         return user.run(directory, "bash", "-ec", script, **environment)
 
-    create, review, build, encrypt = re.findall(r"(?m)(?:^    .*\n)+", PAGE)
+    create, store_url, review, build, encrypt = re.findall(r"(?m)(?:^    .*\n)+", PAGE)
     site = tmp_path / "mysite"
 
     run(tmp_path, create)
     (pinned,) = load(site / "requirements.yml")["collections"]
     assert f"{pinned['name']},{pinned['version']}" == release["git"]
 
+    run(site, f"echo {ALERT_URL} | {store_url}")
     assert "The inventory has no errors" in run(site, review)
-    assert "inventory/hosts.yml" in user.run(site, "git", "ls-files")
+    tracked = user.run(site, "git", "ls-files")
+    assert "inventory/hosts.yml" in tracked and "alert_url" not in tracked
 
     assert run(site, build).count(f"playbook: {user.collection}/") == build.count("ansible-playbook") > 0
 

@@ -26,8 +26,8 @@ DIRECTORY = """
 class LocalSite(Site):
     """The small site, with a copy of the playbooks under test."""
 
-    def __init__(self, directory):
-        super().__init__("small", directory)
+    def __init__(self, directory, source="small"):
+        super().__init__(source, directory)
         self.password_file = self.file(f"secrets/accounts/{ADDRESS}")
         self.playbooks = directory / "playbooks"
         self.environment["TRIPS"] = str(directory / "trips")
@@ -111,14 +111,26 @@ def test_the_last_screen_of_a_build(site):
         "mail.example.org. IN A 192.0.2.102",
         "example.org. IN MX 10 mail.example.org.",
         f"ansible-playbook -i {site.inventory} mail.ha.accounts",
+        "MONITORING status page https://192.0.2.22:9090/consoles/status.html",
+        f"password cat {site.inventory}/secrets/monitoring NOBODY IS PAGED",
     ):
         assert part in output
     assert not site.password_file.exists()
 
     site.password_file.parent.mkdir()
     site.password_file.write_text("$ANSIBLE_VAULT;1.1;AES256\n3132\n")
-    output = site.run("show-last.yml", "-e", "mail_service_certificate_file=/public.pem")
+    output = site.run("show-last.yml", "-e", "mail_service_certificate_file=/public.pem mail_monitoring=false")
     assert f"password ansible-vault view {site.password_file} DNS" in output
+    assert "MONITORING" not in output
+
+
+@pytest.mark.parametrize(("levels", "paged"), [({}, True), ({"levels": ["ticket"]}, False)])
+def test_the_last_screen_at_a_hoster_with_a_receiver(tmp_path, levels, paged):
+    receiver = {"name": "desk", "type": "webhook", "url": "https://pager.test/s3cret", **levels}
+    output = LocalSite(tmp_path, "hoster").run("show-last.yml", "-e", json.dumps({"mail_alert_receivers": [receiver]}))
+    assert "ssh -N -L 9090:10.250.0.12:9090 root@198.51.100.22 status page https://localhost:9090/" in output
+    assert ("mail.ha.check_alerts" in output, "NOBODY IS PAGED" in output) == (paged, not paged)
+    assert "s3cret" not in output
 
 
 def test_another_mta_is_stopped_once_and_not_in_check_mode(site):

@@ -24,7 +24,8 @@ ANSWERS = {
 }
 THREE = {"domain": "kontor.test", "machines": "10.20.30.21,10.20.30.22,10.20.30.23", "free": "10.20.30.101/24"}
 HOSTER = {"domain": "kontor.test", "machines": "10.1.0.5 10.2.0.6 10.250.7.7", "free": "none"}
-ALL_OPTIONS = {"user": "admin", "encrypt": "yes"}
+ALL_OPTIONS = {"user": "admin", "encrypt": "yes", "alerts": "ntfy"}
+ALERT_URL = "https://pager.test/s3cret"
 
 
 def new_site(path, base=None, **answers):
@@ -59,8 +60,16 @@ def at_a_terminal(path, lines, *arguments):
 
 
 def warnings(run):
-    """What check-inventory.yml warns of. Monitoring is no subject of new-site."""
+    """What check-inventory.yml warns of."""
     return re.findall(r"WARNING\]: ([^:]+):", run.stdout)
+
+
+def store_url(site, screen):
+    """Run the printed command."""
+    (command,) = re.findall(r"\(umask .*", screen)
+    environment = site.environment | {"PATH": f"{ANSIBLE_PLAYBOOK.parent}:{os.environ['PATH']}"}
+    subprocess.run(["sh", "-ec", command], input=f"{ALERT_URL}\n", text=True, env=environment, check=True, timeout=600)
+    assert not any(site.file(name).stat().st_mode & 0o077 for name in ("secrets", "secrets/alert_url"))
 
 
 def files(path):
@@ -76,7 +85,8 @@ def test_what_it_writes_has_no_error(tmp_path):
     ), done.stdout
     run = site.check()
     assert run.returncode == 0 and not site.touched.exists(), run.stdout
-    assert warnings(run) == ["group backups"]
+    assert warnings(run) == ["group backups", "mail_alert_receivers"]
+    assert "NOBODY IS PAGED" in done.stdout and "nobody is paged" in run.stdout and "check-alerts" not in done.stdout
     assert os.listdir(site.inventory.parent) == ["kontor"]
     shown = subprocess.run(
         [ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "-i", site.inventory, "--list"],
@@ -207,8 +217,36 @@ def test_three_machines_with_all_options_pass_the_check(tmp_path, base, backup, 
     assert settings["ansible_user"] == "admin" and settings["ansible_become"] and settings["mail_secrets_encrypted"]
     assert not re.search(r"192\.0\.2\.|198\.51\.|203\.0\.|example\.org|10\.250\.0\.", "".join(written.values()))
     (tmp_path / "vault").write_text("for this test\n")
-    run = site.check("--vault-password-file", tmp_path / "vault")
+    site.environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(tmp_path / "vault")
+    store_url(site, done.stdout)
+    assert site.file("secrets/alert_url").read_text().startswith("$ANSIBLE_VAULT;")
+    run = site.check("-v")
     assert run.returncode == 0 and warnings(run) == [] and not site.touched.exists(), run.stdout
+    assert "s3cret" not in run.stdout
+
+
+def test_a_receiver_needs_its_url(tmp_path):
+    site = Site("small", tmp_path)
+    site.inventory = tmp_path / "my site"
+    screen = new_site(site.inventory, THREE, alerts="Slack").stdout
+    assert "check-alerts.yml" in screen and "NOBODY" not in screen
+    settings = yaml.safe_load(site.file("group_vars/all/site.yml").read_text())
+    assert settings["mail_monitoring"] and settings["mail_alert_receivers"][0]["type"] == "slack"
+    run = site.check()
+    assert run.returncode == 2 and "secrets/alert_url" in run.stdout, run.stdout
+    store_url(site, screen)
+    run = site.check()
+    assert run.returncode == 0 and warnings(run) == ["group backups"], run.stdout
+
+
+def test_a_url_in_place_of_the_type_is_not_repeated(tmp_path):
+    done = new_site(tmp_path / "site", THREE, alerts=ALERT_URL)
+    assert done.returncode == 2 and "give only the type" in done.stdout and "s3cret" not in done.stdout
+
+
+def test_the_six_arguments_of_the_first_release_need_no_more_answers(tmp_path):
+    arguments = [f"{name}={value}" for name, value in THREE.items()]
+    assert at_a_terminal(tmp_path, [], *arguments, "user=root", "backup=none", "encrypt=no").returncode == 0
 
 
 def test_five_machines_give_the_site_of_the_ten_arguments(tmp_path):
@@ -227,7 +265,7 @@ def test_an_empty_directory_is_used_and_another_one_stays(tmp_path):
     assert done.returncode == 2 and "is there already" in done.stdout and files(tmp_path) == before
 
 
-def test_six_questions_and_another_try_after_a_bad_answer(tmp_path):
+def test_seven_questions_and_another_try_after_a_bad_answer(tmp_path):
     lines = [
         "mail.kontor.test",
         "kontor.test",
@@ -235,6 +273,7 @@ def test_six_questions_and_another_try_after_a_bad_answer(tmp_path):
         HOSTER["machines"],
         "10.1.0.101/24",
         "none",
+        "",
         "",
         "",
         "",

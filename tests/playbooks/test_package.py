@@ -189,6 +189,7 @@ def test_new_site_asks_at_a_terminal(user, site, tmp_path):
         ("[root]", ""),
         ("[none]", ""),
         ("[no]", ""),
+        ("How you are paged", ""),
     ]
     ours, theirs = pty.openpty()
     at_terminal = "import os, sys; os.login_tty(0); os.execvp(sys.argv[1], sys.argv[1:])"

@@ -72,7 +72,7 @@ def _check_pages(receivers: Sequence[Receiver], relays: set[str], domains: set[s
     paged = [(item, _dependency(item, relays, domains)) for item in receivers if "page" in item["levels"]]
     delays = [item["after_minutes"] for item, dependency in paged if not dependency]
     if not paged:
-        found = "no receiver takes pages" if receivers else "there is no receiver, so no alert is sent"
+        found = "no receiver takes pages" if receivers else "there is no receiver, so nobody is paged"
         yield finding(RECEIVERS, found, "one with the level page", f"{_ADD_ONE} (docs/alerts.md)", severity=WARNING)
     elif not delays:
         yield finding(

@@ -59,6 +59,11 @@ def render(site: Site) -> dict[str, str]:
         files[SETTINGS] = files[SETTINGS].replace("ansible_user: root\n", login)
     if site.encrypted:
         files[SETTINGS] = _add_after(files[SETTINGS], "mail_secrets_dir:", "mail_secrets_encrypted: true")
+    if site.receiver:
+        files[SETTINGS] = files[SETTINGS].replace(
+            "# mail_alert_receivers:\n#   - {name: on-call, type: webhook",
+            f"mail_alert_receivers:\n  - {{name: on-call, type: {site.receiver}",
+        )
     if BACKUP_HOST in site.addresses:
         own = _scalar(str(site.addresses[BACKUP_HOST]))
         variables = (

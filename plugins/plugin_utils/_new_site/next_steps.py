@@ -19,14 +19,14 @@ def for_checkout(directory: Path, site: Site, checkout: Path) -> str:
     if checkout.is_relative_to(Path.cwd()):
         playbooks = Path(os.path.relpath(playbooks))
     build = _build(site, lambda name: ["-i", str(directory), str(playbooks / f"{name}.yml")])
-    return _numbered(directory, [_review(directory, site), _log_in(site), build, _dns(site), _keep(directory, site)])
+    return _numbered(directory, _steps(directory, site, build))
 
 
 def for_repository(directory: Path, site: Site, assumed_tarball: str) -> str:
     """Numbered steps for a site of its own. ``assumed_tarball`` is empty if the user named the release's source."""
     inventory = Path("inventory")
     build = _build(site, lambda name: ["-i", str(inventory), f"mail.ha.{name.replace('-', '_')}"])
-    steps = [_review(inventory, site), _log_in(site), build, _dns(site), _keep(inventory, site)]
+    steps = _steps(inventory, site, build)
     if directory.resolve() != Path.cwd():
         steps.insert(0, ["Change to the site's directory.", f"    cd {shlex.quote(str(directory.absolute()))}"])
     if assumed_tarball and not (directory / assumed_tarball).exists():
@@ -37,6 +37,11 @@ def for_repository(directory: Path, site: Site, assumed_tarball: str) -> str:
             ]
         )
     return _numbered(directory.absolute(), steps)
+
+
+def _steps(directory: Path, site: Site, build: list[str]) -> list[list[str]]:
+    preparation = [_review(directory, site), _alerts(directory, site), _log_in(site)]
+    return [*preparation, build, _dns(site), _keep(directory, site)]
 
 
 def _numbered(directory: Path, steps: list[list[str]]) -> str:
@@ -59,6 +64,21 @@ def _review(directory: Path, site: Site) -> list[str]:
     ]
 
 
+def _alerts(directory: Path, site: Site) -> list[str]:
+    """The URL is read from standard input, which keeps it out of the process list and the shell's history."""
+    secrets = shlex.quote(str(directory / "secrets"))
+    store = "ansible-vault encrypt --output" if site.encrypted else "cat >"
+    command = f"    (umask 077; mkdir -p {secrets}; {store} {secrets}/alert_url)"
+    how = "run this, paste the URL, and press Enter and Ctrl-D."
+    if site.receiver:
+        return [f"Store your {site.receiver} URL as a secret: {how}", command]
+    return [
+        "Monitoring is on, but NOBODY IS PAGED: the site has no alert receiver. To add one, now or later, uncomment",
+        f"mail_alert_receivers in site.yml and set its type. Then {how}",
+        command,
+    ]
+
+
 def _log_in(site: Site) -> list[str]:
     return [
         "Log in to each machine once, to accept its host key. The login must work with an ssh key (ssh-copy-id).",
@@ -74,14 +94,17 @@ def _build(site: Site, arguments: Callable[[str], list[str]]) -> list[str]:
         ("site", ["--check", *sudo, *vault]),
         *((name, sudo + vault) for name in ("site", "accounts", "check-service")),
     ]
+    if site.receiver:
+        runs.append(("check-alerts", sudo + vault))
+    tests = "a test mail and a test page" if site.receiver else "a test mail"
     lines = [
-        "Check the inventory, do a dry run, build the site, create the accounts, and send a test mail.",
+        f"Check the inventory, do a dry run, build the site, create the accounts, and send {tests}.",
         *("    " + shlex.join(["ansible-playbook", *arguments(name), *options]) for name, options in runs),
     ]
     if sudo:
         lines.append(f"-K asks for the sudo password of {site.user}; leave it out if sudo needs none.")
     if vault:
-        lines.append("Choose the vault password at the first run, and give the same one ever after.")
+        lines.append("Choose the vault password when it is first asked for, and give the same one ever after.")
     return lines
 
 

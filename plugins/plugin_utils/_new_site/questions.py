@@ -80,6 +80,11 @@ def _encrypt(site: Site, answer: str) -> None:
     site.encrypted = values.yes_or_no(answer)
 
 
+def _alerts(site: Site, answer: str) -> None:
+    if not values.is_none(answer):
+        site.receiver = values.receiver_type(answer)
+
+
 def _network(site: Site, answer: str) -> None:
     site.set_lan(values.network(answer))
 
@@ -105,6 +110,7 @@ OPTIONS = {
     "encrypt": Question(
         "Encrypt passwords and keys with ansible-vault? Every run then needs its password", _encrypt, "no"
     ),
+    "alerts": Question("How you are paged: ntfy, slack or webhook. You give its URL later", _alerts, "none"),
 }
 # The alternative to LAYOUT, for five machines.
 EACH_ADDRESS = {
@@ -154,6 +160,9 @@ def ask(given: Mapping[str, str], terminal: Terminal) -> Site:
     # A script that gives each address knows nothing of the options, and must not wait for them at a terminal.
     if each_address:
         given = {name: question.default for name, question in OPTIONS.items()} | dict(given)
+    # Nor must a script for 1.0.0, which had all questions but this one.
+    if questions.keys() - given.keys() == {"alerts"}:
+        given = {**given, "alerts": OPTIONS["alerts"].default}
     site = Site()
     for name, question in questions.items():
         if name in given:

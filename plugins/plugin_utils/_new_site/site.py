@@ -32,6 +32,8 @@ class Site:
     subnets: dict[str, Network] = dataclasses.field(default_factory=dict)
     user: str = "root"
     encrypted: bool = False
+    # The type of the alert receiver; empty without one.
+    receiver: str = ""
 
     @property
     def template(self) -> str:

@@ -111,6 +111,16 @@ def user(text: str) -> str:
     return text
 
 
+def receiver_type(text: str) -> str:
+    """A type of alert receiver that needs only a URL. The error does not quote the answer, which may be that URL."""
+    if text.lower() not in ("ntfy", "slack", "webhook"):
+        raise InputError(
+            "found another answer, expected ntfy, slack, webhook or none; give only the type, because the URL goes "
+            "into a secret file afterwards. For PagerDuty or e-mail, answer none and see docs/alerts.md"
+        )
+    return text.lower()
+
+
 def yes_or_no(text: str) -> bool:
     """A yes or a no."""
     if text.lower() not in ("y", "yes", "true", "n", "no", "false"):

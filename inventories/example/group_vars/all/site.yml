@@ -140,6 +140,14 @@ mail_objectives:
     directory: 0
     site: returns_with_site
 
+# The status page, alerts, automatic remedies and measured availability; see docs/monitoring.md.
+mail_monitoring: true
+# Nobody is paged until this names a receiver of yours (docs/alerts.md). Keep secret URLs and keys in ansible-vault.
+mail_alert_receivers:
+  - {name: on-call, type: webhook, url: "https://198.51.100.60/alerts"}
+# A service outside the site that pages you when the monitors stop calling it.
+# mail_alert_heartbeat_url: "{{ vault_heartbeat_url }}"
+
 # Drills (playbooks/drill.yml) break something of the running service on purpose and watch what clients see. Power is switched by
 # commands on the control node: kill is a machine that dies with its connections closed, off a plug that is pulled.
 # mail_drills_allowed: true

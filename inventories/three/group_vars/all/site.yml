@@ -14,6 +14,12 @@ mail_seats: "{{ '192.0.2.201' | mail.ha.seats_from }}"
 mail_store_strategy: replicated
 mail_objectives: {rpo: {queue: 0}}
 
+# The status page, alerts, automatic remedies and measured availability; see docs/monitoring.md.
+mail_monitoring: true
+# Nobody is paged without a receiver. This one reads its URL from a secret file; docs/alerts.md has all types.
+# mail_alert_receivers:
+#   - {name: on-call, type: webhook, url: "{{ lookup('ansible.builtin.file', mail_secrets_dir ~ '/alert_url') }}"}
+
 # How Ansible logs in: by ssh with a key, as root or as a user who may use sudo (ansible_become: true).
 ansible_user: root
 ansible_host: "{{ mail_address | default(inventory_hostname) }}"
