@@ -25,7 +25,10 @@ def groups() -> list[dict]:
     environment = Environment(undefined=StrictUndefined, trim_blocks=True)
     environment.filters["to_json"] = json.dumps
     template = environment.from_string("".join(path.read_text() for path in TEMPLATES))
-    return yaml.safe_load(template.render(monitoring_thresholds=THRESHOLDS, monitoring_runbook_url=RUNBOOK_URL))
+    text = template.render(
+        monitoring_thresholds=THRESHOLDS, monitoring_runbook_url=RUNBOOK_URL, monitoring_firewalls={"n": []}
+    )
+    return yaml.safe_load(text)
 
 
 def alerts(*severities: str) -> dict[str, dict]:

@@ -10,7 +10,7 @@ import yaml
 from alert_rules import RUNBOOK_URL, TEMPLATES, THRESHOLDS, alerts, groups
 
 FOLDER = Path(__file__).with_name("rule_cases")
-CASES = yaml.safe_load((FOLDER / "alerts.yml").read_text())
+CASES = yaml.safe_load((FOLDER / "alerts.yml").read_text() + (FOLDER / "events.yml").read_text())
 SCENARIOS = yaml.safe_load((FOLDER / "scenarios.yml").read_text())
 NODE = {"node": "n"}
 
@@ -90,6 +90,12 @@ def test_page_as_it_is_sent(name: str, summary: str, tmp_path: Path) -> None:
     }
     check = {"alertname": name, "eval_time": f"{case['at']}m", "exp_alerts": [alert]}
     promtool(tmp_path, [{"input_series": input_series(case["series"], case["at"]), "alert_rule_test": [check]}])
+
+
+def test_a_seat_outage_does_not_resolve_an_earlier_page_for_deliveries(tmp_path: Path) -> None:
+    series = {'ha_mail_probe_down_seconds{service="round_trip"}': 300, "ha_mail_probe_seat_down_seconds": "0+60x3"}
+    check = expect('group by (service) (ALERTS{alertname="ServiceDown"})', 3, [{"service": "round_trip"}])
+    promtool(tmp_path, [{"input_series": input_series(series, 3), "promql_expr_test": [check]}])
 
 
 def test_summaries_name_only_labels_that_the_alert_has() -> None:

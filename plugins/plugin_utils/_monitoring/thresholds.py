@@ -16,6 +16,7 @@ FIXED = {
     "additional_replica_lag_seconds": HOUR,
     "address_moves": 5,  # in 30 minutes; an upgrade moves an address away and back
     "budget_daily_percent": 10,
+    "ca_days": 90,  # time to give the new certificate to the mail clients that trust it
     "certificate_days": 21,  # when the health check warns of a site's own certificate
     "cpu_busy_percent": 80,
     "database_lag_bytes": 1048576,

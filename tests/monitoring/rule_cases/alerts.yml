@@ -6,6 +6,28 @@ ServiceDown:
   - {at: 0, labels: {service: submission}, series: {'ha_mail_probe_down_seconds{service="submission"}': [30, 29]}}
   - {at: 0, labels: {service: imap}, series: {'ha_mail_probe_down_seconds{service="imap"}': [30, 29]}}
   - {at: 0, labels: {service: round_trip}, series: {'ha_mail_probe_down_seconds{service="round_trip"}': [300, 299]}}
+  - at: 0  # all seats, not one dead seat and a failover
+    labels: {service: imap}
+    series:
+      ha_mail_probe_down_seconds{service="imap"}: 30
+      ha_mail_probe_seat_down_seconds{seat="seat01"}: 30
+      ha_mail_probe_seat_down_seconds{seat="seat02"}: [8, 7]
+  - at: 3  # deliveries still fail after the seat has returned
+    labels: {service: round_trip}
+    series:
+      ha_mail_probe_down_seconds{service="round_trip"}: 300
+      ha_mail_probe_seat_down_seconds: [300 0x3, 300]
+  - at: 5  # many short outages
+    labels: {service: smtp}
+    series:
+      ha_mail_probe_down_seconds{service="smtp"}: 20
+      ha_mail_probe_seconds_total{service="smtp",state="bad"}: [0+25x5, 0+23x5]
+  - at: 0  # a stopped prober's last result counts only while no other prober runs
+    labels: {service: smtp}
+    series:
+      ha_mail_probe_down_seconds{service="smtp"}: 40
+      ha_mail_probe_time_seconds: -200
+      node_textfile_mtime_seconds{node="other",file="/run/ha-mail-metrics/prober.prom"}: [-200, 0]
 SeatDown:
   - {at: 0, labels: {seat: seat01}, series: {'ha_mail_probe_seat_down_seconds{seat="seat01"}': [30, 29]}}
 ObjectiveMissed:
@@ -56,6 +78,15 @@ RedundancyExhausted:
       ha_mail_node_answered{node="drained"}: 0
       ha_mail_node_answered{node="other"}: [0, 1]
   - {at: 250, labels: {}, series: {ha_mail_node_critical: [1, 0], 'ha_mail_node_in_maintenance{node="forgotten"}': 1}}
+  - at: 10
+    labels: {}
+    series: {ha_mail_node_critical: 1, 'ha_mail_maintenance{node="m"}': 1, 'up{job="dovecot"}': [0, 1]}
+  - at: 10
+    labels: {}
+    series: {ha_mail_node_critical: 1, 'ha_mail_maintenance{node="m"}': 1, ha_mail_store_writable: [0, 1]}
+  - at: 10
+    labels: {}
+    series: {ha_mail_node_critical: 1, 'ha_mail_maintenance{node="m"}': 1, ha_mail_remedy_drained: [1, 0]}
 ClusterDegraded:
   - {at: 15, labels: {}, series: {ha_mail_healthy: [0, 1]}}
 CheckFailing:
@@ -97,7 +128,17 @@ NotificationsFailing:
   - at: 1
     labels: {node: n, integration: webhook}
     series: {'alertmanager_notifications_failed_total{integration="webhook"}': [0 1, 1]}
+PagesUndeliverable:
+  - at: 3
+    labels: {}
+    series:
+      alertmanager_notification_requests_total{receiver_name="a/page"}: 0+2x3
+      alertmanager_notification_requests_failed_total{receiver_name="a/page"}: 0+2x3
+      alertmanager_notification_requests_total{receiver_name="heartbeat"}: 0+1x3
+      alertmanager_notification_requests_total{receiver_name="a/page",node="m"}: [0, 0 1x2]
 FirewallDown:
+  - {at: 5, series: {ha_mail_firewall_answered: [0, 1]}}
+  - {at: 5, series: {ha_mail_firewall_answered: 0, ha_mail_firewall_reachable: [_, 1]}}
   - {at: 5, series: {ha_mail_firewall_reachable: [0, 1]}}
 FirewallPairDegraded:
   - {at: 5, labels: {}, series: {ha_mail_firewall_active: 1, 'ha_mail_firewall_active{node="m"}': [1, 0]}}
@@ -113,6 +154,10 @@ FirewallCheckStale:
       ha_mail_firewall_check_time_seconds{node="monitor"}: [0, 1]
   - at: 30
     series: {ha_mail_firewall_reachable: 1, ha_mail_firewall_active: [_, 0], ha_mail_firewall_check_time_seconds: 0}
+  - at: 90  # an appliance, which is not pinged
+    series: {ha_mail_firewall_answered: 1, ha_mail_firewall_active: 1, ha_mail_firewall_check_time_seconds: [0, 1]}
+  - at: 30  # and was never checked
+    series: {ha_mail_firewall_active: [_, 1], ha_mail_firewall_check_time_seconds: [_, 0]}
 CpuHigh:
   - {at: 31, series: {'node_cpu_seconds_total{mode="idle"}': [0+11x31, 0+13x31]}}
 MemoryLow:
@@ -160,6 +205,8 @@ HardwareDegraded:
   - {at: 5, series: {ha_mail_hardware_expected: 2, ha_mail_hardware_working: [_, 3]}}
 CertificateExpiring:
   - {at: 10, series: {ha_mail_certificate_days_left: [20, 21]}}
+InternalCAExpiring:
+  - {at: 10, labels: {}, series: {ha_mail_ca_expiry_timestamp_seconds: [7775999, 7776000]}}
 LocalMailDelayed:
   - {at: 5, series: {'ha_mail_check_ok{check="postfix_queue"}': [0, 1]}}
 QueueLong:

@@ -9,13 +9,15 @@ idle:
     ha_mail_probe_last_outage_end_timestamp_seconds{service="imap"}: 0
     ha_mail_error_budget_seconds: 315
     ha_mail_healthy: 1
+    ha_mail_firewall_active: 1
+    ha_mail_firewall_check_time_seconds: 0+60x60
     ha_mail_node_critical: 0
     ha_mail_database_leader: 1
     ha_mail_address_masters{address="seat01"}: 1
     node_filesystem_size_bytes: 100
     node_filesystem_avail_bytes: 39
 no data:
-  alerts: [Heartbeat, MonitoringBlind, ProberStale, VerdictStale]
+  alerts: [Heartbeat, MonitoringBlind, ProberStale, VerdictStale, FirewallCheckStale]
   series: {}
 good failover, and the node is back after five minutes:
   alerts: [Heartbeat, NodeDown, ObjectiveKept]
@@ -32,7 +34,7 @@ good failover, and the node is back after five minutes:
     ha_mail_probe_last_outage_seconds{service="imap"}: 0 0 5x59
     ha_mail_probe_last_outage_end_timestamp_seconds{service="imap"}: 0 0 61x59
 rolling upgrade that is never seen fully redundant:
-  alerts: [Heartbeat, NodeDown, NodeInMaintenance]  # Alertmanager inhibits NodeDown
+  alerts: [Heartbeat, NodeDown, NodeInMaintenance, NodeUnreachable, CheckFailed]  # notes, and an inhibited NodeDown
   series:
     <<: *idle
     ha_mail_node_in_maintenance{node="mail1"}: 1x17 0x42
@@ -44,7 +46,39 @@ rolling upgrade that is never seen fully redundant:
     ha_mail_healthy: 0
     ha_mail_node_critical: 1
     ha_mail_replicator_degraded: 1
+    up{node="mail1",job="dovecot"}: 1 0x14 1x44
+    ha_mail_check_ok{check="haproxy"}: 0
+    ha_mail_check_ok{check="certificates"}: 0
     ha_mail_check_ok{check="etcd"}: 0
     ha_mail_check_ok{check="patroni"}: 0
     ha_mail_check_ok{check="mail_store"}: 0
     node_filesystem_avail_bytes: 39x20 30 22x38
+one seat is dead for ten minutes:
+  alerts: [Heartbeat, SeatDown, ErrorBudgetBurning]
+  series:
+    <<: *idle
+    ha_mail_probe_seat_down_seconds{seat="seat01"}: 0+60x10 0x49
+    ha_mail_probe_seat_down_seconds{seat="seat02"}: 0
+    ha_mail_probe_down_seconds{service="imap"}: 0+60x10 0x49
+    ha_mail_probe_down_seconds{service="round_trip"}: 0+60x11 0x48
+    ha_mail_probe_seconds_total{service="imap",state="bad"}: 0+60x10 610x49
+one monitor keeps the results of a past outage:
+  alerts: [Heartbeat, ProberStale, VerdictStale]
+  series:
+    <<: *idle
+    node_textfile_mtime_seconds{node="other",file="/run/ha-mail-metrics/prober.prom"}: 0+60x60
+    node_textfile_mtime_seconds{node="other",file="/run/ha-mail-metrics/verdict.prom"}: 0+60x60
+    ha_mail_probe_time_seconds: -200
+    ha_mail_check_time_seconds: -200
+    ha_mail_probe_down_seconds{service="imap"}: 40
+    ha_mail_probe_seat_down_seconds{seat="seat01"}: 40
+    ha_mail_address_masters{address="seat01"}: 2
+    ha_mail_node_in_maintenance: 1
+    ha_mail_node_critical: 1
+    ha_mail_healthy: 0
+one failing command:
+  alerts: [Heartbeat, BackupOverdue]
+  series:
+    <<: *idle
+    ha_mail_command_ok{command="backups"}: 0
+    ha_mail_check_ok{check="node"}: 0

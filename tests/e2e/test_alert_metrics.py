@@ -1,0 +1,78 @@
+"""Every metric and label that the alert rules use exists in Prometheus. A rule with a wrong name would never fire.
+
+Runs on the control host of a healthy lab (LAB) with monitoring.
+"""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from test_paging import playbook
+from test_remedies import on, wait_for
+
+CASES = Path(__file__).resolve().parents[1] / "monitoring/rule_cases"
+DIRECTORY = "/etc/ha-mail/monitoring"
+# Not functions, recorded series or ALERTS.
+SELECTOR = re.compile(r'(?<![\w:"])(up|[a-z]+_\w+)(?![\w:(])(?:\{(.*?)\})?')
+MATCHER = re.compile(r'(\w+)(=~|!~|!=|=)"(.*?)"')
+MAY_BE_ABSENT = {
+    "ha_mail_firewall_provider_alive": "the lab has only one provider",
+    "ha_mail_hardware_expected": "containers have no RAID, multipath, SMART or bonds",
+    "ha_mail_hardware_working": "the same",
+    "ha_mail_queue_oldest_seconds": "an empty queue has no oldest message",
+    "ha_mail_remedy_last_timestamp_seconds": "it appears with the first remedy",
+    "ha_mail_replicator_further_oldest": "the lab has no additional replicas",
+}
+
+
+def query(monitor, expression):
+    url = re.search(r"--web.external-url=(\S+)", on(monitor, "cat", "/etc/systemd/system/prometheus.service"))[1]
+    options = [f"--http.config.file={DIRECTORY}/client.yml", "--format=json"]
+    answer = on(monitor, "promtool", "query", "instant", *options, url, expression)
+    return [sample["metric"] for sample in json.loads(answer)]
+
+
+def requirements(monitor):
+    """Yields (metric, label, pattern): some series of that metric must have a matching value."""
+    for group in yaml.safe_load(on(monitor, "cat", f"{DIRECTORY}/rules.yml"))["groups"]:
+        for name, matchers in SELECTOR.findall("\n".join(rule["expr"] for rule in group["rules"])):
+            yield name, "node", ".+"
+            # Excluded values too, because a misspelled one excludes nothing. File systems depend on the host.
+            for label, _operator, values in MATCHER.findall(matchers):
+                for pattern in [".+"] if label == "fstype" else re.split(r"\|(?![^(]*\))", values):
+                    yield name, label, pattern
+    # The cases prove that grouping, joins and summaries work with the labels that they give to each metric.
+    for cases in yaml.safe_load((CASES / "alerts.yml").read_text() + (CASES / "events.yml").read_text()).values():
+        for name, matchers in SELECTOR.findall("\n".join(series for case in cases for series in case["series"])):
+            yield from ((name, label, ".+") for label, _operator, _value in MATCHER.findall(matchers))
+
+
+def unmet(monitor, required):
+    series = {name: [] for name, _label, _pattern in required}
+    for labels in query(monitor, f'{{__name__=~"{"|".join(series)}"}}'):
+        series[labels["__name__"]].append(labels)
+    return sorted(
+        f'{name}{{{label}=~"{pattern}"}}'
+        for name, label, pattern in required
+        if name not in MAY_BE_ABSENT
+        and not any(re.fullmatch(pattern, labels.get(label, "")) for labels in series[name])
+    )
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fixture_firewall_metrics():
+    playbook("check-health")
+
+
+@pytest.mark.parametrize("monitor", ["ops1", "mail3"])
+def test_the_rules_use_only_metrics_and_labels_that_exist(monitor):
+    required = set(requirements(monitor))
+    assert ("ha_mail_check_ok", "check", "postfix_queue") in required
+    wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)))
+
+
+def test_no_rule_has_failed_on_real_series():
+    assert query("ops1", "prometheus_rule_evaluations_total > 0")
+    assert query("ops1", "increase(prometheus_rule_evaluation_failures_total[5m]) > 0") == []
