@@ -12,6 +12,7 @@ version_added: 1.0.0
 description:
   - The running Alertmanager sends the page, regardless of levels and escalation delays.
   - Fails unless it counts a successful request on the test route of each receiver.
+  - Also fails if no Prometheus sends it the heartbeat within 90 seconds.
   - Alertmanager must run with C(--enable-feature=receiver-name-in-metrics).
 options:
   receivers:
@@ -29,7 +30,7 @@ options:
     default: 60
 attributes:
   check_mode:
-    description: Checks only that the receivers are configured.
+    description: Checks only that the heartbeat arrives and the receivers are configured.
     support: full
   diff_mode:
     description: Nothing is changed.
@@ -64,7 +65,10 @@ lines:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import check_receivers
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import (
+    check_receivers,
+    wait_for_prometheus,
+)
 
 
 def main() -> None:
@@ -81,6 +85,7 @@ def main() -> None:
     params = module.params
     try:
         server = alertmanager_api.Alertmanager(params)
+        wait_for_prometheus(server)
         problems = check_receivers(
             server, params["receivers"], params["monitor"], params["timeout"], check_mode=module.check_mode
         )

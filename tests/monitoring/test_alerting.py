@@ -6,11 +6,15 @@ import time
 import urllib.request
 
 import pytest
-from alerting_servers import ROOT, STATUS_URL, Servers, until
+from alerting_servers import HOST, ROOT, STATUS_URL, Servers, free_port, until
 from test_check_inventory import Site, words
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import acknowledge
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import check_receivers
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import AlertmanagerError
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import (
+    check_receivers,
+    wait_for_prometheus,
+)
 
 REQUEST = {"alert": "", "node": "", "minutes": 60, "author": "anna", "comment": ""}
 
@@ -83,15 +87,80 @@ def test_only_open_unacknowledged_alerts_escalate(servers):
 def test_a_node_inhibits_only_its_own_alerts(servers):
     monitor = servers.monitor([])
     monitor.fire("NodeInMaintenance", severity="note", node="a")
-    for name, nodes in {"NodeDown": "ab", "MaintenanceTooLong": "ab", "DiskFull": "abc"}.items():
+    for name, nodes in {"NodeDown": "ab", "MaintenanceTooLong": "ab", "CpuHigh": "abc"}.items():
         for node in nodes:
-            monitor.fire(name, node=node)
+            monitor.fire(name, severity="ticket", node=node)
+    # Only one monitor has lost node b, or no page about it could be open.
+    monitor.fire("DiskFull", node="a")
+    monitor.fire("DiskFull", node="b")
     monitor.fire("NodeDown")
     monitor.fire("ServiceDown")
-    inhibited = {("NodeDown", "a"), ("DiskFull", "a"), ("DiskFull", "b")}
+    inhibited = {("NodeDown", "a"), ("DiskFull", "a"), ("CpuHigh", "a"), ("CpuHigh", "b")}
     until(lambda: monitor.suppressed("inhibitedBy") == inhibited, 10)
-    assert acknowledge(monitor, REQUEST | {"alert": "DiskFull"}, check_mode=True)["alerts"] == ["DiskFull node=c"]
+    assert acknowledge(monitor, REQUEST | {"alert": "CpuHigh"}, check_mode=True)["alerts"] == ["CpuHigh node=c"]
     assert monitor.api("GET", "silences") == []
+
+
+def test_only_an_outage_of_all_seats_inhibits_the_page_for_each(servers):
+    monitor = servers.monitor([servers.hook("first")])
+    monitor.fire("ServiceDown", service="smtp")
+    monitor.fire("SeatDown", seat="seat01")
+    until(lambda: names(servers.posts) == ["SeatDown", "ServiceDown"])
+    monitor.fire("ServiceDown", service="imap")
+    until(lambda: monitor.suppressed("inhibitedBy") == {("SeatDown", None)}, 10)
+
+
+def test_undeliverable_pages_stop_the_heartbeat(servers):
+    monitor = servers.monitor([], f"{servers.url}/switch")
+    monitor.fire("Heartbeat", severity="heartbeat")
+    monitor.fire("ServiceDown")
+    monitor.fire("PagesUndeliverable", severity="ticket")
+    until(lambda: monitor.suppressed("inhibitedBy") == {("Heartbeat", None)}, 10)
+
+
+def test_an_outage_that_returns_after_a_withdrawn_acknowledgement_pages_again(servers):
+    monitor = servers.monitor([servers.hook("first")])
+    monitor.fire("Repaired")
+    monitor.fire("Open")
+    until(lambda: len(servers.posts) == 2)
+    acknowledge(monitor, REQUEST, check_mode=False)
+    monitor.fire("Repaired", seconds=0)
+    until(lambda: "\nalertmanager_dispatcher_aggregation_groups 1\n" in monitor.metrics())
+    acknowledge(monitor, REQUEST | {"minutes": 0}, check_mode=False)
+    until(lambda: servers.posts[-1]["status"] == "resolved", 15)
+    assert [alert["labels"]["alertname"] for alert in monitor.api("GET", "alerts")] == ["Open"]
+    monitor.fire("Repaired")
+    until(lambda: names(servers.posts) == ["Open", "Repaired", "Repaired"], 15)
+
+
+def test_failing_receivers_reveal_no_secret(capfd, servers):
+    closed = f"http://{HOST}:{free_port()}"
+    receivers = [
+        *({"name": kind, "type": kind, "url": f"{closed}/s3cret"} for kind in ("webhook", "ntfy", "slack")),
+        servers.hook("403", token="s3cret"),
+        servers.hook("400", type="pagerduty", routing_key="s3cret"),
+        servers.email("spam", username="anna", password="s3cret"),
+    ]
+    monitor = servers.monitor(receivers, f"{closed}/s3cret")
+    monitor.fire("Heartbeat", severity="heartbeat")
+    result = check_receivers(monitor, [item["name"] for item in receivers], "ops1", 5, check_mode=False)
+    log = []
+
+    def all_failures_are_logged():
+        log.append(capfd.readouterr().err)
+        return all(text in "".join(log) for text in ["receiver=heartbeat", *(f"{name}/test" for name in result)])
+
+    until(all_failures_are_logged, 20)
+    assert "s3cret" not in f"{result} {log} {monitor.api('GET', 'status')} {monitor.metrics()}"
+
+
+def test_the_check_fails_while_no_prometheus_sends_alerts(servers):
+    monitor = servers.monitor([])
+    monitor.fire("TestPage")
+    with pytest.raises(AlertmanagerError, match="found no Heartbeat"):
+        wait_for_prometheus(monitor, 1)
+    monitor.fire("Heartbeat", severity="heartbeat")
+    wait_for_prometheus(monitor, 1)
 
 
 def test_the_heartbeat_repeats_and_cannot_be_acknowledged(servers):
@@ -169,6 +238,8 @@ def test_acknowledge_playbook(servers, play):
 def test_check_alerts_playbook(servers, play):
     receivers = [servers.hook("late", after_minutes=30, levels=["ticket"]), servers.hook("403", token="s3cret")]
     monitors = servers.pair(receivers)
+    for monitor in monitors:
+        monitor.fire("Heartbeat", severity="heartbeat")
     assert play("check-alerts", monitors, mail_alert_receivers=receivers, receiver="late")[0] == 0
     assert sorted(post["commonLabels"]["monitor"] for post in servers.posts) == ["db-a1", "ops-a1"]
     code, output = play("check-alerts", monitors, mail_alert_receivers=receivers, check_alerts_timeout=8)

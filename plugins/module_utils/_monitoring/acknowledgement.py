@@ -49,10 +49,20 @@ def acknowledge(server: Alertmanager, params: Mapping[str, Any], *, check_mode: 
         for identifier, labels in silences.items():
             if labels in selected:
                 server.api("DELETE", f"silence/{identifier}")
+        if not params["minutes"]:
+            _report_ended(server, selected)
     return {
         "alerts": sorted(set(map(describe, selected))),
         "open": sorted(describe(labels) for labels in alerts if labels.get("severity") != "heartbeat"),
     }
+
+
+def _report_ended(server: Alertmanager, withdrawn: list[Labels]) -> None:
+    """Resend the end of alerts that ended while silenced, or Alertmanager would drop their return as a duplicate."""
+    still_open = [alert["labels"] for alert in server.api("GET", "alerts")]
+    now = from_now(0)
+    if ended := [labels for labels in withdrawn if labels not in still_open]:
+        server.api("POST", "alerts", [{"labels": labels, "startsAt": now, "endsAt": now} for labels in ended])
 
 
 def _silence(labels: Labels, params: Mapping[str, Any]) -> dict[str, Any]:

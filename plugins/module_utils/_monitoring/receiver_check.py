@@ -12,14 +12,32 @@ from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import Alertmanager, from_now
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import (
+    Alertmanager,
+    AlertmanagerError,
+    from_now,
+)
 
 # These count finished requests; alertmanager_notifications_total also counts one that still hangs.
 _SAMPLE = re.compile(
     r'^alertmanager_notification_requests_(failed_)?total\{[^}]*receiver_name="([^"]*)"[^}]*\} (\S+)$', re.MULTILINE
 )
 _POLL_SECONDS = 0.5
+# A restarted Alertmanager has no alerts until Prometheus resends them, after a minute and an evaluation interval.
+_RESEND_SECONDS = 90
 _SEE_LOG = 'see "journalctl -u prometheus-alertmanager"'
+
+
+def wait_for_prometheus(server: Alertmanager, timeout: float = _RESEND_SECONDS) -> None:
+    """Raise AlertmanagerError unless alerts arrive from a Prometheus, which test pages bypass."""
+    deadline = time.monotonic() + timeout
+    while not any(alert["labels"].get("severity") == "heartbeat" for alert in server.api("GET", "alerts")):
+        if time.monotonic() > deadline:
+            raise AlertmanagerError(
+                "found no Heartbeat alert, expected one from Prometheus, so no real page would be sent; "
+                'see "journalctl -u prometheus"'
+            )
+        time.sleep(_POLL_SECONDS)
 
 
 def count_requests(metrics: str) -> tuple[Counter[str], Counter[str]]:

@@ -17,12 +17,25 @@ from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_r
 
 # Tickets and notes wait long enough for an alert that inhibits them.
 _WAIT_SECONDS = {"page": 2, "ticket": 30, "note": 30}
-_REPEAT = {"page": "1h", "ticket": "24h", "note": "96h"}
-# Alerts that inhibit the others of their node, and the exceptions.
-_INHIBITORS = {
-    "NodeDown": "NodeDown|NodeInMaintenance|MaintenanceTooLong",
-    "NodeInMaintenance": "NodeInMaintenance|MaintenanceTooLong|RemedyExhausted|NodeDrainedByRemedy",
-}
+# Alertmanager does not record the end of a silenced or inhibited alert, and takes its return for a repeat. So this is
+# also how long the return of an outage can go unreported.
+_REPEAT = {"page": "10m", "ticket": "24h", "note": "96h"}
+# Source, targets, and labels that must be equal. Without node!="", two alerts that lack the label would count as equal.
+_INHIBITIONS: list[tuple[list[str], list[str], list[str]]] = [
+    # No pages: while one about the node is open, another monitor still reaches it.
+    (
+        ['alertname="NodeDown"', 'node!=""'],
+        ['alertname!~"NodeDown|NodeInMaintenance|MaintenanceTooLong"', 'severity!="page"'],
+        ["node"],
+    ),
+    (
+        ['alertname="NodeInMaintenance"', 'node!=""'],
+        ['alertname!~"NodeInMaintenance|MaintenanceTooLong|RemedyExhausted|NodeDrainedByRemedy"'],
+        ["node"],
+    ),
+    (['alertname="ServiceDown"', 'service="imap"'], ['alertname="SeatDown"'], []),
+    (['alertname="PagesUndeliverable"'], ['severity="heartbeat"'], []),
+]
 
 
 def alertmanager_config(
@@ -42,13 +55,8 @@ def alertmanager_config(
         },
         "receivers": [{"name": "none"}, *(target for _route, target in branches)],
         "inhibit_rules": [
-            {
-                # Without node!="", two alerts that both lack the label would count as equal.
-                "source_matchers": [f'alertname="{source}"', 'node!=""'],
-                "target_matchers": [f'alertname!~"{exceptions}"'],
-                "equal": ["node"],
-            }
-            for source, exceptions in _INHIBITORS.items()
+            {"source_matchers": source, "target_matchers": targets, "equal": equal}
+            for source, targets, equal in _INHIBITIONS
         ],
     }
 
