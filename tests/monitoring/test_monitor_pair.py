@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import socket
 import ssl
@@ -93,17 +94,19 @@ class Site:
     def render(self):
         """Run the role's template tasks, with their validation, into the temporary directory."""
         tasks = []
-        for name in ("install", "configure"):
+        for name in ("install", "configure", "runbooks"):
             for task in yaml.safe_load((ROLE / f"tasks/{name}.yml").read_text()):
                 if template := task.get("ansible.builtin.template"):
                     del template["owner"], template["group"]
-                    template["dest"] = "{{ __monitoring_directory }}/" + template["dest"].rpartition("/")[2]
+                    if template["dest"].startswith("/"):
+                        template["dest"] = "{{ __monitoring_directory }}/" + template["dest"].rpartition("/")[2]
                     tasks.append(task)
         files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
         play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars_files": files, "tasks": tasks}
         receiver = {"name": "pager", "type": "webhook", "url": f"http://127.0.0.1:{self.ports['receiver']}/"}
         variables = {
             "ansible_python_interpreter": sys.executable,
+            "role_path": str(ROOT / "collections/ansible_collections/mail/ha/roles/monitoring"),
             "__monitoring_tls": str(self.directory),
             "__monitoring_directory": "{{ __monitoring_tls }}/{{ inventory_hostname }}",
             "__monitoring_data": "{{ __monitoring_directory }}",
@@ -143,7 +146,7 @@ class Site:
         (self.directory / "templates").symlink_to(ROLE / "templates")
         for name, address in MONITORS.items():
             (self.directory / name).mkdir()
-            (self.directory / name / "consoles").symlink_to(ROLE / "files/consoles")
+            shutil.copytree(ROLE / "files/consoles", self.directory / name / "consoles")
             self.serve(address, "node_exporter", context)
             self.serve(address, "node_monitor", context)
         output = self.render()
@@ -203,6 +206,7 @@ def test_only_the_own_verdict_is_kept(site):
     [
         ("prometheus", "/federate?match[]=" + urllib.parse.quote('{job=~".+"}'), "ha_mail_healthy"),
         ("prometheus", "/consoles/status.html", "<title>"),
+        ("prometheus", "/consoles/runbooks.html", '<h3 id="seatdown">'),
         ("alertmanager", "/api/v2/status", "peers"),
     ],
 )
@@ -211,6 +215,11 @@ def test_access_needs_the_password(site, daemon, path, expected):
     for password in ("", "wrong"):
         with pytest.raises(urllib.error.HTTPError, match="401"):
             site.get(path, daemon, password)
+
+
+def test_alerts_link_to_the_runbooks_on_their_monitor(site):
+    link = f"https://127.0.0.1:{site.ports['prometheus']}/consoles/runbooks.html#seatdown"
+    assert link in site.get("/api/v1/rules")
 
 
 def test_the_command_line_tools_log_in(site):
