@@ -79,10 +79,22 @@
         __replicator_run_hosts: ["{{ node }}"]
       when: __replicated and node in groups['mailservers']
 
+    # Mail does not depend on them, so a dead one must not delay a repair.
+    - name: Leave other hosts that only monitor out of the gates
+      ansible.builtin.set_fact:
+        __rebuild_gated: >-
+          {{ cluster_gate_nodes | dict2items | rejectattr('key', 'in', __rebuild_monitors) | items2dict }}
+      vars:
+        __rebuild_monitors: >-
+          {{ cluster_gate_nodes | dict2items | selectattr('value.groups', 'eq', ['monitors']) | map(attribute='key')
+             | difference([node]) }}
+      run_once: true
+
     - name: Check that the others can do without {{ node }}
       ansible.builtin.include_role:
         name: cluster_gate
       vars:
+        cluster_gate_nodes: "{{ __rebuild_gated }}"
         cluster_gate_may_lose: "{{ node }}"
         cluster_gate_patience: "{{ 0 if ansible_check_mode else 60 }}"
         cluster_gate_show: false
@@ -98,13 +110,28 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Set up the new machine
-      ansible.builtin.include_tasks: tasks/run-playbook.yml
-      vars:
-        run_playbook: "{{ 'firewalls.yml' if node not in cluster_gate_nodes else 'site.yml' }}"
-        run_playbook_limit: "{{ [] if node not in cluster_gate_nodes else ['--limit=' ~ node] }}"
-        run_playbook_vars: {mail_store_renew_copy: true}
+    - name: Set it up, even if that fails for monitoring
       when: not ansible_check_mode
+      block:
+        - name: Set up the new machine
+          ansible.builtin.include_tasks: tasks/run-playbook.yml
+          vars:
+            run_playbook: "{{ 'firewalls.yml' if node not in cluster_gate_nodes else 'site.yml' }}"
+            run_playbook_limit: "{{ [] if node not in cluster_gate_nodes else ['--limit=' ~ node] }}"
+            run_playbook_vars: {mail_store_renew_copy: true}
+      rescue:
+        - name: Save the error, with which the last play fails
+          ansible.builtin.set_fact:
+            __rebuild_error: "{{ ansible_failed_result.msg }}"
+
+        # The monitoring roles are the last in site.yml, and node_monitor is the first of them.
+        - name: Stop unless all other roles were applied
+          ansible.builtin.fail:
+            msg: "{{ __rebuild_error }}"
+          when: >-
+            not __monitored or node not in cluster_gate_nodes or ansible_failed_result.rc | default(0) != 2
+            or lookup('ansible.builtin.file', (mail_state_dir ~ '/upgrade/site.log') | realpath)
+               is not search('TASK .(mail.ha.)?node_monitor :')
 
 - name: 4. Give it its share of the work
   hosts: loadbalancers:mailservers:databases:monitors:backups
@@ -127,6 +154,7 @@
       ansible.builtin.include_role:
         name: maintenance_exit
       vars:
+        cluster_gate_nodes: "{{ __rebuild_gated }}" # noqa: var-naming[no-role-prefix] # for its gates
         maintenance_exit_node: "{{ node }}"
         maintenance_exit_full: "{{ not accept_degraded | default(false) | bool }}"
         maintenance_exit_patience: 900
@@ -151,6 +179,13 @@
           {{ node ~ ' is in sync and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).' if not ansible_check_mode
              else node ~ ' is new, and the others can do without it: it would be installed, get what they have, and then its share of the work.'
              if node in cluster_gate_nodes else node ~ ' would be set up by mail.ha.firewalls, which looks at both members first.' }}
+
+    - name: Fail if monitoring could not be set up
+      ansible.builtin.fail:
+        msg: >-
+          {{ node }} is in service, but its monitoring is not set up: {{ __rebuild_error }} Fix that, then run
+          mail.ha.site with --limit {{ node }}.
+      when: __rebuild_error is defined
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

@@ -68,6 +68,15 @@
         quiet: true
       when: groups['databases'] | default([]) | intersect(__remove_nodes) | length > 0
 
+    - name: Check that a monitor is left
+      ansible.builtin.assert:
+        that: groups['monitors'] | difference(__remove_nodes) | length > 0
+        fail_msg: >-
+          Without {{ __remove_nodes | join(' and ') }} no monitor is left, expected one or more, or no alert would be
+          sent. Add another host to the group monitors, or set mail_monitoring to false; then run mail.ha.site.
+        quiet: true
+      when: __monitored
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
@@ -238,7 +247,8 @@
       mail.ha.show:
         text: >-
           {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off.' }} Then delete it from the
-          inventory, and run mail.ha.site to update the other nodes.
+          inventory, and run mail.ha.site to update the other nodes.{{ ' Until then the monitors expect it, and its peers
+          apply no remedies.' if __monitored else '' }}
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

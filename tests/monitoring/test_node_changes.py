@@ -1,0 +1,76 @@
+"""What monitoring may and may not block in rebuild-node.yml and remove-node.yml: their plays, on local hosts."""
+
+import os
+import pathlib
+import subprocess
+import sys
+
+import pytest
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PLAYBOOKS = ROOT / "playbooks"
+
+
+def run(directory, playbook, steps, groups, child="true", **variables):
+    """Run the numbered plays, without the tasks that lock or write to a node. Host "dead" cannot be reached."""
+    plays = [play for play in yaml.safe_load((PLAYBOOKS / playbook).read_text()) if play["name"][0] in steps]
+    for play in plays:
+        play["tasks"] = [task for task in play["tasks"] if not {"new_machine", "lock"} & set(yaml.dump(task).split())]
+    variables = {
+        "ansible_connection": "local",
+        "ansible_python_interpreter": sys.executable,
+        "cluster_gate_nodes": {host: {"groups": groups[host], "address": "", "checks": ["node"]} for host in groups},
+        "cluster_gate_addresses": [],
+        "cluster_gate_checks": {},
+        "cluster_gate_commands": [],
+        "maintenance_exit_switched": [],
+        "mail_state_dir": str(directory),
+        "__monitored": True,
+        "__replicated": False,
+        "__mailserver_order": [],
+        "__rebuild_began": 0,
+    } | variables
+    inventory = {"all": {"vars": variables}}
+    for host, names in groups.items():
+        dead = {"ansible_connection": "ssh", "ansible_ssh_executable": str(directory / "ssh")}
+        for name in names:
+            inventory.setdefault(name, {"hosts": {}})["hosts"][host] = dead if host == "dead" else {}
+    for name, text in {
+        "hosts.yml": yaml.dump(inventory),
+        "play.yml": yaml.dump(plays, sort_keys=False),
+        "ansible.cfg": f"[defaults]\nroles_path={ROOT}/roles\ncollections_path={ROOT}/collections\n",
+    }.items():
+        (directory / name).write_text(text)
+    for name, script in {"ssh": "exit 255", "ansible-playbook": child}.items():
+        (directory / name).write_text(f"#!/bin/sh\n{script}\n")
+        (directory / name).chmod(0o755)
+    (directory / "tasks").symlink_to(PLAYBOOKS / "tasks")
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment["PATH"] = f"{directory}:{environment['PATH']}"
+    program = pathlib.Path(sys.executable).with_name("ansible-playbook")
+    argv = [program, "-i", "hosts.yml", "-e", '{"cluster_gate_patience": 0}', "play.yml"]
+    done = subprocess.run(argv, cwd=directory, env=environment, input="", capture_output=True, text=True, check=False)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+@pytest.mark.parametrize(
+    ("groups", "expected"), [(["monitors"], "new is in sync"), (["monitors", "backups"], "cannot do without new")]
+)
+def test_a_dead_host_blocks_a_rebuild_unless_it_only_monitors(tmp_path, groups, expected):
+    _, output = run(tmp_path, "rebuild-node.yml", "2345", {"new": ["monitors"], "dead": groups}, node="new")
+    assert expected in output, output
+
+
+@pytest.mark.parametrize(("role", "in_service"), [("node_monitor", True), ("dovecot", False)])
+def test_a_rebuilt_node_goes_into_service_if_only_monitoring_failed(tmp_path, role, in_service):
+    child = f"echo 'TASK [{role} : Install] ***'; echo '[ERROR]: no such package'; exit 2"
+    code, output = run(tmp_path, "rebuild-node.yml", "2345", {"new": ["monitors"]}, child, node="new")
+    assert code == 2 and "failed, no such package" in output, output
+    assert ("new is in sync" in output, "its monitoring is not set up" in output) == (in_service, in_service)
+
+
+@pytest.mark.parametrize(("nodes", "refused"), [("a", False), ("a,b", True)])
+def test_the_last_monitor_is_not_removed(tmp_path, nodes, refused):
+    code, output = run(tmp_path, "remove-node.yml", "1", {"a": ["monitors"], "b": ["monitors"]}, node=nodes)
+    assert (code != 0, "no monitor is left" in output) == (refused, refused), output
