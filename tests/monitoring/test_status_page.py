@@ -252,6 +252,11 @@ def test_degraded(page):
         ({'address_holder{address="vip3"}': 0, 'address_masters{address="vip3"}': 2}, ["vip3 2 VRRP masters"]),
         ({'node_in_maintenance{node="lb1"}': 1}, ["lb1 in maintenance"]),
         ({'firewall_reachable{node="fw2"}': 0}, ["Degraded", "fw2 no answer"]),
+        ({'firewall_uplink_up{node="fw1"}': 0}, ["Degraded"]),
+        (
+            {'firewall_answered{node="fw2"}': 0} | {name: None for name in HEALTHY if "reachable" in name},
+            ["Degraded", "Active firewall fw1"],
+        ),
         ({"error_budget_spent_seconds": 400}, ["Budget left none"]),
         ({"probe_time_seconds": -60}, ["Status unknown", "(IMAP) unknown", "Budget left unknown"]),
         ({"probe_time_seconds": 600}, ["Status unknown"]),
