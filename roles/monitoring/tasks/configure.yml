@@ -52,7 +52,8 @@
   ansible.builtin.file:
     path: "{{ __monitoring_data }}/node-exporter/ha-mail-{{ item }}.prom"
     state: absent
-  loop: "{{ ([] if monitoring_drills_expected | bool else ['drill']) + ([] if monitoring_firewalls else ['firewall']) }}"
+  loop: [drill, firewall]
+  when: not (monitoring_drills_expected | bool if item == 'drill' else monitoring_firewalls)
 
 - name: Start the daemons
   ansible.builtin.systemd_service:

@@ -18,6 +18,13 @@ __monitoring_login:
 __monitoring_certificate:
   cert_file: "{{ __monitoring_tls }}/node.crt"
   key_file: "{{ __monitoring_tls }}/node.key"
+# Internals of the daemons that no alert, page or runbook reads. They would be more than half of all series.
+__monitoring_unused_metrics:
+  - (go|grpc|net_conntrack|promhttp|etcd_debugging)_.*
+  - prometheus_(engine|http|sd|target)_.*
+  - (alertmanager|prometheus|etcd_(mvcc|server|snap))_.*_bucket
+  - haproxy_(backend|server)_(agg_.*|check_status|max_.*|.*_average_seconds|.*_connections_(current|limit))
+  - haproxy_.*_(failed_header_rewriting_total|connection_reuses_total|responses_denied_total|uweight)
 # In this order, because promtool reads the files that prometheus.yml names.
 __monitoring_files:
   - {name: password, secret: true}
