@@ -48,3 +48,23 @@
       loop: ["{{ __verify_health }}", "{{ __verify_exporter }}"]
       register: __verify_refused
       failed_when: __verify_refused.msg is not search('CERTIFICATE_REQUIRED|reset by peer|EOF|Broken pipe')
+
+- name: Check that successful probes stay out of the journal
+  hosts: mailservers
+  gather_facts: false
+  tasks:
+    - name: Connect as a client, and read the journal after a round of probes
+      ansible.builtin.shell:
+        cmd: |
+          set -e
+          since=$(date +%s)
+          exec 3<>/dev/tcp/{{ mail_address }}/{{ mail_ports.imaps }}
+          exec 3>&-
+          sleep 20
+          journalctl --unit=dovecot --unit=postfix --output=cat --since=@$since
+        executable: /bin/bash
+      changed_when: false
+      register: __verify_journal
+      failed_when: >-
+        'no auth attempts' not in __verify_journal.stdout and 'tls_handshake' not in __verify_journal.stdout
+        or __verify_journal.stdout is search('(Logged in|Started proxying).*@probe[.]|mail=1 quit=1')

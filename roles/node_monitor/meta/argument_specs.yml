@@ -35,6 +35,15 @@ argument_specs:
         type: str
         required: true
         description: URL of this node's Patroni; empty if it has none.
+      node_monitor_probers:
+        type: list
+        elements: str
+        default: []
+        description: On a mail server, the addresses from which successful probes are left out of the journal.
+      node_monitor_probe_domain:
+        type: str
+        default: ""
+        description: Domain of the probe accounts.
       node_monitor_remedies:
         type: str
         choices: [act, report, none]

@@ -15,7 +15,7 @@
     owner: root
     group: root
     mode: '0644'
-  loop: "{{ __node_monitor_files }}"
+  loop: "{{ __node_monitor_files + (__node_monitor_log_filters if node_monitor_probers else []) }}"
   loop_control:
     loop_var: __node_monitor_file
     label: "{{ __node_monitor_file.dest }}"

@@ -24,7 +24,7 @@
         path: "{{ item }}"
         state: absent
       loop: >-
-        {{ __node_monitor_files | map(attribute='dest') | list
+        {{ (__node_monitor_files + __node_monitor_log_filters) | map(attribute='dest') | list
            + ['/usr/local/lib/ha-mail/node-monitor', '/etc/ha-mail/node-monitor.json'] }}
 
     - name: Reload systemd after removing the units

@@ -35,3 +35,7 @@ __node_monitor_settings:
     ports: "{{ node_monitor_ports }}"
     patroni_url: "{{ node_monitor_patroni_url }}"
     ca_file: /etc/ha-mail/tls/ca.crt
+# systemd applies these at its reload, so neither daemon needs a restart.
+__node_monitor_log_filters:
+  - {src: probe-log-filter.conf.j2, dest: /etc/systemd/system/dovecot.service.d/ha-mail-probes.conf}
+  - {src: probe-log-filter.conf.j2, dest: /etc/systemd/system/postfix.service.d/ha-mail-probes.conf}
