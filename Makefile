@@ -9,7 +9,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench drill drills torture docs dist requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench drill drills torture game-day docs dist requirements
 
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -43,6 +43,8 @@ drills:         ## all drills, resumed where they stopped: make drills [FAULTS="
 	@lab/bootstrap && lab/enter tests/drills
 torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1] [RESTORE=1]
 	@lab/bootstrap && lab/enter python -m tests.torture --seed $(or $(SEED),1) --minutes $(or $(MINUTES),5) --faults "$(FAULTS)" $(if $(KEEP_DISKS),--keep-disks) $(if $(RESTORE),--restore)
+game-day:       ## practise on a hidden fault of the lab: make game-day [SCENARIO=3] [SEED=1]
+	@lab/bootstrap && lab/enter python -m lab.game_day
 docs:           ## fill in what is generated from argument specs
 	@tools/run python docs/generate.py
 dist:           ## build the release of the last commit: dist/mail-ha-VERSION.tar.gz

@@ -175,6 +175,7 @@
   roles:
     - {role: backup, tags: [backup]}
 
+# The last roles, with node_monitor first: rebuild-node.yml goes on if only these fail.
 - name: Monitoring
   hosts: loadbalancers:mailservers:databases:monitors:backups
   gather_facts: false

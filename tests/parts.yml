@@ -60,7 +60,8 @@ areas:
                   'plugins/*/netmiko.py', 'playbooks/*firewall*', 'tests/layouts/pair/*', 'tests/firewall/*',
                   'tests/e2e/*firewall*', 'plugins/*/smtp_session_info.py']
   directory: ['plugins/*/mail_account.py', 'plugins/*/mail_alias.py', 'plugins/*/mail_domain.py', 'plugins/*/mail_directory*',
-              'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml]
+              'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml,
+              'plugins/*/probe_accounts.py']
   replicator: ['node/ha_mail_replicator/*', node/bin/replicator, node/bin/migrate-mailboxes,
                'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
@@ -96,7 +97,7 @@ areas:
   maintenance_exit: *maintenance
   upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
-  backup: ['node/bin/backup*', 'node/ha_mail_backup/*']
+  backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*']
   base: [node/bin/check-clock]
   node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
@@ -104,10 +105,12 @@ areas:
   queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*']
   node_monitor: [node/bin/node-monitor, 'node/ha_mail_health/*', 'node/ha_mail_remedies/*']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
-               playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml]
+               playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,
+               'plugins/*/runbooks_html.py']
   prober: [node/bin/prober, 'node/ha_mail_prober/*', 'playbooks/*availability*',
-           playbooks/tasks/warn-of-error-budget.yml]
-  incidents: ['plugins/*incident*', 'playbooks/*incident*']
+           playbooks/tasks/warn-of-error-budget.yml, 'plugins/*/probe_accounts.py', 'plugins/*/times.py']
+  incidents: ['plugins/*incident*', 'playbooks/*incident*', 'plugins/*/times.py']
+  game_day: ['lab/game_day/*', tests/torture/lab.py]
   node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
   # What a node records about the release and the configuration that it has.
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
@@ -296,6 +299,27 @@ parts:
   remedies:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_remedies.py
     covers: [node_monitor, tests/e2e/test_remedies.py]
+    lab: cluster
+  monitoring-metrics:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_{alert_metrics,monitoring_series}.py
+    covers: [monitoring, node_monitor, tests/e2e/test_alert_metrics.py, tests/e2e/test_monitoring_series.py]
+    reads: ['tests/monitoring/rule_cases/*']
+    lab: cluster
+  runbooks:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_runbooks_repair.py
+    covers: [monitoring, game_day, tests/e2e/test_runbooks_repair.py]
+    reads: [docs/runbooks.md]
+    lab: cluster
+  # Two parts, because together they may exceed the timeout on slow cores.
+  game-day-easy:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_game_day_played.py -k '01 or 02 or 03 or 04 or not wins'
+    covers: [game_day, tests/e2e/test_game_day_played.py]
+    lab: cluster
+  game-day-hard:
+    run: >-
+      lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_game_day_played.py
+      -k 'not (01 or 02 or 03 or 04 or not wins)'
+    covers: [game_day, tests/e2e/test_game_day_played.py]
     lab: cluster
   role-maintenance_enter:
     run: lab/enter molecule test --destroy=never -s maintenance_enter
@@ -528,7 +552,7 @@ parts:
     run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
              'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py,
-             tests/e2e/stock_site.py, 'plugins/*new_site*']
+             tests/e2e/stock_site.py, 'plugins/*new_site*', monitoring, prober, node_monitor]
     bare: true
   # From the tarball and from git, as an ordinary user who cannot read the checkout.
   installed-release:

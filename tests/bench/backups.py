@@ -29,7 +29,7 @@ doveadm -o doveadm_port=0 -o mail_fsync=never import -F "$work/users" "maildir:$
 
 
 def bookkeeping(accounts=100_000):
-    sys.path += [str(ROOT / path) for path in ("node/tests", "node")]
+    sys.path += [str(ROOT / path) for path in ("node/tests", "node", "collections")]
     from backup_stand_in import Site, user  # noqa: PLC0415
 
     with tempfile.TemporaryDirectory() as folder:

@@ -58,7 +58,7 @@ TEXTS = ["Subject: plain\r\n\r\ntext\r\n", "Subject: \xff\t\x01\r\n\r\n.\r\n\x01
 # The installed program, or another release of it, with a folder of its own and only the accounts of one test.
 PRELUDE = """
 import dataclasses, datetime, json, os, sys, time
-sys.path[:0] = [{library!r}, "/usr/local/lib/ha-mail"]
+sys.path[:0] = [{library!r}, "/usr/local/lib/ha-mail", "/usr/local/lib/ha-mail/current"]
 os.chdir("/")
 os.environ["PGSERVICEFILE"] = "/etc/ha-mail/backup/pg_service.conf"
 from ha_mail_backup import archive, directory, mailboxes, prove, restore, run, settings, state

@@ -88,7 +88,9 @@ def test_a_service_outage_pages_with_one_monitor_dead_and_is_reported():
 def test_a_seat_outage_pages_and_can_be_acknowledged():
     with stopped("dovecot", ["mail1", "mail2"]) as since:
         delay = first_received(since, 2 * PAGE_SECONDS, alertname="SeatDown")["received"] - since
-        playbook("acknowledge", "-e", "alert=SeatDown minutes=2")
+        playbook("acknowledge", "-e", "alert=SeatDown minutes=10")
         assert "SeatDown" in on("mail3", "amtool", "alert", "query", "--silenced")
+    wait_for(lambda: not open_pages(), 300, open_pages)
+    playbook("acknowledge", "-e", "minutes=0")
     print(f"SeatDown after {delay:.1f} s")
     assert delay <= PAGE_SECONDS

@@ -54,8 +54,8 @@ argument_specs:
         description: Thresholds that replace the calculated ones, by name.
       monitoring_runbook_url:
         type: str
-        default: docs/runbooks.md
-        description: Where alerts link to. Set it to the URL of a copy of that page that the people on call can open.
+        default: "{{ __monitoring_prometheus_url }}/consoles/runbooks.html"
+        description: Where alerts link to; by default the copy on each monitor.
       monitoring_receivers:
         type: list
         elements: dict

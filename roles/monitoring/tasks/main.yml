@@ -4,6 +4,9 @@
 - name: Configure the daemons
   ansible.builtin.import_tasks: configure.yml
 
+- name: Install the runbooks
+  ansible.builtin.import_tasks: runbooks.yml
+
 - name: Apply pending changes now
   ansible.builtin.meta: flush_handlers
 

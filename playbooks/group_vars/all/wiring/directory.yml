@@ -16,7 +16,8 @@ __directory_registers:
       - name: directory, as read over the socket
         argv: [psql, --no-psqlrc, --quiet, --tuples-only,
                "--dbname=host=/run/postgresql port={{ directory_port }} user=mail_reader dbname=mail connect_timeout=5",
-               "--command=SELECT (SELECT count(*) FROM mail.routes), (SELECT count(*) FROM mail.logins)"]
+               "--command=SELECT (SELECT count(*) FROM mail.routes WHERE address = 'a@invalid'), \
+               (SELECT count(*) FROM mail.logins WHERE username = 'a@invalid')"]
         remedy: Look at "journalctl -u patroni".
       - name: directory, as written at the leader
         argv: [psql, --no-psqlrc, --quiet, --tuples-only, --command=SELECT count(*) FROM mail.schema_migrations,

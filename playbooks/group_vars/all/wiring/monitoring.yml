@@ -23,4 +23,4 @@ monitoring_firewalls: >-
 # No checks or commands: broken monitoring must not close a gate.
 __monitoring_registers:
   - groups: [monitors]
-    alerts: [cluster, monitoring, firewall, drill]
+    alerts: [cluster, monitoring, firewall, drill, events]
