@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration
-from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import load, role_name
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load, role_name
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = [
@@ -85,6 +85,15 @@ def test_comments_documentation_and_the_code_of_other_nodes_change_nothing(chang
 )
 def test_code_that_configures_the_node_changes_its_checksum(changed_by, name, text, role):
     assert role in changed_by({name: text})
+
+
+def test_the_runbooks_count_because_monitors_serve_them(tmp_path):
+    shutil.copytree(ROOT / "roles/monitoring", tmp_path / "roles/monitoring")
+    (tmp_path / "docs").mkdir()
+    (tmp_path / "docs/runbooks.md").write_text("A wrong command")
+    before = Sources(tmp_path).of_role("monitoring")
+    (tmp_path / "docs/runbooks.md").write_text("The right command")
+    assert dict(Sources(tmp_path).of_role("monitoring").items() - before.items()).keys() == {"docs/runbooks.md"}
 
 
 def test_the_inputs_of_an_included_role_count(original):

@@ -52,6 +52,8 @@ class Sources:
         found.update(self._copied(role / 'files'))
         if name == 'node_library':
             found['node'] = project.checksum(project.read(self.root / 'node'))
+        if name == 'monitoring':
+            found['docs/runbooks.md'] = (self.root / 'docs/runbooks.md').read_text(encoding='utf-8')
         used = [*_arguments(list(data.values()), 'role'), *load(role / 'meta/main.yml').get('dependencies', [])]
         for other in {role_name(entry) for entry in used} - {name}:
             found.update(self.of_role(other))
