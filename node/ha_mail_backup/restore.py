@@ -208,7 +208,7 @@ class Mailboxes:
             if whole_seat:
                 self._replayed[mailbox.seat] = since
 
-    def run(self, tasks: list[Task]) -> dict[str, Any]:
+    def run(self, tasks: list[Task], everybody: bool) -> dict[str, Any]:
         """The smallest mailboxes first, so that most users soon have theirs."""
         report: dict[str, Any] = {
             "backup": str(self.snapshot),
@@ -221,7 +221,8 @@ class Mailboxes:
         }
         lost, absent, clock = 0, list[str](), time.monotonic()
         with contextlib.nullcontext() if self.only_look else Pause(self.settings) as pause:
-            if pause and len(tasks) > 1:
+            # A site restore has also paused the probe accounts, which have no task.
+            if pause and (everybody or len(tasks) > 1):
                 # Before the archive is read: a client that sees an empty mailbox discards its cache.
                 pause.take_over()
                 pause.add(
@@ -346,4 +347,4 @@ def site(
         if everybody and not only_look and system != copies.systems.current:
             with history.editing(settings, history.SUCCESSORS) as successors:
                 successors[copies.systems.current] = system
-        return Mailboxes(copies, snapshot, not when, only_look, empty_seats).run(tasks)
+        return Mailboxes(copies, snapshot, not when, only_look, empty_seats).run(tasks, everybody)

@@ -111,3 +111,13 @@ def test_a_restore_that_overlaps_a_store_migration_fails(account, monkeypatch, p
     with pytest.raises(Problem, match="has paused or moved"):
         restore.mail(account.site.settings, restore.Wish(mailboxes.all_of_them()[0], merge=True))
     assert "has paused or moved" in account.restore_all()["problems"][0]
+
+
+@pytest.mark.parametrize("everybody", [True, False])
+def test_only_a_site_restore_of_one_user_takes_over_the_pause_of_the_probe_accounts(account, everybody):
+    account.lose()
+    [mailbox] = mailboxes.all_of_them()
+    report = restore.site(account.site.settings, None, {mailbox.address: mailbox.name}, everybody=everybody)
+    assert (report["messages"], report["problems"]) == (3, [])
+    with restore.Pause(account.site.settings) as pause:
+        assert pause.take_over.called == everybody
