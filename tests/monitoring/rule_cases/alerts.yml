@@ -101,6 +101,11 @@ MonitoringBlind:
     labels: {}
     series:
       node_textfile_mtime_seconds{node="other",file="/run/ha-mail-metrics/prober.prom"}: [0, 0+60x12]
+  - at: 10
+    labels: {}
+    series:
+      node_textfile_mtime_seconds{node="other",file="/run/ha-mail-metrics/prober.prom"}: 0+60x10
+      up{node="other",job="prometheus"}: [0, 1]
 ProberStale:
   - {at: 3, series: {ha_mail_probe_time_seconds: [-61+60x3, -60+60x3]}}
   - {at: 3, labels: {}, series: {ha_mail_probe_time_seconds: [_, 0+60x3]}}
