@@ -15,6 +15,7 @@ from .schedule import ALL_UNITS, DAEMON_KINDS, OBSERVER_KINDS, Fault
 
 PLAYBOOK_SECONDS = 600
 REMEDY_SECONDS = 240
+RESTART_SECONDS = 60
 
 
 class Injector:
@@ -58,6 +59,18 @@ class Daemon(Injector):
 
     def heal(self) -> None:
         self.node.run("systemctl", "kill", "--signal", "CONT", self.unit, check=False)
+
+
+class Observer(Daemon):
+    """A daemon of monitoring. Neither the users nor the store would show that it stayed down."""
+
+    def heal(self) -> None:
+        super().heal()
+        wait_until(
+            lambda: self.node.run("systemctl", "is-active", self.unit, check=False).strip() == "active",
+            RESTART_SECONDS,
+            f"{self.unit} runs again on {self.node.name}",
+        )
 
 
 class Hung(Daemon):
@@ -373,7 +386,8 @@ class NewOwner(Playbook):
 
 
 INJECTORS: dict[str, type[Injector]] = {
-    **dict.fromkeys(DAEMON_KINDS + OBSERVER_KINDS, Daemon),
+    **dict.fromkeys(DAEMON_KINDS, Daemon),
+    **dict.fromkeys(OBSERVER_KINDS, Observer),
     **dict.fromkeys(("dovecot-hung", "postfix-hung", "haproxy-hung"), Hung),
     "postfix-drained": Drained,
     "link-cut": LinkCut,

@@ -1,8 +1,12 @@
 """The schedule of `make torture`."""
 
 import itertools
+from unittest import mock
+
+import pytest
 
 from tests.torture import exceptions, faults, schedule
+from tests.torture.lab import LabError
 
 NODES = dict.fromkeys(schedule.ALL_UNITS, ("mail1", "mail2", "mail3")) | {"haproxy": ("lb1", "lb2")}
 
@@ -57,3 +61,15 @@ def test_each_fault_is_healed_and_no_step_needs_a_node_that_is_down():
         assert not active
         assert sum(step.fault.kind in schedule.DESTRUCTIVE for step in steps if step.action == "inject") <= 1
     assert most_at_once == 2
+
+
+def test_a_daemon_of_monitoring_must_come_back(monkeypatch):
+    monkeypatch.setattr(faults, "RESTART_SECONDS", 0)
+    node, fault = mock.Mock(), schedule.Fault("prober-killed", "ops1", 0)
+    injector = faults.INJECTORS[fault.kind](fault, mock.Mock(nodes={"ops1": node}), None)
+    injector.inject()
+    node.run.return_value = "active\n"
+    injector.heal()
+    node.run.return_value = "inactive\n"
+    with pytest.raises(LabError, match="ha-mail-prober"):
+        injector.heal()
