@@ -1,4 +1,4 @@
-"""Frozen daemons are repaired without a person, unless they are frozen everywhere. Takes about six minutes.
+"""Frozen daemons are repaired without a person, unless they are frozen everywhere. Takes about nine minutes.
 
 Runs on the control host of a healthy lab (LAB) with monitoring and accounts, while no playbook holds the cluster lock.
 """
@@ -16,6 +16,7 @@ MAIL, BALANCERS = ["mail1", "mail2", "mail3"], ["lb1", "lb2"]
 STATE = "/var/lib/ha-mail-health"
 USERS = ["anna@alpha.test", "ben@alpha.test"]
 REPAIR_SECONDS = 120
+OUTAGE_SECONDS = 60  # all checks run once, and the remedies read their results
 
 
 def on(node, *command, check=True, stdin=""):
@@ -35,9 +36,9 @@ def wait_for(condition, seconds, explain):
     return found
 
 
-def acts(node, since):
+def acts(node, since, flushes=False):
     records = map(json.loads, on(node, "cat", f"{STATE}/remedies.jsonl", check=False).splitlines())
-    return [act for act in records if act["time"] > since and act["remedy"] != "flush_queue"]
+    return [act for act in records if act["time"] > since and (act["remedy"] == "flush_queue") == flushes]
 
 
 def invocation(node, unit):
@@ -46,6 +47,26 @@ def invocation(node, unit):
 
 def members(node):
     return json.loads(on(node, "patronictl", "-c", "/etc/patroni/config.yml", "list", "--format=json"))
+
+
+def send(subject):
+    on("mail1", "/usr/sbin/sendmail", "-f", USERS[0], *USERS, stdin=f"Subject: {subject}\n\nx\n")
+
+
+def assert_delivered(subject, copies, seconds):
+    def counts():
+        query = ["mailbox", "INBOX", "subject", subject]
+        return [len(on("mail2", "doveadm", "search", "-u", user, *query, check=False).splitlines()) for user in USERS]
+
+    wait_for(lambda: counts() == [copies] * len(USERS), seconds, counts)
+
+
+def deferred_file(subject):
+    return on("mail1", "grep", "-rl", subject, "/var/spool/postfix/deferred", check=False)
+
+
+def queue():
+    return on("mail1", "postqueue", "-p")
 
 
 def reset_limits():
@@ -75,14 +96,48 @@ def fixture_freeze():
         on(node, "systemctl", "kill", "--signal=CONT", unit, check=False)
 
 
+@pytest.fixture(name="reporting_node")
+def fixture_reporting_node():
+    def switch(old, new):
+        on("lb1", "sed", "-i", f'/"mode":/s/"{old}"/"{new}"/', "/etc/ha-mail/node-monitor.json")
+        on("lb1", "systemctl", "restart", "ha-mail-health")
+
+    try:
+        switch("act", "report")
+        yield "lb1"
+    finally:
+        switch("report", "act")
+
+
+@pytest.fixture(name="deferred_mail", scope="module")
+def fixture_deferred_mail():
+    """The subject and time of a message on mail1, whose Dovecot is stopped. Tests that use it come last."""
+    reset_limits()
+    try:
+        on("mail1", "systemctl", "stop", "dovecot")
+        subject, sent = uuid.uuid4().hex, time.time()
+        send(subject)
+        wait_for(lambda: deferred_file(subject), 20, queue)
+        # Runs all checks now. The next regular check of Dovecot may be minutes away.
+        on("mail1", "systemctl", "restart", "ha-mail-health")
+        yield subject, sent
+    finally:
+        on("mail1", "systemctl", "start", "dovecot")
+        on("mail1", "postqueue", "-f")
+
+
 def assert_repaired(node, unit, since, old_invocation):
+    assert_recorded(node, unit, since, "repaired")
+    assert invocation(node, unit) != old_invocation
+
+
+def assert_recorded(node, unit, since, outcome):
     (act,) = wait_for(lambda: acts(node, since), REPAIR_SECONDS + 20, lambda: journal(node, since))
     print(f"{unit} on {node}: {act['outcome']} after {act['time'] - since:.0f} s")
-    assert (act["remedy"], act["outcome"]) == (f"restart_{unit}", "repaired"), journal(node, since)
+    assert (act["remedy"], act["outcome"]) == (f"restart_{unit}", outcome), journal(node, since)
     assert 60 <= act["time"] - since <= REPAIR_SECONDS
-    assert invocation(node, unit) != old_invocation
     assert " T " in on(node, "cat", act["evidence"].rpartition(" ")[2])
-    counter = f'ha_mail_remedies_total{{remedy="restart_{unit}",outcome="repaired"}} 1'
+    counter = f'ha_mail_remedies_total{{remedy="restart_{unit}",outcome="{outcome}"}} 1'
     wait_for(lambda: counter in on(node, "cat", "/run/ha-mail-metrics/remedies.prom"), 10, lambda: counter)
 
 
@@ -102,21 +157,13 @@ def test_a_hang_on_all_nodes_restarts_nothing(freeze):
 
 def test_dovecot_and_haproxy_are_repaired_and_mail_is_kept(freeze):
     subject = uuid.uuid4().hex
-
-    def send():
-        on("mail1", "/usr/sbin/sendmail", "-f", USERS[0], *USERS, stdin=f"Subject: {subject}\n\nx\n")
-
-    def counts():
-        query = ["mailbox", "INBOX", "subject", subject]
-        return [len(on("mail2", "doveadm", "search", "-u", user, *query, check=False).splitlines()) for user in USERS]
-
-    send()
-    wait_for(lambda: counts() == [1, 1], 60, counts)
+    send(subject)
+    assert_delivered(subject, 1, 60)
     frozen = [freeze("mail1", "dovecot"), freeze("lb1", "haproxy")]
-    send()
+    send(subject)
     for fault in frozen:
         assert_repaired(*fault)
-    wait_for(lambda: counts() == [2, 2], 180, counts)
+    assert_delivered(subject, 2, 180)
 
 
 def test_the_database_leader_and_postfix_are_repaired(freeze):
@@ -129,3 +176,30 @@ def test_the_database_leader_and_postfix_are_repaired(freeze):
         return {member["Member"]: member["State"] for member in members(other)}
 
     wait_for(lambda: states().get(leader) == "streaming", 120, states)
+
+
+@pytest.mark.usefixtures("deferred_mail")  # it ages meanwhile, for the next test
+def test_the_mode_report_records_a_hang_and_restarts_nothing(reporting_node, freeze):
+    node, unit, since, old_invocation = freeze(reporting_node, "haproxy")
+    assert_recorded(node, unit, since, "reported")
+    assert invocation(node, unit) == old_invocation
+    pid = on(node, "systemctl", "show", "--value", "--property=MainPID", unit)
+    assert "T (stopped)" in on(node, "cat", f"/proc/{pid}/status")
+
+
+def test_deferred_mail_is_flushed_after_an_outage(deferred_mail):
+    subject, sent = deferred_mail
+    time.sleep(max(0, sent + OUTAGE_SECONDS - time.time()))
+
+    def postpone():
+        """A queue file's time is its next attempt. As after a long outage, only a flush then delivers it soon."""
+        script = 'touch -c -d "30 minutes" "$0" && find "$0" -newermt "20 minutes"'
+        return (path := deferred_file(subject)) and on("mail1", "sh", "-c", script, path, check=False)
+
+    wait_for(postpone, 20, queue)
+    assert not acts("mail1", sent, flushes=True)
+    on("mail1", "systemctl", "start", "dovecot")
+    (act,) = wait_for(lambda: acts("mail1", sent, flushes=True), 140, lambda: (journal("mail1", sent), queue()))
+    print(f"flush_queue on mail1: {act['outcome']} after {act['time'] - sent:.0f} s")
+    assert act["outcome"] == "repaired", journal("mail1", sent)
+    assert_delivered(subject, 1, 30)
