@@ -3,6 +3,8 @@
 import contextlib
 import time
 
+from tests.torture.lab import LabError
+
 from . import score, traffic
 from .cluster import Alert, Cluster, wait_while
 from .injector import Injector
@@ -78,4 +80,6 @@ def play(cluster: Cluster, injector: Injector, scenario: Scenario) -> None:
     finally:
         messages = clean_up(cluster, injector)
     print("", *(f"Cause on {fault}." for fault in scenario.causes), f"Repair: {scenario.hints[-1]}", sep="\n")
+    if not messages:
+        raise LabError("no score: the ledger sent no mail, expected a message every 2 s. Run mail.ha.check_service.")
     print(f"\n{score.report(result, messages)}")

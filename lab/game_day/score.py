@@ -2,6 +2,8 @@
 
 import dataclasses
 
+from ledger.reconcile import BROKEN
+
 
 @dataclasses.dataclass
 class Result:
@@ -19,7 +21,7 @@ def _points(most: int, seconds: float, full_until: float, none_from: float) -> i
 
 def report(result: Result, messages: dict[str, int]) -> str:
     """The score sheet. ``messages`` has the loss ledger's counts."""
-    lost = messages["lost"] + messages["wrongly_refused"]
+    lost = sum(messages.get(fate, 0) for fate in BROKEN)
     detection_points = _points(20, result.acknowledged, 90, 300)
     repair_text, repair_points = "gave up", 0
     if result.repaired is not None:

@@ -89,7 +89,8 @@ from ansible_collections.mail.ha.plugins.module_utils._operations.drill_alerts i
 
 CONFIG = pathlib.Path("/etc/ha-mail")
 PROBER = "/usr/local/lib/ha-mail/prober"
-QUERY_SECONDS, RETRY_SECONDS = 30, 5
+QUERY_SECONDS = 30
+RETRY_SECONDS = 5
 # Shows which alerts were open before the first fault.
 LEAD_SECONDS = 30
 

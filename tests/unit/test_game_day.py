@@ -175,6 +175,7 @@ def test_an_unknown_scenario_is_refused(monkeypatch, value):
         (score.Result(45, 60, 1050), {}, 75),
         (score.Result(45, 60, 70), {"lost": 1}, 70),
         (score.Result(45, 60, 70), {"wrongly_refused": 1}, 70),
+        (score.Result(45, 60, 70), {"misdelivered": 1}, 70),
         (score.Result(45, 900, 9000), {}, 30),
         (score.Result(45, 900, 9000, hints=3), {"lost": 1}, 0),
     ],

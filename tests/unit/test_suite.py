@@ -81,7 +81,7 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
         "roles/upgrade/README.md": {"upgrade-goes-wrong"},
         "roles/firewall_pair/README.md": {"firewalls-simulated"},
         "docs/first-site.md": {"playbooks"},
-        "docs/runbooks.md": {"monitoring-local"},
+        "docs/runbooks.md": {"monitoring-local", "runbooks"},
     }
     for name in FILES:
         if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):

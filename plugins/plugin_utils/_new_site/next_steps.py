@@ -69,7 +69,8 @@ def _alerts(directory: Path, site: Site) -> list[str]:
     secrets = shlex.quote(str(directory / "secrets"))
     store = "ansible-vault encrypt --output" if site.encrypted else "cat >"
     command = f"    (umask 077; mkdir -p {secrets}; {store} {secrets}/alert_url)"
-    how = "run this, paste the URL, and press Enter and Ctrl-D."
+    password = "give the vault password if asked, " if site.encrypted else ""
+    how = f"run this, {password}paste the URL, and press Enter and Ctrl-D."
     if site.receiver:
         return [f"Store your {site.receiver} URL as a secret: {how}", command]
     return [
