@@ -4,6 +4,7 @@
 # tests/layouts/split instead of the lab's; SHARES=0 lets nodes take processors from each other (lab/vars.yml).
 export LAB ?= $(or $(LAYOUT),lab)
 export LAYOUT
+# `make lab` and `make test` use mitogen unless FAST=0.
 # A site of your own: make health SITE=inventories/mysite
 SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
@@ -14,7 +15,7 @@ ARGS ?=
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
 lab:            ## build nodes, cluster and accounts, and send a test message
-	@lab/make-lab
+	@FAST=$(or $(FAST),1) lab/make-lab
 lab-down:       ## remove the lab; a snapshot stays in .cache/snapshots
 	@lab/down
 lab-save:       ## save a snapshot of the lab's disks

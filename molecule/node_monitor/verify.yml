@@ -58,13 +58,14 @@
         cmd: |
           set -e
           since=$(date +%s)
-          exec 3<>/dev/tcp/{{ mail_address }}/{{ mail_ports.imaps }}
-          exec 3>&-
+          for seat in {{ mail_seats | map(attribute='address') | join(' ') }}; do
+              : <>/dev/tcp/$seat/{{ mail_ports.imaps }}
+          done
           sleep 20
           journalctl --unit=dovecot --unit=postfix --output=cat --since=@$since
         executable: /bin/bash
       changed_when: false
       register: __verify_journal
       failed_when: >-
-        'no auth attempts' not in __verify_journal.stdout and 'tls_handshake' not in __verify_journal.stdout
+        'imap-login: Login aborted' not in __verify_journal.stdout
         or __verify_journal.stdout is search('(Logged in|Started proxying).*@probe[.]|mail=1 quit=1')
