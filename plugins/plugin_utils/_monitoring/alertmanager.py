@@ -17,6 +17,9 @@ from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_r
 
 # Tickets and notes wait long enough for an alert that inhibits them.
 _WAIT_SECONDS = {"page": 2, "ticket": 30, "note": 30}
+# For 15 minutes Prometheus resends an alert that has ended, which keeps its group alive. If it fires again, it waits
+# for group_interval and not for group_wait. This also cuts the timeout of a delivery to its minimum of 10 s.
+_PAGE_INTERVAL = {"group_interval": "2s"}
 # Alertmanager does not record the end of a silenced or inhibited alert, and takes its return for a repeat. So this is
 # also how long the return of an outage can go unreported.
 _REPEAT = {"page": "10m", "ticket": "24h", "note": "96h"}
@@ -78,10 +81,11 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
             "matchers": [f'severity="{level}"', f'alertname!="{TEST_ALERT}"'],
             "group_wait": f"{max(_WAIT_SECONDS[level], round(receiver['after_minutes'] * 60))}s",
             "repeat_interval": _REPEAT[level],
+            **(_PAGE_INTERVAL if level == "page" else {}),
         }
         yield route, target(level, level)
     matchers = [f'alertname="{TEST_ALERT}"', f'receiver="{receiver["name"]}"']
-    yield {"matchers": matchers, "group_wait": "0s"}, target(TEST, "page")
+    yield {"matchers": matchers, "group_wait": "0s", **_PAGE_INTERVAL}, target(TEST, "page")
 
 
 def _heartbeat(url: str) -> tuple[Config, Config]:

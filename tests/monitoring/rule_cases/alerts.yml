@@ -141,6 +141,12 @@ PagesUndeliverable:
       alertmanager_notification_requests_failed_total{receiver_name="a/page"}: 0+2x3
       alertmanager_notification_requests_total{receiver_name="heartbeat"}: 0+1x3
       alertmanager_notification_requests_total{receiver_name="a/page",node="m"}: [0, 0 1x2]
+  - at: 3
+    labels: {}
+    series:
+      alertmanager_notifications_total{receiver_name="a/page"}: 0 1x2
+      alertmanager_notification_requests_failed_total{receiver_name="a/page"}: 0
+      alertmanager_notification_requests_total{receiver_name="a/page"}: [0, 0 1x2]
 FirewallDown:
   - {at: 5, series: {ha_mail_firewall_answered: [0, 1]}}
   - {at: 5, series: {ha_mail_firewall_answered: 0, ha_mail_firewall_reachable: [_, 1]}}
