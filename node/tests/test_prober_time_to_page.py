@@ -28,13 +28,15 @@ def test_worst_case_with_one_monitor_dead(seats):
     target = service.targets(settings, "imap", 0)[-1]
     target.record(0, 0, "")
     target.record(target.interval, target.interval + settings.timeout, "timed out")
+    root = alertmanager.alertmanager_config([{"name": "a", "type": "webhook", "url": "http://127.0.0.1"}])["route"]
+    route = root | root["routes"][0]
     delays = {
         "threshold": max(target.last_result, target.down_since + thresholds.PAGE_SECONDS),
         "metrics file": service.PUBLISH_SECONDS,
         "scrape": timer("prometheus.yml.j2", r"__scrape_interval__\s+replacement: "),
         "evaluation": timer("rules/service.yml.j2", r"name: service_pages\s+interval: "),
         "dead Alertmanager": timer("prometheus.yml.j2", " timeout: "),
-        "group_wait": alertmanager._WAIT_SECONDS["page"],
+        "new or recurring page": max(int(route[key].removesuffix("s")) for key in ("group_wait", "group_interval")),
         "dead peer": timer("prometheus-alertmanager.service.j2", "peer-timeout="),
     }
     assert sum(delays.values()) + MARGIN_SECONDS <= 60, delays
