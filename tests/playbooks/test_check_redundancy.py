@@ -66,7 +66,7 @@ def test_inventories_of_the_repository_are_redundant(check, inventory, racks):
 def test_what_nobody_accepted_fails_and_is_named(check):
     run = check("-e", '{"mail_accepted_single_points": ["dns"]}')
     assert run.returncode == 2
-    assert "site_a (site): smtp, imap and accounts lost with it" in run.stdout
+    assert "site_a (site): smtp, imap, accounts and monitoring lost with it" in run.stdout
     assert check("-e", '{"mail_accepted_single_points": [], "mail_allow_single_points": true}').returncode == 0
 
 
