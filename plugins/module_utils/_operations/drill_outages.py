@@ -49,9 +49,11 @@ def _ledger_range(run: Run, probes: list[Record], asked: Record, resolution: flo
 
 def _compare(run: Run, monitor: str, service: str, probes: list[Record], asked: Record) -> Record:
     prober = run.monitors[monitor]["prober"][service]
-    spans = [(max(0, min(end, run.watched) - max(start, run.begun)), state) for start, end, state, _ in prober["spans"]]
+    spans = [
+        (max(0, min(end, run.watched) - max(start, run.begun)), state) for start, end, state, _error in prober["spans"]
+    ]
     bad = [seconds for seconds, state in spans if state == "bad"]
-    reported, unknown = (max(bad, default=0), run.watched - run.begun - sum(seconds for seconds, _ in spans))
+    reported, unknown = (max(bad, default=0), run.watched - run.begun - sum(seconds for seconds, _state in spans))
     # A probe that waits less than its timeout succeeds, and one that fails is not repeated before its timeout.
     resolution = prober["interval"] + prober["timeout"]
     tolerance = resolution + run.allowance
