@@ -51,7 +51,7 @@ def required(run: Run) -> t.Iterator[dict[str, t.Any]]:
     """A finding for each alert that has to fire. One that names a node has to name a target."""
     fired = [
         (after, series)
-        for after, series, _monitor in _firing(run, run.witnesses, max(run.watched, run.mended + DELAY_SECONDS))
+        for after, series, _monitor in _firing(run, run.witnesses, max(run.watched, run.ended + DELAY_SECONDS))
         if " node=" not in series or any(_matches(f"node={target}", series) for target in run.targets)
     ]
     for pattern, needs in run.fault.alerts.items():
@@ -81,7 +81,7 @@ def pages(run: Run) -> t.Iterator[dict[str, t.Any]]:
         if not _matches("(page)", series):
             continue
         name, elapsed = series.split()[0], run.begun + after - run.since
-        is_cut_off = run.fault.isolates and monitor in run.targets and run.begun + after <= run.mended + DELAY_SECONDS
+        is_cut_off = run.fault.isolates and monitor in run.targets and run.begun + after <= run.ended + DELAY_SECONDS
         if after <= 0:
             reason = "was firing before the fault"
         elif any(_matches(pattern, series) and elapsed >= least for pattern, least in run.fault.may_page.items()):

@@ -40,7 +40,7 @@ class Run:
 
     def __init__(self, fault: Fault, run: Record, evidence: Evidence, allowance: float) -> None:
         self.fault, self.allowance, self.monitors = fault, allowance, evidence.monitors
-        self.begun, self.mended, self.watched = (float(run[key]) for key in ("begun", "mended", "watched"))
+        self.begun, self.ended, self.watched = (float(run[key]) for key in ("begun", "mended", "watched"))
         self.targets: list[str] = run.get("targets", [])
         self.excused: list[str] = run.get("excused", [])
         # Monitors that the fault left able to see the cluster.
@@ -48,10 +48,9 @@ class Run:
         faults = [event["time"] for event in evidence.events if event["kind"] == "fault"]
         self.since: float = min([self.begun, *faults])
         # A page during the recovery belongs to this run too.
-        self.until: float = min((time for time in faults if time > self.mended), default=math.inf)
+        self.until: float = min((time for time in faults if time > self.ended), default=math.inf)
         self.has_takeover = any(
-            self.begun <= event["time"] <= self.mended and event["text"].endswith(" MASTER")
-            for event in evidence.events
+            self.begun <= event["time"] <= self.ended and event["text"].endswith(" MASTER") for event in evidence.events
         )
 
 
