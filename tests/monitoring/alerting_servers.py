@@ -68,11 +68,15 @@ class Hook(http.server.BaseHTTPRequestHandler):
 
 
 class Relay(socketserver.StreamRequestHandler):
-    """Offers STARTTLS and then AUTH, and refuses mail to spam@ after DATA."""
+    """Offers STARTTLS and then AUTH, and refuses mail to gone@ at RCPT and to spam@ after DATA."""
 
     def handle(self):
         self.wfile.write(b"220 relay\r\n")
-        while command := self.rfile.readline()[:4]:
+        while line := self.rfile.readline():
+            command = line[:4]
+            if line.startswith(b"RCPT TO:<gone@"):
+                self.wfile.write(b"550 unknown user\r\n")
+                continue
             if command == b"STAR":
                 self.wfile.write(b"220 ready\r\n")
                 self.request = self.server.owner.context.wrap_socket(self.request, server_side=True)

@@ -189,6 +189,15 @@ def test_only_an_accepted_test_page_counts(servers):
     assert names(servers.got("good")) == ["Real", "TestPage"]
 
 
+def test_a_rejected_address_fails_the_test_page_but_blocks_no_real_one(servers):
+    monitor = servers.monitor([servers.email("team", to=["gone@other.test", "anna@other.test"], tls=False)])
+    monitor.fire("DiskFull", node="mail1")
+    until(lambda: servers.mails)
+    # Long enough for Alertmanager to give up on the rejected address and begin again.
+    assert "refused" in check_receivers(monitor, ["team"], "ops1", 15, check_mode=False)["team"]
+    assert [(mail["To"], mail["Subject"]) for mail in servers.mails] == [("anna@other.test", "page: DiskFull on mail1")]
+
+
 def test_the_unit_counts_requests_by_receiver():
     unit = ROOT / "roles/monitoring/templates/prometheus-alertmanager.service.j2"
     assert "receiver-name-in-metrics" in unit.read_text(), "check-alerts.yml needs this feature"

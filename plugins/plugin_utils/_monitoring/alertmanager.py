@@ -71,9 +71,12 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
     def target(suffix: str, level: str) -> Config:
         # PagerDuty keeps an incident open until it hears of its end, even for a note.
         resolved = suffix != TEST and (level != "note" or receiver["type"] == "pagerduty")
+        # Alertmanager abandons an e-mail at the first rejected address. That suits a test page, which has to fail.
+        by_address = receiver["type"] == "email" and suffix != TEST
+        parts = [{**receiver, "to": [to]} for to in dict.fromkeys(receiver["to"])] if by_address else [receiver]
         return {
             "name": receiver_name(receiver["name"], suffix),
-            kind.section: [{**kind.build(receiver, level, status_url), "send_resolved": resolved}],
+            kind.section: [{**kind.build(part, level, status_url), "send_resolved": resolved} for part in parts],
         }
 
     for level in receiver["levels"]:
