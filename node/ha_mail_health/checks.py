@@ -127,6 +127,8 @@ class Health:
             gauges.add("mailboxes_single_copy", "Mailboxes with changes that only this node has.", [], {(): single})
         if (expiry := tls.ca_expiry(self._tls_directory)) is not None:
             gauges.add("ca_expiry_timestamp_seconds", "When the internal CA expires.", [], {(): expiry})
+        if (expiry := tls.node_expiry(self._tls_directory)) is not None:
+            gauges.add("node_certificate_expiry_timestamp_seconds", "When node.crt expires.", [], {(): expiry})
         expected: Series = {}
         working: Series = {}
         for device, job in self.devices:

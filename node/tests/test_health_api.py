@@ -97,12 +97,14 @@ def test_passthrough(server):
             get(server, path)
 
 
-def test_the_expiry_of_the_ca_is_exported_if_it_is_known(tmp_path):
-    name, health = "\nha_mail_ca_expiry_timestamp_seconds ", Health({**SETTINGS, "tls_directory": str(tmp_path)})
+@pytest.mark.parametrize(("metric", "file"), [("ca", "ca.crt"), ("node_certificate", "node.crt")])
+def test_the_expiry_of_a_certificate_is_exported_if_it_is_known(tmp_path, metric, file):
+    name = f"\nha_mail_{metric}_expiry_timestamp_seconds "
+    health = Health({**SETTINGS, "tls_directory": str(tmp_path)})
     assert name not in health.metrics()
     issue(tmp_path)
     assert float(health.metrics().split(name)[1].split()[0]) == pytest.approx(time.time() + 30 * 86400, abs=600)
-    (tmp_path / "ca.crt").write_text("damaged")
+    (tmp_path / file).write_text("damaged")
     assert name not in health.metrics()
 
 

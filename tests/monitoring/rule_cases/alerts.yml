@@ -216,6 +216,7 @@ HardwareDegraded:
   - {at: 5, series: {ha_mail_hardware_expected: 2, ha_mail_hardware_working: [_, 3]}}
 CertificateExpiring:
   - {at: 10, series: {ha_mail_certificate_days_left: [20, 21]}}
+  - {at: 10, series: {ha_mail_node_certificate_expiry_timestamp_seconds: [1814399, 1814400]}}
 InternalCAExpiring:
   - {at: 10, labels: {}, series: {ha_mail_ca_expiry_timestamp_seconds: [7775999, 7776000]}}
 LocalMailDelayed:
