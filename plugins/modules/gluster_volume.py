@@ -142,7 +142,12 @@ class Volume:
     def gluster(self, *arguments, remote=None):
         """One call of the CLI; a question to another node goes by --remote-host, which glusterd allows for reading."""
         command = ['gluster', '--mode=script'] + (['--remote-host=' + remote] if remote else []) + ['--xml'] + list(arguments)
-        dummy, out, err = self.run(command)
+        # The health checks of all nodes take the volume's lock too.
+        for dummy in range(gluster.TRIES):
+            dummy, out, err = self.run(command)
+            if arguments[:2] != ('volume', 'status') or not any(word in (out + err).lower() for word in gluster.LOCKED):
+                break
+            self.sleep(0.5)
         if not out.strip():
             raise gluster.GlusterError(err.strip() or 'no answer')
         gluster.parse(out)

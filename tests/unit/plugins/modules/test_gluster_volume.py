@@ -110,3 +110,10 @@ def test_an_error_of_gluster_is_passed_on():
     cluster.run = run
     with pytest.raises(gluster.GlusterError, match='Connection failed'):
         volume(cluster).ensure()
+
+
+def test_the_status_is_read_again_while_a_health_check_holds_the_lock():
+    brick = '<node><hostname>a</hostname><path>/b</path><status>1</status></node>'
+    answers = iter([(1, '', 'Another transaction is in progress for mail.'), (0, OK % brick, '')])
+    parameters = {'name': 'mail', 'address': 'a', 'members': [], 'brick_members': []}
+    assert Volume(parameters, False, lambda command: next(answers), sleep=Cluster().sleep).online() == {'a:/b'}
