@@ -68,12 +68,14 @@ class Hook(http.server.BaseHTTPRequestHandler):
 
 
 class Relay(socketserver.StreamRequestHandler):
-    """Offers STARTTLS and then AUTH, and refuses mail to gone@ at RCPT and to spam@ after DATA."""
+    """Offers STARTTLS and then AUTH, stalls at RCPT for slow@, and refuses gone@ at RCPT and spam@ after DATA."""
 
     def handle(self):
         self.wfile.write(b"220 relay\r\n")
         while line := self.rfile.readline():
             command = line[:4]
+            if line.startswith(b"RCPT TO:<slow@"):
+                continue
             if line.startswith(b"RCPT TO:<gone@"):
                 self.wfile.write(b"550 unknown user\r\n")
                 continue

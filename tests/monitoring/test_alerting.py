@@ -10,7 +10,7 @@ from alerting_servers import HOST, ROOT, STATUS_URL, Servers, free_port, until
 from test_check_inventory import Site, words
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import acknowledge
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import AlertmanagerError
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import AlertmanagerError, from_now
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check import (
     check_receivers,
     wait_for_prometheus,
@@ -196,6 +196,22 @@ def test_a_rejected_address_fails_the_test_page_but_blocks_no_real_one(servers):
     # Long enough for Alertmanager to give up on the rejected address and begin again.
     assert "refused" in check_receivers(monitor, ["team"], "ops1", 15, check_mode=False)["team"]
     assert [(mail["To"], mail["Subject"]) for mail in servers.mails] == [("anna@other.test", "page: DiskFull on mail1")]
+
+
+def test_a_stalled_address_does_not_hold_back_later_mail_to_another(servers):
+    monitor = servers.monitor([servers.email("team", to=["slow@other.test", "anna@other.test"], tls=False)])
+    monitor.fire("DiskFull")
+    until(lambda: servers.mails)
+    (alert,) = monitor.api("GET", "alerts")
+    monitor.api("POST", "alerts", [{"labels": alert["labels"], "startsAt": alert["startsAt"], "endsAt": from_now(0)}])
+    until(lambda: len(servers.mails) == 2)
+    assert servers.mails[1]["Subject"] == "resolved: DiskFull"
+
+
+def test_the_ticket_about_failing_e_mail_takes_the_route_that_its_rule_ignores(servers):
+    monitor = servers.monitor([servers.email("anna")])
+    monitor.fire("NotificationsFailing", severity="ticket")
+    assert monitor.api("GET", "alerts")[0]["receivers"] == [{"name": "anna/anna@other.test/failures"}]
 
 
 def test_the_unit_counts_requests_by_receiver():

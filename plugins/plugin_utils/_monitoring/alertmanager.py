@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
@@ -66,29 +67,35 @@ def alertmanager_config(
 
 def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Config]]:
     """A route and its target for each level, and for test pages, whose deliveries are thus counted separately."""
-    kind = TYPES[receiver["type"]]
+    kind, is_email = TYPES[receiver["type"]], receiver["type"] == "email"
 
-    def target(suffix: str, level: str) -> Config:
+    def target(part: Receiver, suffix: str, level: str) -> Config:
         # PagerDuty keeps an incident open until it hears of its end, even for a note.
         resolved = suffix != TEST and (level != "note" or receiver["type"] == "pagerduty")
-        # Alertmanager abandons an e-mail at the first rejected address. That suits a test page, which has to fail.
-        by_address = receiver["type"] == "email" and suffix != TEST
-        parts = [{**receiver, "to": [to]} for to in dict.fromkeys(receiver["to"])] if by_address else [receiver]
         return {
-            "name": receiver_name(receiver["name"], suffix),
-            kind.section: [{**kind.build(part, level, status_url), "send_resolved": resolved} for part in parts],
+            "name": receiver_name(part["name"], suffix),
+            kind.section: [{**kind.build(part, level, status_url), "send_resolved": resolved}],
         }
 
-    for level in receiver["levels"]:
-        route = {
-            "matchers": [f'severity="{level}"', f'alertname!="{TEST_ALERT}"'],
+    for part, level in itertools.product(_by_address(receiver) if is_email else [receiver], receiver["levels"]):
+        timers = {
             "group_wait": f"{max(_WAIT_SECONDS[level], round(receiver['after_minutes'] * 60))}s",
             "repeat_interval": _REPEAT[level],
             **(_PAGE_INTERVAL if level == "page" else {}),
         }
-        yield route, target(level, level)
+        matchers = [f'severity="{level}"', f'alertname!="{TEST_ALERT}"']
+        if is_email and level == "ticket":
+            # The rule ignores this target. A rejected address would otherwise keep the alert, and its retries, going.
+            yield {"matchers": ['alertname="NotificationsFailing"'], **timers}, target(part, "failures", level)
+            matchers.append('alertname!="NotificationsFailing"')
+        yield {"matchers": matchers, **timers}, target(part, level, level)
     matchers = [f'alertname="{TEST_ALERT}"', f'receiver="{receiver["name"]}"']
-    yield {"matchers": matchers, "group_wait": "0s", **_PAGE_INTERVAL}, target(TEST, "page")
+    yield {"matchers": matchers, "group_wait": "0s", **_PAGE_INTERVAL}, target(receiver, TEST, "page")
+
+
+def _by_address(receiver: Receiver) -> list[Receiver]:
+    """Within one of Alertmanager's receivers, a rejected or stalled address would block the others."""
+    return [{**receiver, "name": f"{receiver['name']}/{to}", "to": [to]} for to in dict.fromkeys(receiver["to"])]
 
 
 def _heartbeat(url: str) -> tuple[Config, Config]:

@@ -133,6 +133,11 @@ NotificationsFailing:
   - at: 1
     labels: {node: n, integration: webhook}
     series: {'alertmanager_notifications_failed_total{integration="webhook"}': [0 1, 1]}
+  - at: 1
+    labels: {node: n, integration: email}
+    series:
+      'alertmanager_notifications_failed_total{integration="email",receiver_name="a/page"}': [0 1, 1]
+      'alertmanager_notifications_failed_total{integration="email",receiver_name="a/failures"}': [0 1, 0 1]
 PagesUndeliverable:
   - at: 3
     labels: {}
