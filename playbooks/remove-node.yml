@@ -97,6 +97,14 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
+    - name: Check that another monitor runs
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: check_successor
+      vars:
+        __monitoring_successors: "{{ groups['monitors'] | difference(__remove_nodes) }}"
+      when: __is_monitor and inventory_hostname in __remove_nodes
+
     - name: Check that its seats can move to other nodes
       ansible.builtin.include_role:
         name: replicator

@@ -192,6 +192,8 @@
       loop: "{{ ([] if __is_monitor else ['monitoring', 'prober']) + ([] if __monitored else ['node_monitor']) }}"
       loop_control:
         loop_var: __site_removed_role
+      vars:
+        __monitoring_successors: "{{ groups['monitors'] | difference([inventory_hostname]) if __monitored else [] }}"
       tags: [monitoring]
 
 - name: 8. Record the configuration checksums for upgrade.yml

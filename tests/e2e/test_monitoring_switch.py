@@ -1,5 +1,6 @@
-"""Monitoring is turned off and on again in a running site. Runs on the control host of a healthy lab (LAB)."""
+"""Monitoring is turned off, on, and moved in a running site. Runs on the control host of a healthy lab (LAB)."""
 
+import json
 import time
 
 from test_paging import first_received, playbook, received
@@ -7,6 +8,7 @@ from test_remedies import BALANCERS, MAIL, on
 
 UNITS = ["prometheus*", "ha-mail-health*", "ha-mail-prober*", "ha-mail-verdict*"]
 TAGS = "--tags=node_monitor,prober,monitoring"
+RETIRE_MAIL3 = ["--tags=monitoring", "--limit=localhost,mail3", "-e", '{"__is_monitor": false}']
 
 
 def running_units():
@@ -25,3 +27,28 @@ def test_off_stops_every_daemon_and_on_restores_them_without_a_page():
     assert running_units() == before
     first_received(time.time(), 150, alertname="Heartbeat")
     assert not received(since, severity="page")
+
+
+def test_a_monitor_stays_until_its_successor_runs():
+    on("ops1", "systemctl", "stop", "ha-mail-prober")
+    try:
+        moved = playbook("site", *RETIRE_MAIL3, check=False)
+    finally:
+        on("ops1", "systemctl", "start", "ha-mail-prober")
+    assert moved.returncode and "mail3 stays a monitor" in moved.stdout
+    assert ("mail3", "prometheus.service") in running_units()
+
+
+def test_a_monitor_without_a_history_inherits_one():
+    def first_measurement(node):
+        lines = on(node, "sh", "-c", "cat /var/lib/ha-mail-prober/*.jsonl").splitlines()
+        return min(json.loads(line)[1] for line in lines if line)
+
+    try:
+        playbook("site", *RETIRE_MAIL3)
+        assert ("mail3", "prometheus.service") not in running_units()
+        on("mail3", "rm", "-r", "/var/lib/ha-mail-prober")
+    finally:
+        playbook("site", TAGS)
+    assert first_measurement("mail3") == first_measurement("ops1")
+    on("mail3", "runuser", "-u", "ha-mail-prober", "--", "test", "-w", "/var/lib/ha-mail-prober/history.jsonl")

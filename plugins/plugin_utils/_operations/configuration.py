@@ -41,6 +41,7 @@ IGNORED_INPUTS = frozenset(
         'prober_directory',
         'prober_directory_nodes',
         'prober_directory_password',
+        'prober_history_hosts',
     }
 )
 

@@ -7,6 +7,11 @@
 - name: Remove the monitor
   when: __monitoring_installed.stat.exists
   block:
+    # Check mode has not set the successors up.
+    - name: Check the successors
+      ansible.builtin.import_tasks: check_successor.yml
+      when: __monitoring_successors | default([]) | length > 0 and not ansible_check_mode
+
     - name: Stop the daemons
       ansible.builtin.systemd_service:
         name: "{{ item }}"

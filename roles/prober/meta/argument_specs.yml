@@ -57,6 +57,11 @@ argument_specs:
         elements: str
         required: true
         description: Inventory names of the database nodes. The first that answers creates the probe accounts.
+      prober_history_hosts:
+        type: list
+        elements: str
+        default: []
+        description: Hosts that may be or have been monitors. A prober without a history copies the most recent one.
       prober_directory_password:
         type: str
         required: true

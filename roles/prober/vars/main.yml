@@ -1,3 +1,4 @@
+__prober_state: /var/lib/ha-mail-prober
 __prober_accounts: >-
   {{ dict(prober_seats | map('regex_replace', '$', '@' ~ prober_domain) | zip(prober_seats))
      | dict2items(key_name='address', value_name='seat')

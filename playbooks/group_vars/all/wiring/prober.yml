@@ -18,6 +18,7 @@ prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if _
 prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}
 prober_directory_password: "{{ directory_writer_password }}"
 prober_directory_nodes: "{{ __databases | map(attribute='name') | list }}"
+prober_history_hosts: "{{ cluster_gate_nodes | difference([inventory_hostname]) | sort }}"
 
 __prober_registers:
   - groups: [monitors]

@@ -1,0 +1,22 @@
+# Before this monitor is removed, one of __monitoring_successors has to run.
+- name: Ask the remaining monitors whether their daemons run
+  ansible.builtin.command: # noqa: command-instead-of-module
+    argv: "{{ ['systemctl', 'is-active', 'ha-mail-prober.service'] + __monitoring_units }}"
+  delegate_to: "{{ __monitoring_successor }}"
+  loop: "{{ __monitoring_successors }}"
+  loop_control:
+    loop_var: __monitoring_successor
+  register: __monitoring_successor_states
+  ignore_unreachable: true
+  check_mode: false
+  changed_when: false
+  failed_when: false # the exit code is 0 as soon as one unit is active
+
+- name: Check that another monitor runs
+  ansible.builtin.assert:
+    that: >-
+      ['active'] in __monitoring_successor_states.results | map(attribute='stdout_lines', default=[]) | map('unique')
+    fail_msg: >-
+      {{ inventory_hostname }} stays a monitor: found no running monitor on {{ __monitoring_successors | join(', ') }},
+      expected one to take over. Run mail.ha.site for those hosts, then repeat this command.
+    quiet: true
