@@ -97,14 +97,6 @@
   any_errors_fatal: true
   vars: {__remove_nodes: *nodes}
   tasks:
-    - name: Check that another monitor runs
-      ansible.builtin.include_role:
-        name: monitoring
-        tasks_from: check_successor
-      vars:
-        __monitoring_successors: "{{ groups['monitors'] | difference(__remove_nodes) }}"
-      when: __is_monitor and inventory_hostname in __remove_nodes
-
     - name: Check that its seats can move to other nodes
       ansible.builtin.include_role:
         name: replicator
@@ -112,6 +104,14 @@
       vars:
         remove_node_leaving: "{{ __remove_nodes }}" # noqa: var-naming[no-role-prefix] # the wiring reads it
       when: __replicated and groups['mailservers'] | intersect(__remove_nodes) | length > 0
+
+    - name: Check that another monitor runs
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: check_successor
+      vars:
+        __monitoring_successors: "{{ groups['monitors'] | difference(__remove_nodes) }}"
+      when: __is_monitor and inventory_hostname in __remove_nodes
 
     - name: Find the databases that an interrupted run has taken out of service
       ansible.builtin.import_tasks: tasks/resume-database-removal.yml

@@ -74,3 +74,10 @@ def test_a_rebuilt_node_goes_into_service_if_only_monitoring_failed(tmp_path, ro
 def test_the_last_monitor_is_not_removed(tmp_path, nodes, refused):
     code, output = run(tmp_path, "remove-node.yml", "1", {"a": ["monitors"], "b": ["monitors"]}, node=nodes)
     assert (code != 0, "no monitor is left" in output) == (refused, refused), output
+
+
+def test_a_monitor_is_not_removed_while_the_other_is_dead(tmp_path):
+    monitors = {"a": ["monitors"], "dead": ["monitors"]}
+    code, output = run(tmp_path, "remove-node.yml", "2", monitors, node="a", __is_monitor=True)
+    assert code != 0 and "a stays a monitor: found no running monitor on dead" in output, output
+    assert "out of service" not in output, output

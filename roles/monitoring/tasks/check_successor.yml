@@ -8,6 +8,7 @@
     loop_var: __monitoring_successor
   register: __monitoring_successor_states
   ignore_unreachable: true
+  any_errors_fatal: false # or an unreachable host would end the play all the same
   check_mode: false
   changed_when: false
   failed_when: false # the exit code is 0 as soon as one unit is active
