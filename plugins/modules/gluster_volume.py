@@ -142,12 +142,7 @@ class Volume:
     def gluster(self, *arguments, remote=None):
         """One call of the CLI; a question to another node goes by --remote-host, which glusterd allows for reading."""
         command = ['gluster', '--mode=script'] + (['--remote-host=' + remote] if remote else []) + ['--xml'] + list(arguments)
-        # The health checks of all nodes take the volume's lock too.
-        for dummy in range(gluster.TRIES):
-            dummy, out, err = self.run(command)
-            if arguments[:2] != ('volume', 'status') or not any(word in (out + err).lower() for word in gluster.LOCKED):
-                break
-            self.sleep(0.5)
+        dummy, out, err = self.run(command)
         if not out.strip():
             raise gluster.GlusterError(err.strip() or 'no answer')
         gluster.parse(out)
@@ -287,7 +282,8 @@ class Volume:
 
     def online(self):
         """The names of the bricks that run."""
-        return {service['name'] for service in gluster.services(self.gluster('volume', 'status', self.name)) if service['online']}
+        status = gluster.query(self.run, self.sleep, 'volume', 'status', self.name)
+        return {service['name'] for service in gluster.services(status) if service['online']}
 
     def renew_brick(self, own, identity):
         """Have this node's empty brick filled from the others. Whatever ends this in the middle, the next run does it once more."""

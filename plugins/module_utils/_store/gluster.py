@@ -16,6 +16,7 @@ The element names are those of the XML output of GlusterFS 11.1.
 
 from __future__ import annotations
 
+import functools
 import random
 import time
 from xml.etree import ElementTree
@@ -200,21 +201,24 @@ def quorum(bricks, found_services):
     return {'needed': needed, 'online': present, 'met': present >= needed}
 
 
+def query(run, sleep, *arguments):
+    """The answer to a read-only command, which is repeated while another node holds the lock."""
+    for dummy in range(TRIES):
+        dummy, out, err = run(['gluster', '--mode=script', '--xml'] + list(arguments))
+        answer = out if out.strip() else err
+        if not any(word in answer.lower() for word in LOCKED):
+            break
+        sleep(random.uniform(0.2, 1.0))
+    return answer
+
+
 def state(parameters, run, sleep=time.sleep):
     """Ask this node's glusterd for everything about a volume -> state.
 
     :param parameters: {name, address, members: [address], brick_members: [address], brick_path}.
     :param run: AnsibleModule.run_command or a stand-in: a list of str -> (exit code, standard output, standard error).
     """
-    def ask(*arguments):
-        for dummy in range(TRIES):
-            dummy, out, err = run(['gluster', '--mode=script', '--xml'] + list(arguments))
-            answer = out if out.strip() else err
-            if not any(word in answer.lower() for word in LOCKED):
-                break
-            sleep(random.uniform(0.2, 1.0))
-        return answer
-
+    ask = functools.partial(query, run, sleep)
     name = parameters['name']
     bricks = ['%s:%s' % (member, parameters['brick_path']) for member in parameters['brick_members']]
     found_volume, found_services, found_heals = None, [], []
