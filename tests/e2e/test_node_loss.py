@@ -14,6 +14,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 LAB = os.environ["LAB"]
 BUDGET = 30
 REJOIN = 180
+# One list for each run: between two runs, the quota tests empty a mailbox on purpose.
+DELIVERED = f"delivered-{time.time_ns()}.json"
 
 
 def run(*command, timeout=120, check=True):
@@ -83,17 +85,18 @@ def fixture_clients():
 
 @pytest.mark.parametrize("node", ["lb1", "lb2", "mail1", "mail2", "mail3"])
 def test_loss_of(node, capsys):
-    outside("deliver", "delivered.json")
+    outside("deliver", DELIVERED)
     power_off(node)
     try:
-        survived = outside("survive", "delivered.json", str(BUDGET))
+        survived = outside("survive", DELIVERED, str(BUDGET))
     finally:
         run("podman", "start", f"{LAB}-{node}")
-    started = time.monotonic()
-    while (result := healthy()).returncode != 0:
-        assert time.monotonic() - started < REJOIN, result.stdout[-3000:]
+        # Also after a failure, or the next case would take away a second node.
+        started = time.monotonic()
+        while (result := healthy()).returncode != 0:
+            assert time.monotonic() - started < REJOIN, result.stdout[-3000:]
     with capsys.disabled():
         print(
             f"\n{node}: {survived.stdout.strip()}; whole again {time.monotonic() - started:.0f} s after the return (checks included)"
         )
-    outside("survive", "delivered.json", str(BUDGET))
+    outside("survive", DELIVERED, str(BUDGET))
