@@ -30,8 +30,8 @@ NO_TIME, ALL_TESTS_SKIPPED, NO_LAB = "no time", "all its tests were skipped", "i
 # pytest exits with 0 although it ran nothing.
 ONLY_SKIPS = re.compile(r"(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in \d")
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
-# The screen callback prints a message of several lines below the line that reports the failure.
-MESSAGE_BELOW = re.compile(r"FAILED!(?:\n.+){1,4}")
+# The screen callback and the torture test print their findings below the line that reports the failure.
+MESSAGE_BELOW = re.compile(r"FAILED!(?:\n.+){1,4}|^FAILED (?!- RETRYING).+(?:\n {4}.+){1,4}", re.MULTILINE)
 # What Ansible says of a command before it comes to what that has printed.
 TEXT = r'"(?:[^"\\]|\\.)*"'
 NOISE = re.compile(rf'"(?:cmd|delta|start|end|stderr_lines)": (?:{TEXT}|\[(?:{TEXT}(?:, )?)*\]), ')

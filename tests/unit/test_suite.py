@@ -474,6 +474,11 @@ def test_the_cause_of_a_failure_is_what_the_command_printed(tmp_path, command):
     assert running.causes(tmp_path / "log") == ['fatal: [mail1]: FAILED! => {"rc": 0, "stdout": "RR 10"}']
 
 
+def test_the_cause_of_a_failed_torture_run_includes_its_findings(tmp_path):
+    (tmp_path / "log").write_text("FAILED user5: UIDs\n    uid-reused: UID 7\nSchedule:\n    fault\n", encoding="utf-8")
+    assert running.causes(tmp_path / "log") == ["FAILED user5: UIDs     uid-reused: UID 7"]
+
+
 def test_the_cause_of_a_failure_includes_a_message_on_the_following_lines(tmp_path):
     text = "fatal: [localhost]: FAILED!\nThe inventory has an error.\n1. mail_seats: empty\n\nPLAY RECAP\n"
     (tmp_path / "log").write_text(text, encoding="utf-8")
