@@ -569,7 +569,7 @@ parts:
                            tests/e2e/prepare-upgrade.yml, 'tests/e2e/*snapshot*', 'playbooks/upgrade*',
                            'plugins/*/*upgrade*']
     bare: true
-  upgrade-from-9194cbd: {run: tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
+  upgrade-from-9194cbd: {run: MONITORING=1 tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
 
 # What all commands find in their environment.
 environment:

@@ -10,11 +10,14 @@ import os
 import pytest
 from hoster_lab import on, until
 from test_nodes_come_and_go import LAB, ledger, playbook, run, timed, wait_until_healthy
+from test_paging import received
 from test_second_copies import TUNNEL, stopped
 
 MAILSERVERS = ("mail1", "mail2", "mail3")
-MOVING = ["-e", "mail_store_next_path=/srv/mailboxes"]
-MOVED = ["-e", json.dumps({"mail_store_strategy": "replicated", "mail_store_path": "/srv/mailboxes"})]
+# The layout has no monitoring, so the first run of site.yml also turns it on for a shared store.
+MONITORED = ["-e", json.dumps({"mail_monitoring": True})]
+MOVING = [*MONITORED, "-e", "mail_store_next_path=/srv/mailboxes"]
+MOVED = [*MONITORED, "-e", json.dumps({"mail_store_strategy": "replicated", "mail_store_path": "/srv/mailboxes"})]
 DAVE = "dave@beta.test"
 
 
@@ -126,3 +129,4 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         assert "FULL STRENGTH" in wait_until_healthy(*MOVED)
     assert contents(holders()) == [before, before]
     assert run("podman", "exec", f"{LAB}-mail1", "sh", "-c", "pgrep -l gluster || echo none").strip() == "none"
+    assert received(0, alertname="Heartbeat") and not received(0, severity="page")
