@@ -8,6 +8,7 @@ import json
 import math
 import os
 import pathlib
+from collections.abc import Iterable
 
 from ha_mail import files
 from ha_mail_prober import timeline
@@ -17,9 +18,9 @@ FINISHED, CURRENT = "history.jsonl", "current.jsonl"
 History = dict[str, list[Span]]
 
 
-def _load(*paths: pathlib.Path) -> History:
+def _decode(lines: Iterable[str | bytes]) -> History:
     found: History = {}
-    for line in (line for path in paths if path.exists() for line in path.read_bytes().splitlines()):
+    for line in lines:
         try:
             fields = json.loads(line)
         except ValueError:
@@ -31,6 +32,14 @@ def _load(*paths: pathlib.Path) -> History:
     return found
 
 
+def _load(*paths: pathlib.Path) -> History:
+    return _decode(line for path in paths if path.exists() for line in path.read_bytes().splitlines())
+
+
+def _flat(history: History) -> History:
+    return {name: timeline.flatten(spans) for name, spans in history.items()}
+
+
 def _lines(history: History, part: slice) -> str:
     return "".join(json.dumps([name, *span]) + "\n" for name, spans in history.items() for span in spans[part])
 
@@ -38,8 +47,17 @@ def _lines(history: History, part: slice) -> str:
 def read(directory: str) -> History:
     """The flat timeline of each service."""
     # In this order, a span that moves between the files meanwhile is read twice instead of never.
-    found = _load(pathlib.Path(directory, CURRENT), pathlib.Path(directory, FINISHED))
-    return {name: timeline.flatten(spans) for name, spans in found.items()}
+    return _flat(_load(pathlib.Path(directory, CURRENT), pathlib.Path(directory, FINISHED)))
+
+
+def parse(text: str) -> History:
+    """The same, from the content of another monitor's files."""
+    return _flat(_decode(text.splitlines()))
+
+
+def replace(directory: str, history: History) -> None:
+    """Replace the finished spans. The prober must not be running."""
+    files.replace(os.path.join(directory, FINISHED), _lines(history, slice(None)), durable=True)
 
 
 class Writer:

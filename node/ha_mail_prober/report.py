@@ -24,7 +24,8 @@ def _failed_deliveries(settings: Settings, history: History) -> list[Span]:
     return timeline.bad_outside(history.get("round_trip", []), periods)
 
 
-def _merged(settings: Settings, monitors: Mapping[str, History]) -> History:
+def combine(settings: Settings, monitors: Mapping[str, History]) -> History:
+    """One history of the services that are probed now."""
     intervals = {"imap": settings.seat_interval, "round_trip": settings.round_trip_interval}
     merged = {
         name: timeline.merge(
@@ -44,7 +45,7 @@ def period(
     settings: Settings, monitors: Mapping[str, History], since: str, until: str, now: float
 ) -> tuple[float, float]:
     """The period that was asked for. By default it has 30 days, within the first and the latest measurement."""
-    known = timeline.clip(timeline.all_of(list(_merged(settings, monitors).values())), 0, now)
+    known = timeline.clip(timeline.all_of(list(combine(settings, monitors).values())), 0, now)
     try:
         start = parse_time("since", since, now) if since else 0
         end = min(now, parse_time("until", until or "now", now))
@@ -75,7 +76,7 @@ def _figures(spans: list[Span], length: float) -> dict[str, Any]:
 
 def build(settings: Settings, monitors: Mapping[str, History], since: float, until: float) -> dict[str, Any]:
     """The report; docs/availability.md describes its keys."""
-    merged = _merged(settings, monitors)
+    merged = combine(settings, monitors)
     overall = timeline.all_of(list(merged.values()))
     services = {name: timeline.clip(spans, since, until) for name, spans in merged.items()}
     total = _figures(timeline.clip(overall, since, until), until - since)

@@ -1,7 +1,10 @@
 """The prober's accounting, history and reports."""
 
 import dataclasses
+import json
+import pathlib
 import random
+import runpy
 
 import pytest
 
@@ -166,3 +169,13 @@ def test_a_pause_excuses_only_new_mailbox_failures_and_expires(tmp_path, monkeyp
     tally.settle(now)
     assert tally.totals[BAD] == bad
     assert tally.totals[GOOD] <= 200 - len(failing)
+
+
+@pytest.mark.parametrize(("second_until", "outage"), [(200, [Span(200, 300, BAD)]), (300, [])])
+def test_a_returning_monitor_keeps_its_history_and_inherits_what_the_others_agree_on(tmp_path, second_until, outage):
+    inherit = runpy.run_path(str(pathlib.Path(__file__).parents[1] / "bin/prober"))["inherit"]
+    own = {"smtp": [Span(0, 50, BAD)], "imap": [Span(0, 50, GOOD)]}
+    history.replace(str(tmp_path), own)
+    texts = {"a": json.dumps(["smtp", 200, 300, BAD, ""]), "b": json.dumps(["smtp", 100, second_until, GOOD, ""])}
+    inherit(dataclasses.replace(SITE, state=str(tmp_path)), texts)
+    assert history.read(str(tmp_path)) == own | {"smtp": [*own["smtp"], Span(100, second_until, GOOD), *outage]}

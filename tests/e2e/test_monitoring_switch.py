@@ -39,7 +39,7 @@ def test_a_monitor_stays_until_its_successor_runs():
     assert ("mail3", "prometheus.service") in running_units()
 
 
-def test_a_monitor_without_a_history_inherits_one():
+def test_a_returning_monitor_inherits_the_history_that_it_lacks():
     def first_measurement(node):
         lines = on(node, "sh", "-c", "cat /var/lib/ha-mail-prober/*.jsonl").splitlines()
         return min(json.loads(line)[1] for line in lines if line)
@@ -47,7 +47,7 @@ def test_a_monitor_without_a_history_inherits_one():
     try:
         playbook("site", *RETIRE_MAIL3)
         assert ("mail3", "prometheus.service") not in running_units()
-        on("mail3", "rm", "-r", "/var/lib/ha-mail-prober")
+        on("mail3", "sh", "-c", "truncate --size=0 /var/lib/ha-mail-prober/*.jsonl")
     finally:
         playbook("site", TAGS)
     assert first_measurement("mail3") == first_measurement("ops1")

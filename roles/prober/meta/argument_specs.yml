@@ -61,7 +61,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Hosts that may be or have been monitors. A prober without a history copies the most recent one.
+        description: Hosts that may be or have been monitors. A new prober takes over their histories.
       prober_directory_password:
         type: str
         required: true

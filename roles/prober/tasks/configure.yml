@@ -43,6 +43,16 @@
   diff: false
   notify: Restart prober
 
+- name: Find out whether this host is a monitor already
+  ansible.builtin.stat:
+    path: /etc/systemd/system/ha-mail-prober.service
+    get_checksum: false
+  register: __prober_earlier_unit
+
+- name: Inherit the histories of other hosts
+  ansible.builtin.import_tasks: inherit.yml
+  when: not __prober_earlier_unit.stat.exists and not ansible_check_mode
+
 - name: Write the unit of the prober
   ansible.builtin.template:
     src: ha-mail-prober.service.j2

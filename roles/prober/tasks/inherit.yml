@@ -1,28 +1,21 @@
-# A new or rebuilt monitor that began empty would forget past outages, and report a spent error budget as intact.
-- name: Find the hosts that have a history of outages
-  ansible.builtin.stat:
-    path: "{{ __prober_state }}/current.jsonl"
-    get_checksum: false
+# A new, rebuilt or returning monitor would otherwise lack past outages, and report a spent error budget as intact.
+# current.jsonl comes first, so a span that moves to history.jsonl meanwhile is read twice instead of never.
+- name: Read the histories of outages
+  ansible.builtin.shell: cat {{ __prober_state | quote }}/*.jsonl
   delegate_to: "{{ item }}"
   loop: "{{ prober_history_hosts }}"
   register: __prober_histories
   ignore_unreachable: true
+  changed_when: false
+  failed_when: false # most hosts have none
 
-- name: Copy the most recent history
+- name: Take over the histories
   when: __prober_sources | length > 0
   vars:
     __prober_sources: >-
-      {{ __prober_histories.results | selectattr('stat.mtime', 'defined') | sort(attribute='stat.mtime')
-         | map(attribute='item') | list }}
+      {{ __prober_histories.results | selectattr('stdout', 'defined') | selectattr('stdout')
+         | items2dict(key_name='item', value_name='stdout') }}
   block:
-    # current.jsonl comes first, so a span that moves to history.jsonl meanwhile is read twice instead of never.
-    - name: Read the history
-      ansible.builtin.shell: cat {{ __prober_state | quote }}/*.jsonl
-      delegate_to: "{{ __prober_sources | last | default(inventory_hostname) }}"
-      register: __prober_history
-      check_mode: false
-      changed_when: false
-
     - name: Create the directory of the history
       ansible.builtin.file:
         path: "{{ __prober_state }}"
@@ -31,12 +24,8 @@
         group: ha-mail-prober
         mode: '0755'
 
-    - name: Write the history
-      ansible.builtin.copy:
-        content: "{{ __prober_history.stdout }}\n"
-        dest: "{{ __prober_state }}/history.jsonl"
-        owner: ha-mail-prober
-        group: ha-mail-prober
-        mode: '0644'
-        force: false
-      diff: false
+    - name: Merge the histories
+      ansible.builtin.command:
+        cmd: runuser -u ha-mail-prober -- /usr/local/lib/ha-mail/prober inherit
+        stdin: "{{ __prober_sources | to_json }}"
+      changed_when: true
