@@ -15,7 +15,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health.model import Check
 from ansible_collections.mail.ha.plugins.module_utils._store import seat_placement
 from ha_mail import maintenance
 from ha_mail.metrics import Gauges
-from ha_mail_health import hardware, tls
+from ha_mail_health import filesystems, hardware, tls
 from ha_mail_health.queue_check import QueueCheck
 from ha_mail_health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, is_good
 
@@ -129,6 +129,8 @@ class Health:
             gauges.add("ca_expiry_timestamp_seconds", "When the internal CA expires.", [], {(): expiry})
         if (expiry := tls.node_expiry(self._tls_directory)) is not None:
             gauges.add("node_certificate_expiry_timestamp_seconds", "When node.crt expires.", [], {(): expiry})
+        errors: Series = {(name,): count for name, count in filesystems.error_counts().items()}
+        gauges.add("filesystem_errors", "Errors that ext4 has recorded since the last fsck.", ["device"], errors)
         expected: Series = {}
         working: Series = {}
         for device, job in self.devices:

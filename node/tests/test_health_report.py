@@ -5,7 +5,7 @@ import time
 
 from ansible_collections.mail.ha.plugins.module_utils._health import dovecot
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node, postfix_queue
-from ha_mail_health import queue_check, service
+from ha_mail_health import filesystems, queue_check, service
 from ha_mail_health.checks import Health, compact
 from ha_mail_health.runner import Runner
 
@@ -34,6 +34,16 @@ def test_commands_give_the_result_of_check_health_until_they_are_stale(tmp_path)
     assert r'ha_mail_command_ok{command="a \"b\""} 0.0' in health.metrics()
     assert len(health.results()["node"]["problems"]) == 2
     assert health.ages()["node"] >= 400
+
+
+def test_errors_of_ext4_are_exported(tmp_path, monkeypatch):
+    for name in ("features", "sda1"):
+        (tmp_path / name).mkdir()
+    (tmp_path / "sda1/errors_count").write_text("3\n")
+    monkeypatch.setattr(filesystems, "EXT4", tmp_path)
+    checks = {"node": {"commands": [], "timeout": 5}}
+    health = Health({"checks": checks, "placement": False, "hardware": [], "tls_directory": str(tmp_path)})
+    assert 'ha_mail_filesystem_errors{device="/dev/sda1"} 3.0' in health.metrics().splitlines()
 
 
 def test_the_report_does_not_grow_with_accounts():

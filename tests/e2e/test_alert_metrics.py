@@ -18,6 +18,7 @@ DIRECTORY = "/etc/ha-mail/monitoring"
 SELECTOR = re.compile(r'(?<![\w:"])(up|[a-z]+_\w+)(?![\w:(])(?:\{(.*?)\})?')
 MATCHER = re.compile(r'(\w+)(=~|!~|!=|=)"(.*?)"')
 MAY_BE_ABSENT = {
+    "ha_mail_filesystem_errors": "the host may have no ext4",
     "ha_mail_firewall_provider_alive": "the lab has only one provider",
     "ha_mail_hardware_expected": "containers have no RAID, multipath, SMART or bonds",
     "ha_mail_hardware_working": "the same",

@@ -19,5 +19,6 @@
       ['active'] in __monitoring_successor_states.results | map(attribute='stdout_lines', default=[]) | map('unique')
     fail_msg: >-
       {{ inventory_hostname }} stays a monitor: found no running monitor on {{ __monitoring_successors | join(', ') }},
-      expected one to take over. Run mail.ha.site for those hosts, then repeat this command.
+      expected one to take over. Run mail.ha.site for those hosts, then repeat this command. If this host has left
+      the group monitors, put it back until then, because the nodes admit only that group to their metrics.
     quiet: true

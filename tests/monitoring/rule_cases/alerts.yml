@@ -121,6 +121,10 @@ MetricsMissing:
   - {at: 5, labels: {node: n, job: health}, series: {'up{job="health"}': 1, ha_mail_check_ok: [_, 1]}}
   - {at: 5, series: {node_textfile_scrape_error: [1, 0]}}
   - {at: 5, series: {'node_scrape_collector_success{collector="systemd"}': [0, 1]}}
+  - at: 5
+    series:
+      node_filesystem_device_error{device="sda",fstype="xfs",mountpoint="/srv"}: [1, 0]
+      node_filesystem_device_error{device="sda",fstype="xfs",mountpoint="/root/bound"}: 1
 PrometheusFailing:
   - {at: 5, series: {prometheus_config_last_reload_successful: [0, 1]}}
   - {at: 6, series: {prometheus_rule_evaluation_failures_total: [0+1x6, 7]}}
@@ -198,6 +202,7 @@ FilesystemReadOnly:
     series:
       node_filesystem_readonly{device="sda",fstype="ext4",mountpoint="/"}: [1, 0]
       node_filesystem_readonly{device="sda",fstype="ext4",mountpoint="/bound"}: 1
+  - {at: 5, labels: {node: n, device: sda}, series: {'ha_mail_filesystem_errors{device="sda"}': [1, 0]}}
 LinkErrors:
   - at: 20
     labels: {node: n, device: eth0}
