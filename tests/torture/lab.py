@@ -188,6 +188,15 @@ class Lab:
             and (node.layer / f"etc/systemd/system/multi-user.target.wants/{unit}.service").is_symlink()
         ]
 
+    def wait_for_replays(self, seconds: float) -> None:
+        """Wait until no queue journal has an open request."""
+        status = ("/usr/local/lib/ha-mail/queue-journal", "status", "--json")
+        wait_until(
+            lambda: all('"requests": []' in node.run(*status, check=False) for node in self.mailservers),
+            seconds,
+            "the queue journals have finished their replays",
+        )
+
     def save_log(self, node: Node) -> None:
         """Append the journal of this boot to the run's output; a node keeps it in memory only."""
         log = node.run("journalctl", "--utc", "--output=short-precise", f"--since=@{int(self.began)}", check=False)

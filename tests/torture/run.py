@@ -216,6 +216,10 @@ class Run:
             previous = views
             self.note("rereading", "the views differ from the model")
             time.sleep(REREAD_SECONDS)
+            # A backlog of replays is a failure of its own, and is reported so that it is not mistaken for a loss.
+            if attempt == 1:
+                with self.noting_problems():
+                    self.lab.wait_for_replays(self.recovery_seconds)
 
     def restore_site(self) -> None:
         """Lose all mail and restore it. The verdict then judges the restored mailboxes."""

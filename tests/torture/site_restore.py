@@ -20,17 +20,7 @@ def _playbook(lab: Lab, name: str, **variables: object) -> None:
 
 def lose_and_restore(lab: Lab, accounts: Accounts, recovery_seconds: float) -> Iterator[str]:
     """Yields what it is about to do."""
-    for node in lab.mailservers:  # an open replay would revive purged mail
-        wait_until(
-            lambda node=node: (
-                '"requests": []'
-                in node.run(  # type: ignore[misc]
-                    "/usr/local/lib/ha-mail/queue-journal", "status", "--json", check=False
-                )
-            ),
-            recovery_seconds * 2,
-            f"{node.name} has finished its replays",
-        )
+    lab.wait_for_replays(recovery_seconds * 2)  # an open replay would revive purged mail
     time.sleep(REPLAY_MARGIN_SECONDS)
     yield "backup.yml"
     _playbook(lab, "backup")
