@@ -177,5 +177,7 @@ def test_a_returning_monitor_keeps_its_history_and_inherits_what_the_others_agre
     own = {"smtp": [Span(0, 50, BAD)], "imap": [Span(0, 50, GOOD)]}
     history.replace(str(tmp_path), own)
     texts = {"a": json.dumps(["smtp", 200, 300, BAD, ""]), "b": json.dumps(["smtp", 100, second_until, GOOD, ""])}
+    texts["c"] = json.dumps(["submission", 0, 9, BAD, ""])
     inherit(dataclasses.replace(SITE, state=str(tmp_path)), texts)
-    assert history.read(str(tmp_path)) == own | {"smtp": [*own["smtp"], Span(100, second_until, GOOD), *outage]}
+    smtp = [*own["smtp"], Span(100, second_until, GOOD), *outage]
+    assert history.read(str(tmp_path)) == own | {"smtp": smtp, "submission": [Span(0, 9, BAD)]}

@@ -1,13 +1,14 @@
 # A new, rebuilt or returning monitor would otherwise lack past outages, and report a spent error budget as intact.
 # current.jsonl comes first, so a span that moves to history.jsonl meanwhile is read twice instead of never.
 - name: Read the histories of outages
-  ansible.builtin.shell: cat {{ __prober_state | quote }}/*.jsonl
+  ansible.builtin.shell: set -- {{ __prober_state | quote }}/*.jsonl; test ! -e "$1" || cat "$@" || exit 3
   delegate_to: "{{ item }}"
   loop: "{{ prober_history_hosts }}"
   register: __prober_histories
   ignore_unreachable: true
   changed_when: false
-  failed_when: false # most hosts have none
+  # An unreadable history is an error. A host that cannot run the command counts as unreachable.
+  failed_when: __prober_histories.rc | default(0) == 3
 
 - name: Take over the histories
   when: __prober_sources | length > 0
