@@ -3,8 +3,9 @@
 import json
 import time
 
-from test_paging import first_received, playbook, received
-from test_remedies import BALANCERS, MAIL, on
+from test_alert_metrics import query
+from test_paging import first_received, open_pages, playbook, received
+from test_remedies import BALANCERS, MAIL, on, wait_for
 
 UNITS = ["prometheus*", "ha-mail-health*", "ha-mail-prober*", "ha-mail-verdict*"]
 TAGS = "--tags=node_monitor,prober,monitoring"
@@ -12,11 +13,17 @@ RETIRE_MAIL3 = ["--tags=monitoring", "--limit=localhost,mail3", "-e", '{"__is_mo
 
 
 def running_units():
-    query = ["systemctl", "list-units", "--state=running", "--plain", "--no-legend", *UNITS]
-    return {(node, line.split()[0]) for node in [*MAIL, *BALANCERS, "ops1"] for line in on(node, *query).splitlines()}
+    command = ["systemctl", "list-units", "--state=running", "--plain", "--no-legend", *UNITS]
+    return {(node, line.split()[0]) for node in [*MAIL, *BALANCERS, "ops1"] for line in on(node, *command).splitlines()}
+
+
+def earlier_outages():
+    """ServiceDown adds up short outages, so those of an earlier test can page for another two minutes."""
+    return open_pages() or query("ops1", 'increase(ha_mail_probe_seconds_total{state="bad"}[150s]) > 0')
 
 
 def test_off_stops_every_daemon_and_on_restores_them_without_a_page():
+    wait_for(lambda: not earlier_outages(), 400, earlier_outages)
     before, since = running_units(), time.time()
     assert ("ops1", "prometheus.service") in before
     try:
