@@ -26,6 +26,8 @@ MAY_BE_ABSENT = {
     "ha_mail_remedy_last_timestamp_seconds": "it appears with the first remedy",
     "ha_mail_replicator_further_oldest": "the lab has no additional replicas",
 }
+# The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks this value with one.
+EMAIL_ONLY = {("alertmanager_notifications_failed_total", "receiver_name", ".+/failures")}
 
 
 def query(monitor, expression):
@@ -69,7 +71,7 @@ def fixture_firewall_metrics():
 
 @pytest.mark.parametrize("monitor", ["ops1", "mail3"])
 def test_the_rules_use_only_metrics_and_labels_that_exist(monitor):
-    required = set(requirements(monitor))
+    required = set(requirements(monitor)) - EMAIL_ONLY
     assert ("ha_mail_check_ok", "check", "postfix_queue") in required
     wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)))
 

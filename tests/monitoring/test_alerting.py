@@ -1,6 +1,7 @@
 """Receivers, escalation, inhibition and the two playbooks, against the real Alertmanager."""
 
 import json
+import re
 import sys
 import time
 import urllib.request
@@ -212,6 +213,10 @@ def test_the_ticket_about_failing_e_mail_takes_the_route_that_its_rule_ignores(s
     monitor = servers.monitor([servers.email("anna")])
     monitor.fire("NotificationsFailing", severity="ticket")
     assert monitor.api("GET", "alerts")[0]["receivers"] == [{"name": "anna/anna@other.test/failures"}]
+    rules = (ROOT / "roles/monitoring/templates/rules/monitoring.yml.j2").read_text()
+    metric, ignored = re.search(r'(\w+)\{receiver_name!~"(.*?)"', rules).groups()
+    receivers = re.findall(rf'{metric}\{{.*receiver_name="(.*?)"', monitor.metrics())
+    assert {name for name in receivers if re.fullmatch(ignored, name)} == {"anna/anna@other.test/failures"}
 
 
 def test_the_unit_counts_requests_by_receiver():
