@@ -180,13 +180,14 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
             deliver(f"{mark}-{number}")
         wait_for(lambda: copies(primary, mark) == 3, 60)
         assert not any(copies(node, mark) for node in others)
+        # The reserve holds no mail, and its daemon would refill it during the deletion.
         on(
             primary,
             "sh",
             "-ec",
             """
             systemctl stop dovecot ha-mail-replicator
-            find /srv/mail -mindepth 1 ! -name .copy ! -name '.probe-*' -delete
+            find /srv/mail -mindepth 1 ! -name .copy ! -name '.probe-*' ! -path '/srv/mail/.reserve*' -delete
             cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""",
         )
     finally:
