@@ -12,6 +12,7 @@ import subprocess
 import time
 
 import pytest
+from test_paging import received
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LAB = os.environ["LAB"]
@@ -136,6 +137,11 @@ def test_a_mailserver_that_burnt_is_rebuilt():
         assert "mail3 is in sync and in service again" in timed("rebuild-node", "-e", "node=mail3")
 
 
+def assert_no_page(since):
+    assert received(since, alertname="Heartbeat")
+    assert received(since, severity="page") == []
+
+
 @pytest.fixture(name="fourth")
 def fixture_fourth():
     """An empty machine for a fourth mailserver, which is gone afterwards, also from what the others know."""
@@ -154,6 +160,7 @@ def fixture_fourth():
 
 
 def test_a_fourth_mailserver_comes_and_goes(fourth):
+    started = time.time()
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in wait_until_healthy(inventory=GROWN)
@@ -165,6 +172,7 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("site")
         wait_until_healthy()
+    assert_no_page(started)
 
 
 # Thirteen nodes and the ledger are more than two processors can bear, so the databases come and go without it.
