@@ -19,8 +19,6 @@ from ha_mail_backup.settings import Settings
 
 LIST = """SELECT address, mailbox, coalesce(seat_host, ''), coalesce(seat_name, ''), quota_bytes, active, removed,
                  paused, restoring, moved FROM mail.mailboxes_by_id ORDER BY mailbox"""
-PROBE_CANDIDATES = f"""SELECT a.address, l.password, a.mailbox FROM mail.active_accounts a
-    JOIN mail.logins l ON l.username = a.address WHERE starts_with(l.password, '{probe_accounts.PREFIX}')"""
 EXPIRED = "SELECT name FROM mail.removed_mailboxes WHERE kept_until < now() - interval '1 hour'"
 # A replica may not know the latest changes.
 READERS = ("service=directory target_session_attrs=primary", "service=directory")
@@ -84,7 +82,7 @@ def ask(query: str, connections: Iterable[str] = READERS) -> Iterator[list[str]]
 
 def of_probes() -> set[str]:
     """The ids of the probe accounts' mailboxes, which hold nothing worth a backup, and shrink all day."""
-    return {name for address, stored, name in ask(PROBE_CANDIDATES) if probe_accounts.is_probe(address, stored)}
+    return probe_accounts.mailboxes(ask(probe_accounts.CANDIDATES))
 
 
 def all_of_them() -> list[Mailbox]:

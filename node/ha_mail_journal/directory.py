@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterable
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
 from ha_mail_journal.queue_file import Message, Owners
 
@@ -110,6 +111,7 @@ class Mailbox:
     seat: str
     active: bool
     moved: bool = True  # from the shared store; meaningful only during migrate-store.yml
+    probe: bool = False  # of role prober
 
 
 @dataclasses.dataclass(frozen=True)
@@ -149,8 +151,12 @@ class Directory:
                 rows = _query(
                     connection, "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes"
                 )
+                probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
                 return cls(
-                    (Mailbox(*row) for row in rows),
+                    (
+                        Mailbox(name, address, seat, active, moved, name in probes)
+                        for name, address, seat, active, moved in rows
+                    ),
                     _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),
                     (name for (name,) in _query(connection, "SELECT name FROM mail.active_domains")),
                 )

@@ -33,6 +33,8 @@ SETTLE_SECONDS = 30
 REPORT_SECONDS = 15
 # From this many deliveries to one mailbox on, one listing of it is cheaper than a search for each.
 LIST_FROM_DELIVERIES = 4
+# The prober no longer waits for an older message, and hours of them would delay the mail of users.
+PROBE_LIFETIME_SECONDS = 300
 # Postfix writes this at the start of a line. What a client says of itself (EHLO) comes after "from".
 QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 
@@ -159,6 +161,7 @@ class Refill:
             result.awaits_report = True
         exclusions, replayed = self.kept.exclusions(queue, name), self.kept.outcome(queue, name)
         message, deferred = None, False
+        skip_probes = time.time() - envelope.arrived > PROBE_LIFETIME_SECONDS
         for recipient in recipients:
             key = (queue, name, recipient.address)
             if (
@@ -173,6 +176,7 @@ class Refill:
                 at = times.get(recipient.address, delivered_at)
                 if (
                     target
+                    and not (skip_probes and directory.by_name[target.mailbox].probe)
                     and not self.exemptions.went_to_shared_store(at, directory.by_name[target.mailbox])
                     and not self._is_stored(name, target)
                 ):

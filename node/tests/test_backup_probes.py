@@ -3,7 +3,7 @@
 import pytest
 from backup_stand_in import Site, user
 
-from ansible_collections.mail.ha.plugins.module_utils._directory.probe_accounts import marked_hash
+from ansible_collections.mail.ha.plugins.module_utils._directory.probe_accounts import CANDIDATES, marked_hash
 from ha_mail import Problem
 from ha_mail_backup import accounts, archive, history, mailboxes, probes, prove, replicator, state
 
@@ -63,7 +63,7 @@ def fixture_site(monkeypatch, tmp_path):
     """user0 is a probe account, and user1 a user."""
     site, ask = Site(monkeypatch.setattr, tmp_path, 2), mailboxes.ask
     rows = {
-        mailboxes.PROBE_CANDIDATES: [
+        CANDIDATES: [
             ["user0@example.org", marked_hash("user0@example.org", "secret"), "example.org/user0"],
             ["user1@example.org", UNMARKED, "example.org/user1"],
         ],

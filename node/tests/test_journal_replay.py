@@ -15,6 +15,7 @@ from unittest import mock
 import pytest
 from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
 from ha_mail_journal import (
     departures,
@@ -48,10 +49,10 @@ def message_file(done=()):
     return written("s@c.test", [(ANNA, ""), (BEN, ""), ("x@c.test", "")], [b"Subject: x"], done)
 
 
-def refilled(ours, seat="seat01", since=0, until=None, mailbox=""):
+def refilled(ours, seat="seat01", since=0, until=None, mailbox="", *, directory=DIRECTORY):
     """The deliveries that one pass hands to Dovecot, and its result."""
     stored, work = [], refill.Refill(ours, Request("r", seat, since, until or time.time(), mailbox))
-    result = work.run(DIRECTORY, lambda _name, _message, _recipient, target: stored.append(target.address))
+    result = work.run(directory, lambda _name, _message, _recipient, target: stored.append(target.address))
     return stored, result
 
 
@@ -139,6 +140,28 @@ def test_a_request_for_one_mailbox_leaves_the_others_of_its_seat_alone(site):
     site.path.unlink()
     site.step()
     assert refilled(site.ours, mailbox="a.test/ben")[0] == [BEN]
+
+
+@pytest.mark.parametrize(
+    ("marked", "age", "expected"), [(True, 400, [BEN]), (True, 200, [ANNA, BEN]), (False, 400, [ANNA, BEN])]
+)
+def test_a_refill_leaves_out_only_old_mail_to_probe_accounts(site, monkeypatch, marked, age, expected):
+    def query(_connection, sql):
+        if sql == probe_accounts.CANDIDATES:
+            return [(ANNA, probe_accounts.marked_hash(ANNA if marked else BEN, "secret"), "a.test/anna")]
+        if "stored_mailboxes" in sql:
+            return [(name, address, seat, True, True) for address, (name, seat) in OWNERS.items()]
+        return []
+
+    monkeypatch.setattr("ha_mail_journal.directory._connect", mock.Mock())
+    monkeypatch.setattr("ha_mail_journal.directory._query", query)
+    site.accept()
+    site.path.write_bytes(message_file([ANNA, BEN, "x@c.test"]))
+    site.path.unlink()
+    site.step()
+    now = queue_file.parse(message_file()).arrived + age
+    monkeypatch.setattr(refill, "time", types.SimpleNamespace(time=lambda: now, monotonic=time.monotonic))
+    assert refilled(site.ours, directory=Directory.read())[0] == expected
 
 
 def test_a_corrupt_queue_file_is_replayed_while_its_node_runs(site):

@@ -10,9 +10,12 @@ from __future__ import annotations
 
 import base64
 import hashlib
+from collections.abc import Iterable, Sequence
 
 # The password is long and random, so a slow hash would only cost CPU time at every probe.
 PREFIX = '{SSHA512}'
+CANDIDATES = f"""SELECT a.address, l.password, a.mailbox FROM mail.active_accounts a
+    JOIN mail.logins l ON l.username = a.address WHERE starts_with(l.password, '{PREFIX}')"""
 _DIGEST_BYTES = 64
 
 
@@ -34,3 +37,8 @@ def is_probe(address: str, stored: str | None) -> bool:
         return base64.b64decode(stored.removeprefix(PREFIX))[_DIGEST_BYTES:] == _salt(address)
     except ValueError:
         return False
+
+
+def mailboxes(candidates: Iterable[Sequence[str]]) -> set[str]:
+    """The names of the probe accounts' mailboxes, from the rows of the query CANDIDATES."""
+    return {name for address, stored, name in candidates if is_probe(address, stored)}
