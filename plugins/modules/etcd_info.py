@@ -114,6 +114,12 @@ unexpected:
   type: list
   elements: str
   sample: []
+unexpected_healthy:
+  description: Those of RV(unexpected) that vote and are healthy. They count towards the quorum.
+  returned: always
+  type: list
+  elements: str
+  sample: []
 members:
   description:
     - One entry for each of O(members). RV(ignore:leader) is the leader according to this member. Sizes are in bytes.

@@ -172,7 +172,8 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("site")
         wait_until_healthy()
-    assert_no_page(started)
+    if REPLICATED:  # the shared layout has no monitoring
+        assert_no_page(started)
 
 
 # Thirteen nodes and the ledger are more than two processors can bear, so the databases come and go without it.
@@ -182,6 +183,7 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
 def test_others_come_and_go(grown, nodes, watched):
     inventory = [*USUAL, "-i", f"inventories/lab/files/{grown}.yml"]
     leaving = ["-e", f"node={','.join(nodes)}"]
+    started = time.time()
     try:
         for node in nodes:
             empty_machine(node, inventory)
@@ -191,6 +193,7 @@ def test_others_come_and_go(grown, nodes, watched):
             assert "FULL STRENGTH" in wait_until_healthy(inventory=inventory)
             cut_short("remove-node", *leaving, inventory=inventory)
             timed("remove-node", *leaving, inventory=inventory)
+            assert_no_page(started)
             if grown == "five-databases":  # as after an interruption at the last step
                 assert "has left the cluster" in playbook("remove-node", *leaving, inventory=inventory)
                 for fault, repair, refusal in DEGRADED_DATABASES:

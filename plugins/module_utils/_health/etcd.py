@@ -5,7 +5,7 @@
 Shapes::
 
     report  {members: [member], unexpected: [name], leader: name or None, term: int or None, alarms: [{member, alarm}], quorum: int,
-             healthy: int, may_fail: int}
+             healthy: int, may_fail: int, unexpected_healthy: [name]}
     member  {name, id: int or None, known: bool, started: bool, learner: bool, answers: bool, healthy: bool, error: str,
              leader: name or None, term, index, applied: int or None, db_size, db_size_in_use: bytes or None, version, errors: [str]}
 
@@ -17,8 +17,20 @@ of a member that lost the others. The field names are those of etcdctl 3.5; a fi
 
 from __future__ import annotations
 
+from typing import Any
+
 # etcd API, rpc.proto, AlarmType.
 ALARMS = {1: 'NOSPACE', 2: 'CORRUPT'}
+
+
+def unexpected_voters(expected: dict[str, str], member_list: dict[str, Any] | None) -> dict[str, int]:
+    """Member id by client URL. A health daemon expects the old members until add-node.yml has nearly finished."""
+    return {
+        url: entry['ID']
+        for entry in (member_list or {}).get('members', [])
+        for url in entry.get('clientURLs', [])[:1]
+        if entry.get('name') not in expected and url not in expected.values() and not entry.get('isLearner')
+    }
 
 
 def report(expected, member_list, alarm_list, status, health):
@@ -37,12 +49,19 @@ def report(expected, member_list, alarm_list, status, health):
     names.update({statuses[url]['header']['member_id']: name for name, url in expected.items() if url in statuses})
     members = [_member(name, statuses.get(url), healths.get(url, {}), listed, names) for name, url in sorted(expected.items())]
     healthy = sum(member['healthy'] for member in members)
+    unexpected_healthy = sorted(
+        names[member_id]
+        for url, member_id in unexpected_voters(expected, member_list).items()
+        if healths.get(url, {}).get('health') and statuses.get(url, {}).get('header', {}).get('member_id') == member_id
+        and names[member_id] not in expected
+    )
     quorum = max(len(expected), sum(not entry.get('isLearner') for entry in listed)) // 2 + 1
     leaders = {member['leader'] for member in members if member['answers']}
     terms = [member['term'] for member in members if member['term'] is not None]
     return {
         'members': members,
         'unexpected': sorted(names[entry['ID']] for entry in listed if names[entry['ID']] not in expected),
+        'unexpected_healthy': unexpected_healthy,
         'leader': leaders.pop() if len(leaders) == 1 else None,
         'term': max(terms, default=None),
         'alarms': [
@@ -51,7 +70,7 @@ def report(expected, member_list, alarm_list, status, health):
         ],
         'quorum': quorum,
         'healthy': healthy,
-        'may_fail': max(0, healthy - quorum),
+        'may_fail': max(0, healthy + len(unexpected_healthy) - quorum),
     }
 
 
@@ -92,13 +111,13 @@ def verdict(found):
     told = []
     members = found['members']
     listed = any(member['known'] for member in members)
-    if found['healthy'] < found['quorum']:
+    if found['healthy'] + len(found['unexpected_healthy']) < found['quorum']:
         told.append('%d of %d members work, expected %d or more for a quorum: nothing can be decided. Start the others; '
                     'do not make a new cluster.' % (found['healthy'], len(members), found['quorum']))
     for member in members:
         told += _member_problems(member, listed)
-    told += ['the cluster has a member that is not expected: %s. Remove it with "etcdctl member remove".' % name
-             for name in found['unexpected']]
+    told += ['the cluster has a member that is not expected: %s. If it is new, let mail.ha.add_node finish; '
+             'otherwise remove it with "etcdctl member remove".' % name for name in found['unexpected']]
     answering = [member for member in members if member['answers']]
     views = {member['leader'] for member in answering}
     if answering and views == {None}:

@@ -81,6 +81,7 @@ def _etcd(cluster: Cluster, host: str) -> Iterator[str]:
         yield 'no other member of etcd gave an answer.'
     for result in others.values():
         left = sum(member['healthy'] for member in result['members'] if member['name'] != host)
+        left += sum(name != host for name in result.get('unexpected_healthy', []))
         if left < result['quorum']:
             yield f"{left} healthy members of etcd would be left, expected {result['quorum']} or more."
 

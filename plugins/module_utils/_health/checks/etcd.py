@@ -52,6 +52,7 @@ def examine(parameters, run):
             return []
 
     members = of_the_cluster('member', 'list')
+    everyone += etcd.unexpected_voters(parameters['members'], members)
     alarms = of_the_cluster('alarm', 'list') if members else None
     found = etcd.report(parameters['members'], members, alarms, of_each('endpoint', 'status'), of_each('endpoint', 'health'))
     return dict(found, problems=told + etcd.verdict(found))

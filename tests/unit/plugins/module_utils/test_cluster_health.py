@@ -238,6 +238,13 @@ def test_derived_a_member_of_etcd_is_down(reports):
     assert told['why_not']['mail1'] == ['1 healthy members of etcd would be left, expected 2 or more.']
 
 
+@pytest.mark.parametrize('healthy', [[], ['db4']])
+def test_derived_etcd_has_grown_to_five(reports, healthy):
+    for host in NODES[2:5]:
+        reports[host]['etcd'].update(quorum=3, unexpected=['db4', 'db5'], unexpected_healthy=healthy)
+    assert ('mail1' in judge(reports)['can_lose']) == bool(healthy)
+
+
 def test_derived_nobody_to_inherit_the_database(reports):
     leader = leader_of(reports)
     for host in NODES[2:5]:

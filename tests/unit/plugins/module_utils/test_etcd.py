@@ -32,6 +32,9 @@ def examine(state, members=None, url=None, instead=None):
         name = QUESTIONS[' '.join(argv[-2:])]
         place = (instead or {}).get(name, state)
         out, err = said(place, name), said(place, name, 'err')
+        if out and name in ('status', 'health'):
+            asked = environ_update['ETCDCTL_ENDPOINTS'].split(',')
+            out = json.dumps([one for one in json.loads(out) if one.get('Endpoint', one.get('endpoint')) in asked])
         return 1 if err or 'false' in out else 0, out, err
     members = members or MEMBERS
     return check.examine({'url': url or min(members.values()), 'members': members, 'ca_file': 'ca', 'cert_file': 'cert', 'key_file': 'key',
@@ -74,8 +77,16 @@ def test_no_quorum():
 def test_a_learner_that_never_came():
     found = examine('healthy', instead={'members': 'learner'})
     assert found['problems'] == ['the cluster has a member that is not expected: the one at https://mail3.nodes.ha.test:2399. '
-                                 'Remove it with "etcdctl member remove".']
+                                 'If it is new, let mail.ha.add_node finish; '
+                                 'otherwise remove it with "etcdctl member remove".']
     assert found['quorum'] == 2
+
+
+@pytest.mark.parametrize('state, healthy', [('healthy', ['mail2', 'mail3']), ('one_stopped', ['mail2'])])
+def test_new_members_count_towards_the_quorum(state, healthy):
+    found = examine(state, members={'mail1': MEMBERS['mail1']})
+    assert (found['unexpected_healthy'], found['may_fail']) == (healthy, len(healthy) - 1)
+    assert ['is not expected' in problem for problem in found['problems']] == [True, True]
 
 
 def test_a_learner_among_the_members():
