@@ -102,7 +102,7 @@ areas:
   node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
   postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
-  queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*']
+  queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*', 'plugins/*/probe_accounts.py']
   node_monitor: [node/bin/node-monitor, 'node/ha_mail_health/*', 'node/ha_mail_remedies/*']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
                playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,

@@ -151,7 +151,9 @@ class Directory:
                 rows = _query(
                     connection, "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes"
                 )
-                probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
+                probes: set[str] = set()
+                with contextlib.suppress(Exception):  # without them a refill is only slower
+                    probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
                 return cls(
                     (
                         Mailbox(name, address, seat, active, moved, name in probes)

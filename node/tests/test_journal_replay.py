@@ -143,11 +143,14 @@ def test_a_request_for_one_mailbox_leaves_the_others_of_its_seat_alone(site):
 
 
 @pytest.mark.parametrize(
-    ("marked", "age", "expected"), [(True, 400, [BEN]), (True, 200, [ANNA, BEN]), (False, 400, [ANNA, BEN])]
+    ("marked", "age", "expected"),
+    [(True, 400, [BEN]), (True, 200, [ANNA, BEN]), (False, 400, [ANNA, BEN]), (None, 400, [ANNA, BEN])],
 )
 def test_a_refill_leaves_out_only_old_mail_to_probe_accounts(site, monkeypatch, marked, age, expected):
     def query(_connection, sql):
         if sql == probe_accounts.CANDIDATES:
+            if marked is None:
+                raise TimeoutError
             return [(ANNA, probe_accounts.marked_hash(ANNA if marked else BEN, "secret"), "a.test/anna")]
         if "stored_mailboxes" in sql:
             return [(name, address, seat, True, True) for address, (name, seat) in OWNERS.items()]

@@ -111,9 +111,10 @@ def verdict(found):
     told = []
     members = found['members']
     listed = any(member['known'] for member in members)
-    if found['healthy'] + len(found['unexpected_healthy']) < found['quorum']:
+    healthy = found['healthy'] + len(found['unexpected_healthy'])
+    if healthy < found['quorum']:
         told.append('%d of %d members work, expected %d or more for a quorum: nothing can be decided. Start the others; '
-                    'do not make a new cluster.' % (found['healthy'], len(members), found['quorum']))
+                    'do not make a new cluster.' % (healthy, len(members) + len(found['unexpected']), found['quorum']))
     for member in members:
         told += _member_problems(member, listed)
     told += ['the cluster has a member that is not expected: %s. If it is new, let mail.ha.add_node finish; '

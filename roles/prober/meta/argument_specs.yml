@@ -89,4 +89,6 @@ argument_specs:
       prober_round_trip_timeout:
         type: int
         default: 60
-        description: Seconds within which a test message must be accepted, delivered and read, including retries.
+        description: >-
+          Seconds within which a test message must be accepted, delivered and read, including retries. After 300 s the
+          queue journal no longer refills it.

@@ -67,4 +67,5 @@ def line(found):
     """Its line on the page."""
     worst = min(found.values(), key=lambda result: result['healthy'])
     return 'leader %s; %d of %d members healthy, %d may fail' % (
-        worst['leader'] or 'none', worst['healthy'], len(worst['members']), worst['may_fail'])
+        worst['leader'] or 'none', worst['healthy'] + len(worst.get('unexpected_healthy', [])),
+        len(worst['members']) + len(worst['unexpected']), worst['may_fail'])
