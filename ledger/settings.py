@@ -37,6 +37,8 @@ DEFAULTS = {
     # Seconds between two looks into a mailbox, and how long an answer may take before another session is opened.
     "poll_interval": 1,
     "poll_timeout": 5,
+    # Longest delay in seconds before a mailbox session reconnects. The probes, which measure gaps, do not back off.
+    "reconnect_longest": 0.8,
     # A client renews IDLE before 30 minutes (RFC 2177); until then it does not notice that its server is gone without a word.
     "idle_renew": 1740,
     # How long `stop` waits for what is under way, and the report for what has not arrived, in seconds.

@@ -8,8 +8,8 @@ import re
 
 from . import clients, plan
 
-# Pauses after a session could not be had: short at first, so that the end of a gap is seen, and no storm after that.
-PAUSES = (0.1, 0.2, 0.4, 0.8)
+# Doubles up to reconnect_longest: short at first, so that the end of a gap is seen, and no storm after that.
+FIRST_RECONNECT_SECONDS = 0.1
 _NEXT = re.compile(rb"UIDNEXT (\d+)")
 _UID = re.compile(rb"\bUID (\d+)")
 
@@ -46,7 +46,7 @@ class Watcher:
     async def _sessions(self, by, timeout, work):
         """Open sessions for ever, each by the next address after one has failed."""
         turn = self._vip
-        up, failures = True, 0
+        up, delay = True, FIRST_RECONNECT_SECONDS
         while True:
             vip = self._site["vips"][turn % len(self._site["vips"])]
             turn += 1
@@ -55,15 +55,15 @@ class Watcher:
                 session = await clients.Imap.open(vip, self._site, self._context, self._user, self._site["answer_timeout"])
                 session.timeout = timeout
                 selected = await session.select()
-                up, failures = True, 0
+                up, delay = True, FIRST_RECONNECT_SECONDS
                 self._book.note(e="session", t=self._clock(), to=self._user, by=by, vip=vip, up=True)
                 await work(session, selected)
             except (OSError, clients.ImapRefused) as error:
                 if up:
                     up = False
                     self._book.note(e="session", t=self._clock(), to=self._user, by=by, vip=vip, up=False, kind=clients.kind_of(error))
-                await asyncio.sleep(PAUSES[min(failures, len(PAUSES) - 1)])
-                failures += 1
+                await asyncio.sleep(delay)
+                delay = min(2 * delay, self._site["reconnect_longest"])
             finally:
                 if session:
                     await session.close(polite=False)

@@ -3,7 +3,7 @@
 #   ansible-playbook -i inventories/mysite playbooks/migrate-store.yml --check    # how many have moved, and how many have not
 #   ansible-playbook -i inventories/mysite playbooks/migrate-store.yml
 #   -e accounts=anna@example.org,ben@example.org    these only, to see how they do
-#   -e at_once=50                                   accounts that wait together, for some ten seconds
+#   -e at_once=50                                   accounts that wait together; the more mail they have, the longer
 #   -e back=true                                    back to the shared store, at any time before the inventory says replicated
 # Messages are copied while people work, and each copy is compared. What is left is copied while the account is paused: its sessions end, and mail for
 # it waits. Run it again after anything that stopped it: it goes on from there.

@@ -65,11 +65,11 @@ def assert_available(report):
 
 
 @contextlib.contextmanager
-def ledger(name):
+def ledger(name, **settings):
     """Everything in here happens while mail flows; then the report, which has to find nothing lost and nothing doubled."""
     words = ("-e", f"ledger_name={name}")
     run("podman", "exec", f"{LAB}-outside", "rm", "-rf", f"/var/lib/ha-mail-ledger/{name}")
-    playbook("ledger-start", *words, "-e", json.dumps({"ledger_overrides": SETTINGS}))
+    playbook("ledger-start", *words, "-e", json.dumps({"ledger_overrides": SETTINGS | settings}))
     try:
         yield
     finally:
