@@ -187,11 +187,14 @@
     - name: Leave
       when: inventory_hostname in __remove_nodes and not ansible_check_mode
       block:
+        # A count, because no output is no evidence: on a busy node Ansible can lose the output of a slow command.
         - name: Deliver what waits in its queue
-          ansible.builtin.shell: postqueue -f; postqueue -j
+          ansible.builtin.shell:
+            cmd: set -o pipefail; postqueue -f; postqueue -j | wc -l
+            executable: /bin/bash
           changed_when: false
           register: __remove_queue
-          until: __remove_queue.rc == 0 and __remove_queue.stdout == ''
+          until: __remove_queue.rc == 0 and __remove_queue.stdout == '0'
           retries: 30
           delay: 5
           failed_when: false
@@ -199,9 +202,9 @@
 
         - name: Check that its queue is empty
           ansible.builtin.assert:
-            that: __remove_queue is skipped or __remove_queue.rc == 0 and __remove_queue.stdout == ''
+            that: __remove_queue is skipped or __remove_queue.rc == 0 and __remove_queue.stdout == '0'
             fail_msg: >-
-              {{ __remove_queue.stdout_lines | length if __remove_queue.rc | default(1) == 0 else 'An unknown number of' }} messages wait in the queue of {{
+              {{ __remove_queue.rc | default(1) == 0 and __remove_queue.stdout or 'An unknown number of' }} messages wait in the queue of {{
               inventory_hostname }}, expected none: they would be lost. mail.ha.show_queues lists their destinations.
               It is out of service, and goes on trying; run this
               again when they are gone.
@@ -220,6 +223,7 @@
         - name: Read which of our services there are
           ansible.builtin.command: systemctl list-unit-files --no-legend --plain --state=enabled # noqa: command-instead-of-module
           register: __remove_units
+          until: __remove_units.stdout | length > 0
           changed_when: false
 
         # The packet filter, the name service and the network stay.
@@ -244,12 +248,30 @@
             tasks_from: leave
           when: inventory_hostname in groups['mailservers'] | default([])
 
+        - name: Note that the node has left
+          ansible.builtin.set_fact:
+            __remove_finished: true
+
 - name: 7. Say what is left to do
   hosts: localhost
   gather_facts: false
   tasks:
     - name: Release the cluster lock
       ansible.builtin.import_tasks: tasks/unlock.yml
+
+    # A node that fails in a task without any_errors_fatal drops out, and the run continues.
+    - name: Check that each node has left
+      ansible.builtin.assert:
+        that: ansible_check_mode or __remove_unfinished | length == 0
+        fail_msg: >-
+          {{ __remove_unfinished | join(', ') }} failed above, expected it to leave the cluster. Do not switch it off.
+          Fix that failure, then repeat this command.
+        quiet: true
+      vars:
+        __remove_nodes: *nodes
+        __remove_unfinished: >-
+          {{ __remove_nodes | map('extract', hostvars) | selectattr('__remove_finished', 'undefined')
+             | map(attribute='inventory_hostname') | list }}
 
     - name: Say what is left to do
       mail.ha.show:

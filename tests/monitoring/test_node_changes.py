@@ -81,3 +81,15 @@ def test_a_monitor_is_not_removed_while_the_other_is_dead(tmp_path):
     code, output = run(tmp_path, "remove-node.yml", "2", monitors, node="a", __is_monitor=True)
     assert code != 0 and "a stays a monitor: found no running monitor on dead" in output, output
     assert "out of service" not in output, output
+
+
+def test_a_node_that_was_never_a_monitor_leaves(tmp_path):
+    (tmp_path / "systemctl").write_text("#!/bin/sh\necho ssh.service enabled\n")
+    (tmp_path / "systemctl").chmod(0o755)
+    code, output = run(tmp_path, "remove-node.yml", "67", {"a": ["monitors"], "b": ["loadbalancers"]}, node="b")
+    assert code == 0 and "b has left the cluster" in output, output
+
+
+def test_a_node_that_dropped_out_of_the_run_is_not_reported_as_removed(tmp_path):
+    code, output = run(tmp_path, "remove-node.yml", "7", {"a": ["monitors"], "b": ["loadbalancers"]}, node="b")
+    assert code != 0 and "Do not switch it off" in output and "has left the cluster" not in output, output

@@ -3,7 +3,8 @@
   ansible.builtin.command: # noqa: command-instead-of-module
     argv: "{{ ['systemctl', 'is-active', 'ha-mail-prober.service'] + __monitoring_units }}"
   delegate_to: "{{ __monitoring_successor }}"
-  loop: "{{ __monitoring_successors }}"
+  # Without a list, Ansible fails on delegate_to even where the task is skipped.
+  loop: "{{ __monitoring_successors | default([]) }}"
   loop_control:
     loop_var: __monitoring_successor
   register: __monitoring_successor_states

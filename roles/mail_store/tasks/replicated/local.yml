@@ -11,6 +11,8 @@
   ansible.builtin.command:
     argv: [findmnt, --fstab, --noheadings, --output, TARGET, --target, "{{ mail_store_path }}"]
   register: __mail_store_wanted
+  # On a busy node Ansible can lose the output of a slow command, which would skip the check below.
+  until: __mail_store_wanted.rc != 0 or __mail_store_wanted.stdout | length > 0
   changed_when: false
   check_mode: false
   failed_when: false
