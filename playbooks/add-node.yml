@@ -36,6 +36,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   tasks:
     - name: Look which are new
       ansible.builtin.include_role:
@@ -117,6 +119,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     # However long that takes.
     - name: Wait until a new mailserver has its mailboxes
@@ -152,6 +155,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     - name: Confirm the cluster lock
       ansible.builtin.import_tasks: tasks/lock.yml

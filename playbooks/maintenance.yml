@@ -44,6 +44,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   tasks:
     - name: Take out of service, or put back, the node {{ node }}
       ansible.builtin.include_role:
@@ -59,6 +61,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     - name: Check the pair, and hand over
       when: node in groups['firewalls']

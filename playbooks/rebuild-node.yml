@@ -33,6 +33,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   tasks:
     - name: Connect to the new machine
       ansible.builtin.include_role:
@@ -63,6 +65,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     - name: Check that it is new
       ansible.builtin.include_role:
@@ -138,6 +141,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     # However long that takes.
     - name: Wait until it has its mailboxes

@@ -95,6 +95,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   vars: {__remove_nodes: *nodes}
   tasks:
     - name: Check that its seats can move to other nodes
@@ -132,6 +134,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars: {__remove_nodes: *nodes}
   tasks:
     - name: Confirm the cluster lock
@@ -163,6 +166,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars: {__remove_nodes: *nodes}
   tasks:
     - name: Wait until all mailboxes are on two of the others
@@ -178,6 +182,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   vars: {__remove_nodes: *nodes}
   tasks:
     - name: Confirm the cluster lock

@@ -38,6 +38,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   tasks:
     - name: Check that this mailserver can be configured alone
       ansible.builtin.include_role:
@@ -58,6 +60,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     - name: Upgrade the packages, and restart what needs it
       ansible.builtin.include_role:
@@ -85,6 +88,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     # However long that takes; the timeout below is for the rest.
     - name: Wait until its mailboxes have caught up

@@ -92,6 +92,8 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  max_fail_percentage: 99
   vars:
     __upgrade_only: "{{ (only | default('')).split(',') | map('trim') | select | list }}"
   tasks:
@@ -206,6 +208,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  max_fail_percentage: 99
   tasks:
     - name: Wait until it is fully redundant
       ansible.builtin.include_role:

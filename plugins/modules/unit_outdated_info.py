@@ -63,6 +63,7 @@ import glob
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.mail.ha.plugins.module_utils._health import asking
 from ansible_collections.mail.ha.plugins.module_utils._operations import unit
 
 
@@ -80,7 +81,10 @@ def main():
     relative = [path for path in params["files"] if not os.path.isabs(path)]
     if relative:
         module.fail_json(msg=f"files: found {', '.join(relative)}, expected absolute paths")
-    _code, output, _error = module.run_command(unit.show_command(params["unit"]), check_rc=True)
+    # Not module.run_command: on a busy node it can lose the output, which would read as a stopped unit.
+    code, output, reason = asking.run(unit.show_command(params["unit"]))
+    if code:
+        module.fail_json(msg=f"{params['unit']}: systemctl show ended with exit code {code}: {reason.strip()}")
     try:
         read_at = unit.parse(output, params["since"])
     except unit.UnknownUnitError as error:

@@ -93,3 +93,24 @@ def test_a_node_that_was_never_a_monitor_leaves(tmp_path):
 def test_a_node_that_dropped_out_of_the_run_is_not_reported_as_removed(tmp_path):
     code, output = run(tmp_path, "remove-node.yml", "7", {"a": ["monitors"], "b": ["loadbalancers"]}, node="b")
     assert code != 0 and "Do not switch it off" in output and "has left the cluster" not in output, output
+
+
+def test_replicas_are_not_moved_if_the_leaving_node_became_unreachable(tmp_path):
+    hosts = {"a": ["mailservers"], "dead": ["mailservers"]}
+    code, output = run(tmp_path, "remove-node.yml", "34", hosts, node="dead", __replicated=True)
+    assert code != 0 and "UNREACHABLE" in output and "Move the replicas" not in output, output
+
+
+def test_an_unreachable_node_is_not_reported_as_drained(tmp_path):
+    hosts = {"a": ["monitors"], "b": ["loadbalancers"], "dead": ["monitors"]}
+    wiring = {f"maintenance_enter_{name}": [] for name in ("loadbalancers", "mailservers")}
+    wiring |= {"maintenance_enter_switched": ["dead"], "__maintenance_began": 0}
+    code, output = run(tmp_path, "maintenance.yml", "24", hosts, node="dead", state="enter", **wiring)
+    assert code != 0 and "Hand over its work" in output and "Show the result" not in output, output
+
+
+@pytest.mark.parametrize("name", ["add-node", "maintenance", "rebuild-node", "remove-node", "upgrade-node", "upgrade"])
+def test_each_guarded_play_ends_the_run_after_an_unreachable_host(name):
+    plays = yaml.safe_load((PLAYBOOKS / f"{name}.yml").read_text())
+    guarded = [play for play in plays if play.get("any_errors_fatal") and play["hosts"] != "localhost"]
+    assert {play.get("max_fail_percentage") for play in guarded} == {99}

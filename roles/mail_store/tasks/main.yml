@@ -29,6 +29,8 @@
 - name: Read where this node currently stores its mailboxes
   ansible.builtin.command: cat /etc/ha-mail/mail-store.conf
   register: __mail_store_before
+  # On a busy node Ansible can lose the output of a slow command, which would skip the checks below.
+  until: __mail_store_before.rc != 0 or __mail_store_before.stdout | length > 0
   changed_when: false
   check_mode: false
   failed_when: false

@@ -13,13 +13,11 @@
       when: __monitoring_successors | default([]) | length > 0 and not ansible_check_mode
 
     - name: Stop the daemons
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        state: stopped
-        enabled: false
+      ansible.builtin.command: # noqa: command-instead-of-module
+        argv: [systemctl, disable, --now, "{{ item }}"]
+        # An interrupted run may have removed a unit already.
+        removes: /etc/systemd/system/{{ item }}
       loop: "{{ __monitoring_units }}"
-      register: __monitoring_stopped
-      failed_when: __monitoring_stopped is failed and 'Could not find' not in __monitoring_stopped.msg
 
     - name: Remove their files
       ansible.builtin.file:

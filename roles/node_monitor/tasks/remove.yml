@@ -9,14 +9,11 @@
   when: __node_monitor_installed.stat.exists
   block:
     - name: Stop the exporter and the health daemon
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        state: stopped
-        enabled: false
+      ansible.builtin.command: # noqa: command-instead-of-module
+        argv: [systemctl, disable, --now, "{{ item }}"]
+        # An interrupted run may have removed a unit already.
+        removes: /etc/systemd/system/{{ item }}
       loop: "{{ __node_monitor_units | list }}"
-      register: __node_monitor_stopped
-      # An interrupted run may have removed a unit already.
-      failed_when: __node_monitor_stopped is failed and 'Could not find' not in __node_monitor_stopped.msg
 
     # The settings last, so that the next run completes an interrupted one.
     - name: Remove their files

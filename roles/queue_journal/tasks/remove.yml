@@ -8,14 +8,11 @@
   when: __queue_journal_there.stat.exists
   block:
     - name: Stop queue replication
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        state: stopped
-        enabled: false
+      ansible.builtin.command: # noqa: command-instead-of-module
+        argv: [systemctl, disable, --now, "{{ item }}"]
+        # An earlier release has no replay service.
+        removes: /etc/systemd/system/{{ item }}
       loop: "{{ __queue_journal_units | reject('equalto', 'ha-mail-queue-tending.service') | reverse | list }}"
-      register: __queue_journal_stopped
-      # An earlier release has no replay service.
-      failed_when: __queue_journal_stopped is failed and 'Could not find' not in __queue_journal_stopped.msg
 
     - name: Remove its files, copies of others included
       ansible.builtin.file:

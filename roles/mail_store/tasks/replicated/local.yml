@@ -7,30 +7,24 @@
     create_home: false
     shell: /usr/sbin/nologin
 
-- name: Read from /etc/fstab where the disk of the mailboxes belongs
-  ansible.builtin.command:
-    argv: [findmnt, --fstab, --noheadings, --output, TARGET, --target, "{{ mail_store_path }}"]
-  register: __mail_store_wanted
-  # On a busy node Ansible can lose the output of a slow command, which would skip the check below.
-  until: __mail_store_wanted.rc != 0 or __mail_store_wanted.stdout | length > 0
+# The disk may belong on a parent directory, which findmnt --fstab --target does not find.
+- name: Look for a mail disk in /etc/fstab that is not mounted
+  ansible.builtin.shell: |
+    path=$(realpath --canonicalize-missing -- {{ mail_store_path | quote }}) || exit
+    until [ "$path" = / ] || mountpoint --quiet "$path"; do
+        findmnt --fstab --noheadings --output TARGET --mountpoint "$path" && exit 3
+        path=$(dirname "$path")
+    done
+  register: __mail_store_unmounted
   changed_when: false
   check_mode: false
-  failed_when: false
-
-- name: Read whether the mail disk in /etc/fstab is mounted
-  ansible.builtin.command:
-    argv: [mountpoint, --quiet, "{{ __mail_store_wanted.stdout | trim }}"]
-  register: __mail_store_there
-  changed_when: false
-  check_mode: false
-  when: __mail_store_wanted.stdout | trim not in ['', '/']
-  failed_when: false # the next task fails, and says why
+  failed_when: __mail_store_unmounted.rc not in [0, 3]
 
 - name: Check that the mail disk is mounted
   ansible.builtin.assert:
-    that: __mail_store_there.rc | default(0) == 0
+    that: __mail_store_unmounted.rc == 0
     fail_msg: >-
-      /etc/fstab has a disk for {{ __mail_store_wanted.stdout | trim }}, and it is not mounted, expected it there,
+      /etc/fstab has a disk for {{ __mail_store_unmounted.stdout | trim }}, and it is not mounted, expected it there,
       because the mailboxes belong on it. Mount it, and run this again.
     quiet: true
 
