@@ -96,6 +96,7 @@
   gather_facts: false
   any_errors_fatal: true
   # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  # 99 ends the run once all hosts have failed: Ansible requires that the percentage is exceeded.
   max_fail_percentage: 99
   vars: {__remove_nodes: *nodes}
   tasks:
@@ -192,7 +193,7 @@
     - name: Leave
       when: inventory_hostname in __remove_nodes and not ansible_check_mode
       block:
-        # A count, because no output is no evidence: on a busy node Ansible can lose the output of a slow command.
+        # Counted, because Ansible can lose output on a busy node, which would look like an empty queue.
         - name: Deliver what waits in its queue
           ansible.builtin.shell:
             cmd: set -o pipefail; postqueue -f; postqueue -j | wc -l

@@ -93,6 +93,7 @@
   gather_facts: false
   any_errors_fatal: true
   # After an unreachable host, any_errors_fatal fails all hosts of the play, but later plays on localhost would run.
+  # 99 ends the run once all hosts have failed: Ansible requires that the percentage is exceeded.
   max_fail_percentage: 99
   vars:
     __upgrade_only: "{{ (only | default('')).split(',') | map('trim') | select | list }}"
