@@ -44,6 +44,10 @@ awx_jobs:
     - name: certificates, daily
       unified_job_template: check-certificates
       rrule: DTSTART:20260101T042000Z RRULE:FREQ=DAILY;INTERVAL=1
+    - name: DNS records, daily
+      unified_job_template: check-dns
+      rrule: DTSTART:20260101T043000Z RRULE:FREQ=DAILY;INTERVAL=1
+      enabled: "{{ mail_internet | default(false) | bool }}"
     # While people are at work who can look at it, and only where the site allows drills.
     - name: drill, monthly
       unified_job_template: drill

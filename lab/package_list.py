@@ -14,7 +14,7 @@ def packages():
         defaults = yaml.safe_load(path.read_text()) or {}
         names.update(defaults.get(f"{path.parent.parent.name}_packages") or [])
     lab = yaml.safe_load((ROOT / "lab/vars.yml").read_text())
-    names.update(lab["lab_outside_packages"] + lab["lab_test_packages"])
+    names.update(lab["lab_outside_packages"] + lab["lab_internet_packages"] + lab["lab_test_packages"])
     return sorted(names)
 
 

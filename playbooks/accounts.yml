@@ -32,7 +32,7 @@
     __accounts_nodes: >-
       {{ groups['databases'] | map('extract', hostvars) | selectattr('__accounts_ping.ping', 'defined')
          | map(attribute='inventory_hostname') | list }}
-    __accounts_wanted: "{{ mail_accounts | default([]) }}"
+    __accounts_wanted: "{{ mail_accounts | default([]) | mail.ha.canonical }}"
     # Password files, for accounts that have no password in the inventory and are not being removed. Check mode creates no files, it
     # reads those that exist.
     __accounts_place: "{{ mail_secrets_dir }}/accounts/"

@@ -17,7 +17,9 @@
 
     - name: Read the certificates of the service
       mail.ha.certificate_served_info:
-        ca_file: "{{ omit if certificates_service_file else '/etc/ha-mail/tls/ca.crt' }}"
+        ca_file: "{{ omit if __certificates_external else '/etc/ha-mail/tls/ca.crt' }}"
+        # A 45-day certificate is renewed only with about 15 days left.
+        min_days: "{{ 7 if __acme_service else omit }}"
         endpoints: "{{ __mailservers | mail.ha.endpoints(__service_endpoints, mail_service_name) }}"
       register: check_certificates_service
       ignore_unreachable: true

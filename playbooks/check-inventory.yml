@@ -22,3 +22,10 @@
           Monitoring is off, so nobody is paged. To turn it on, put two hosts into the group monitors and set
           mail_monitoring: true (docs/monitoring.md). mail_monitoring: false hides this hint.
       when: groups['all'] | map('extract', hostvars) | selectattr('mail_monitoring', 'defined') | list | length == 0
+
+    - name: Say how to turn Internet mail on
+      mail.ha.show:
+        text: |-
+          Internet mail is off, so mail is not DKIM-signed, spam is not filtered and sending is not limited. To turn it
+          on, follow "An existing site" in docs/going-live.md. mail_internet: false hides this hint.
+      when: groups['all'] | map('extract', hostvars) | selectattr('mail_internet', 'defined') | list | length == 0

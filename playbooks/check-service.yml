@@ -15,12 +15,12 @@
   gather_facts: false
   vars:
     __check_service_accounts: >-
-      {{ ([check_service_accounts | default('')] | flatten | select | list
+      {{ ([check_service_accounts | default('')] | flatten | select | list | mail.ha.canonical
           or mail_accounts | default([], true) | mail.ha.probe_accounts(mail_domains | default([], true)))[:2] }}
     __check_service_sender: "{{ __check_service_accounts | first }}"
     __check_service_recipient: "{{ __check_service_accounts | last }}"
     __check_service_given: >-
-      {{ mail_accounts | default([], true) | selectattr('address', 'in', __check_service_accounts)
+      {{ mail_accounts | default([], true) | mail.ha.canonical | selectattr('address', 'in', __check_service_accounts)
          | selectattr('password', 'defined') | rejectattr('password', 'none') | items2dict('address', 'password') }}
     __check_service_generated: "{{ __check_service_accounts | reject('in', __check_service_given) | list }}"
     __check_service_files: >-
@@ -51,11 +51,9 @@
           Found no {{ __check_service_files | reject('file') | join(' and no ') }}, expected the password that
           mail.ha.accounts generates. Run mail.ha.accounts first, or name other accounts in check_service_accounts.
 
-    - name: Install the internal CA certificate, if the internal CA signs the service's certificate
-      ansible.builtin.copy:
-        src: "{{ certificates_authority_dir }}/ca.crt"
-        dest: /etc/ha-mail-probe-ca.crt
-        mode: '0644'
+    - name: Trust the service's certificate
+      ansible.builtin.import_tasks: tasks/trust-service.yml
+      vars: {__trust_file: /etc/ha-mail-probe-ca.crt}
       when: not mail_service_certificate_file | default('')
 
     - name: Send a mail with a login through each address and read it through the next

@@ -22,7 +22,7 @@
       ansible.builtin.include_tasks: ../lab/tasks/outside.yml
       when: inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
 
-- name: 3. The hoster's router, and machines as a hoster delivers them
+- name: 3. The hoster's router, machines as a hoster delivers them, and their trust store
   hosts: all:!firewalls
   gather_facts: false
   vars_files: [../lab/vars.yml]
@@ -32,3 +32,10 @@
       when:
         - lab_stock is defined or lab_drops_vrrp | default(false)
         - inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
+
+    - name: Trust the lab's public CA
+      ansible.builtin.import_tasks: ../lab/tasks/trust.yml
+      when:
+        - __internet
+        - inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
+        - (mail_secrets_dir ~ '/internet/roots.crt') is file # not in a partial lab without `outside`

@@ -61,11 +61,9 @@
       loop_control:
         label: "{{ item | basename }}"
 
-    - name: Copy the internal CA certificate, if the internal CA signs the service's certificate
-      ansible.builtin.copy:
-        src: "{{ certificates_authority_dir }}/ca.crt"
-        dest: "{{ __ledger_dir }}/ca.crt"
-        mode: '0644'
+    - name: Trust the service's certificate
+      ansible.builtin.import_tasks: tasks/trust-service.yml
+      vars: {__trust_file: "{{ __ledger_dir }}/ca.crt"}
       when: not mail_service_certificate_file | default('')
 
     - name: Write the prober's settings

@@ -240,7 +240,8 @@
             enabled: false
           loop: >-
             {{ __remove_units.stdout_lines | map('split') | map('first')
-               | select('match', '(ha-mail-(?!host-firewall|resolver|overlay|wireguard)|mail-store|(postfix|dovecot|haproxy|keepalived|patroni)[.])') | list }}
+               | select('match', 'ha-mail-(?!host-firewall|resolver|unbound|overlay|wireguard)|mail-store|clamav-'
+                                 ~ '|(postfix|dovecot|haproxy|keepalived|patroni|rspamd|postsrsd)[.]') | list }}
 
         - name: Leave etcd
           ansible.builtin.include_role:

@@ -1,6 +1,7 @@
 # Renews the internal certificates that are due, one node at a time. Meant for a daily schedule: nodes stay in service,
 # keys and configuration stay as they are, and no CA is created. --check lists what is due.
-# Dovecot closes open sessions when it reloads; clients reconnect.
+# Without mail_internet, Dovecot closes open sessions when it reloads; clients reconnect.
+# Certificates from ACME are left alone, because each node renews them.
 # The cluster has to be healthy before each node, unless a certificate expires within 14 days.
 #   -e accept_degraded=true     renew although the cluster is degraded
 - name: Refuse to run over a newer format

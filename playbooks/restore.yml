@@ -7,6 +7,7 @@
 #   -e what=account     a whole account, with password, aliases, filters and mail; -e domain=example.org for those of a domain that are gone
 #      -e to=anna.old@example.org      under another address, if its own has a new owner
 #   -e what=directory   all domains, accounts and aliases as they were; --check --diff shows what differs
+#   -e what=learnt      what the spam filter had learnt; with a time, what it has learnt since is discarded
 #   -e what=all         everything, after site.yml has set up empty machines or empty mail disks
 #   -e at=2026-02-28T10:00      as it was then, in UTC
 # Times of backups: playbooks/show-backups.yml
@@ -31,7 +32,7 @@
   hosts: localhost
   gather_facts: false
   vars:
-    __restore_kinds: [mail, account, directory, all]
+    __restore_kinds: [mail, account, directory, all, learnt]
     # In the inventory's order, not by name: a backup host that was added later may lack the older snapshots.
     __restore_hosts: >-
       {{ groups['backups'] | default([]) | map('extract', hostvars) | selectattr('__restore_ping.ping', 'defined')
@@ -69,6 +70,7 @@
           account: [deleted_since]
           directory: [address, domain, to, deleted_since]
           all: [address, domain, to, deleted_since, folder]
+          learnt: [address, domain, to, deleted_since, folder, sender, recipient, subject, since, before, merge]
         __restore_unused: >-
           {{ __restore_not_for[what] | zip(query('ansible.builtin.vars', *__restore_not_for[what], default='')) | selectattr(1) | map('first') }}
 
@@ -97,7 +99,7 @@
       no_log: true
       failed_when: false # the next task fails, and says why
       delegate_to: "{{ __restore_hosts | first }}"
-      when: what != 'mail'
+      when: what not in ['mail', 'learnt']
 
     - name: Check that they were found
       ansible.builtin.assert:
@@ -114,7 +116,8 @@
           {{ ['--address=' ~ address | default(''), '--folder=' ~ folder | default('')] + (['--merge'] if merge | default(false) | bool else [])
              + (['--deleted-since=' ~ deleted_since] if deleted_since | default('') else []) + ['--'] + __restore_choice }}
         __restore_lists: >-
-          {{ {'mail_domains': [], 'mail_accounts': [], 'mail_aliases': []} if __restore_found is skipped else __restore_found.stdout | from_json }}
+          {{ {'mail_domains': [], 'mail_accounts': [], 'mail_aliases': [], 'to_restore': []}
+             if __restore_found is skipped else __restore_found.stdout | from_json }}
       no_log: true
 
     - name: Check that there is something to do
@@ -219,11 +222,27 @@
             and (__restore_given.stdout | from_json).changed > 0
           failed_when: false # judged below
 
+    # After the mail, which a failure here must not hold up. what=all only undoes a loss, and never rolls back.
+    - name: Restore what the spam filter has learnt
+      ansible.builtin.command:
+        argv: >-
+          {{ __restore_program + ['learnt'] + (['--look'] if ansible_check_mode else [])
+             + (['--at=' ~ at] if what == 'learnt' and at is defined else []) }}
+        expand_argument_vars: false
+      register: __restore_learnt
+      check_mode: false
+      changed_when: not ansible_check_mode and __restore_learnt.rc == 0 and (__restore_learnt.stdout | from_json).changed > 0
+      failed_when: false # judged below
+      when:
+        - inventory_hostname == hostvars['localhost'].__restore_host
+        - what == 'learnt' or what == 'all' and __internet
+
 - name: 6. Say what came back
   hosts: localhost
   gather_facts: false
   vars:
     __restore_given: "{{ hostvars[__restore_host].__restore_given | default({}) }}"
+    __restore_learnt: "{{ hostvars[__restore_host].__restore_learnt | default({}) }}"
     __restore_was_needed: "{{ what in ['mail', 'all'] or __restore_lists.to_restore | length > 0 }}"
     __restore_result: "{{ __restore_given.stdout | default('{}', true) | from_json }}"
     __restore_came: "{{ 'would come' if ansible_check_mode else 'came' }} back"
@@ -248,7 +267,10 @@
           {% endfor %}
           {% endfor %}
           {% endif %}
-          {% if what != 'mail' %}
+          {% if __restore_learnt.rc | default(1) == 0 %}
+          {{ (__restore_learnt.stdout | from_json).text }}
+          {% endif %}
+          {% if what not in ['mail', 'learnt'] %}
           {{ __restore_lists.changes }} entries of the directory {{ 'would be' if ansible_check_mode else 'are' }} as they were
           {% endif %}
           {% if what != 'mail' and (folder | default('') or __restore_mail[-1] != '--') %}
@@ -265,3 +287,12 @@
           {{ __restore_result.problems | default([]) | join('\n') or __restore_given.stderr_lines | default([]) | last | default('')
              or 'The restore did not end. Run this again; no message comes back twice.' }}
         quiet: true
+
+    - name: Check that the learnt data came back
+      ansible.builtin.assert:
+        that: __restore_learnt.rc | default(1) == 0
+        fail_msg: >-
+          What the spam filter has learnt was not restored: {{ __restore_learnt.stderr | default('no answer.') }}
+          Then repeat with -e what=learnt.
+        quiet: true
+      when: what == 'learnt' or what == 'all' and __internet

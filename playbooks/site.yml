@@ -72,10 +72,20 @@
         record: true
         path: "{{ __release_path | default(omit) }}"
       tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
+
+    # rspamd and the TLS policy table still ask 127.0.0.1. Where role resolver does not take over, Unbound goes last.
+    - name: Remove Unbound where it is no longer wanted
+      ansible.builtin.include_role:
+        name: unbound
+        tasks_from: remove
+        apply: {tags: [resolver]}
+      when: not __unbound and (mail_nameservers | default([]) | length > 0 or not __is_mailserver)
+      tags: [resolver]
   roles:
     - {role: base, tags: [base]}
     - {role: certificates, tags: [certificates]}
-    - {role: resolver, tags: [resolver], when: "mail_nameservers | default([]) | length > 0"}
+    - {role: resolver, tags: [resolver], when: "mail_nameservers | default([]) | length > 0 and not __unbound"}
+    - {role: unbound, tags: [unbound], when: __unbound}
     - {role: host_firewall, tags: [host_firewall]}
     - {role: overlay, tags: [overlay], when: __overlay}
 
@@ -111,6 +121,10 @@
     - {role: replicator, tags: [replicator], when: __replicated}
     # Before Postfix, which accepts nothing without it.
     - {role: queue_journal, tags: [queue_journal], when: __queue_copied}
+    - {role: clamav, tags: [clamav], when: __clamav}
+    - {role: rspamd, tags: [rspamd], when: __internet}
+    - {role: postsrsd, tags: [postsrsd], when: __internet}
+    - {role: mta_sts, tags: [mta_sts], when: __internet}
     - {role: postfix, tags: [postfix]}
   tasks:
     # Not imported: the role's handlers would get the condition too, and never run where there is a journal.
@@ -169,6 +183,34 @@
         name: replicator
         tasks_from: convert_finish
       when: inventory_hostname in __replicator_plan.converting | default([]) and not ansible_check_mode
+
+- name: Public certificates and DNS records
+  hosts: loadbalancers:mailservers:databases
+  gather_facts: false
+  roles:
+    - {role: acme, tags: [acme, certificates], when: __acme_here}
+    # With the tags of the roles that change the records.
+    - {role: dns_check, tags: [dns_check, rspamd, acme, haproxy], when: __internet and __is_mailserver}
+  tasks:
+    # Not under the roles' tags: Postfix and Dovecot must have stopped using them.
+    - name: Remove the roles of Internet mail that this node no longer has
+      ansible.builtin.include_role:
+        name: "{{ __site_removed_role }}"
+        tasks_from: remove
+      loop: >-
+        {{ ([] if __acme_here else ['acme']) + (['clamav'] if __is_mailserver and not __clamav else [])
+           + (['dns_check', 'mta_sts', 'postsrsd', 'rspamd', 'unbound'] if __is_mailserver and not __internet else [])
+           + ([] if __internet else ['valkey']) }}
+      loop_control:
+        loop_var: __site_removed_role
+      when: ansible_skip_tags | intersect(['postfix', 'dovecot', 'rspamd']) | length == 0
+
+# After the roles that mail needs, so that a fault of Valkey cannot hold up their repair.
+- name: Valkey, for the spam filter
+  hosts: mailservers:databases
+  gather_facts: false
+  roles:
+    - {role: valkey, tags: [valkey], when: __internet}
 
 - name: 7. Backup hosts
   hosts: backups:!mailservers:!databases

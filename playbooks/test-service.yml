@@ -20,7 +20,10 @@
         - ../tests/e2e/outside/
         - ../plugins/module_utils/_health/mail_clients.py
         - ../plugins/module_utils/_health/served_certificate.py
-        - "{{ certificates_authority_dir }}/ca.crt"
+
+    - name: Trust the service's certificate
+      ansible.builtin.import_tasks: tasks/trust-service.yml
+      vars: {__trust_file: /root/e2e/ca.crt}
 
     - name: Correct the import in the copied module
       ansible.builtin.replace:
@@ -43,7 +46,8 @@
           ca_file: /root/e2e/ca.crt
           passwords: "{{ dict(__test_service_files | map('basename') | zip(__test_service_passwords)) }}"
         __test_service_files: >-
-          {{ mail_accounts | rejectattr('enabled', 'defined') | map(attribute='address') | map('regex_replace', '^', mail_secrets_dir ~ '/accounts/') | list }}
+          {{ mail_accounts | mail.ha.canonical | rejectattr('enabled', 'defined') | map(attribute='address')
+             | map('regex_replace', '^', mail_secrets_dir ~ '/accounts/') | list }}
         __test_service_passwords: "{{ query('mail.ha.secret', *__test_service_files, make=false) }}"
 
     - name: Save the start time, to search the logs from there

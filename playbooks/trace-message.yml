@@ -5,6 +5,7 @@
 #   -e limit=50                                  how many messages, the latest first; by default 20
 #   -e trace_message_timeout=300                 seconds for which a node searches; by default 60
 #   -e trace_message_format=json                 everything as JSON
+# With Internet mail it shows rspamd's verdict, and follows a forward across both of its queue ids.
 # Subjects are found only if Postfix logs them. A node that cannot be reached is named, and the playbook fails then, with the rest still shown.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml

@@ -49,7 +49,8 @@ common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', t
 
 # What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
-           'plugins/*.py', 'node/bin/*', 'node/ha_mail*', playbooks/lab-up.yml]
+           'plugins/*.py', 'node/bin/*', 'node/ha_mail*', playbooks/lab-up.yml, 'lab/internet/*.py', 'lab/tasks/*',
+           'lab/templates/*']
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
@@ -61,7 +62,7 @@ areas:
                   'tests/e2e/*firewall*', 'plugins/*/smtp_session_info.py']
   directory: ['plugins/*/mail_account.py', 'plugins/*/mail_alias.py', 'plugins/*/mail_domain.py', 'plugins/*/mail_directory*',
               'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml,
-              'plugins/*/probe_accounts.py']
+              'plugins/*/probe_accounts.py', 'plugins/*/spelling.py']
   replicator: ['node/ha_mail_replicator/*', node/bin/replicator, node/bin/migrate-mailboxes,
                'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
@@ -80,7 +81,7 @@ areas:
                  'plugins/module_utils/_health/postfix_queue.py', 'plugins/module_utils/_health/vrrp.py',
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
-            'plugins/*/haproxy_server.py']
+            'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
   keepalived: ['node/bin/vrrp-*', 'node/ha_mail_vrrp_fence/*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
@@ -91,6 +92,7 @@ areas:
   dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
             'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',
+            node/bin/junk-learning, 'node/ha_mail_junk_learning/*', node/bin/sieve-sendmail,
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
   certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
   maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
@@ -99,6 +101,14 @@ areas:
   new_machine: *child_playbooks
   backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*']
   base: [node/bin/check-clock]
+  acme: [node/bin/acme, 'node/ha_mail_acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
+  clamav: [node/bin/check-clamav]
+  dns_check: [node/bin/check-dns, 'plugins/*/_dns/*', 'plugins/*/dns_*', 'playbooks/*[-_]dns.yml',
+              playbooks/group_vars/all/wiring/dns.yml]
+  mta_sts: ['node/ha_mail_tls_policy/*', 'node/bin/*tls-policy']
+  rspamd: [node/bin/check-rspamd, node/bin/sender-lookup, 'node/ha_mail_senders/*']
+  unbound: ['node/ha_mail_unbound/*', 'node/bin/*unbound*']
+  valkey: [node/bin/valkey-node, 'node/ha_mail_valkey/*']
   node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
   postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
@@ -230,7 +240,7 @@ parts:
   role-cluster_gate: {run: lab/enter molecule test --destroy=never -s cluster_gate, covers: [cluster_gate], lab: cluster}
   # Templates are judged by the products' own checkers, which these nodes have.
   render-loadbalancer:
-    run: RENDER_NODE=$LAB-lb1 lab/enter pytest -q -n 2 -p no:cacheprovider tests/render/test_{haproxy,keepalived}.py
+    run: RENDER_NODE=$LAB-lb1 lab/enter pytest -q -n 2 -p no:cacheprovider tests/render/test_{haproxy,haproxy_web,keepalived}.py
     covers: [haproxy, keepalived, 'tests/render/*']
     lab: cluster
   render-mailserver:
@@ -264,6 +274,54 @@ parts:
   replay-journal:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_replay_journal.py
     covers: [queue_journal, playbooks/replay-journal.yml, tests/e2e/test_replay_journal.py]
+    lab: cluster
+  role-rspamd: {run: lab/enter molecule verify -s rspamd, covers: [rspamd], lab: cluster}
+  role-valkey: {run: lab/enter molecule verify -s valkey, covers: [valkey], lab: cluster}
+  role-unbound: {run: lab/enter molecule verify -s unbound, covers: [unbound], lab: cluster}
+  role-mta_sts: {run: lab/enter molecule verify -s mta_sts, covers: [mta_sts], lab: cluster}
+  role-postsrsd: {run: lab/enter molecule verify -s postsrsd, covers: [postsrsd], lab: cluster}
+  role-clamav: {run: lab/enter molecule verify -s clamav, covers: [clamav], lab: cluster}
+  role-acme: {run: lab/enter molecule verify -s acme, covers: [acme], lab: cluster}
+  role-dns_check: {run: lab/enter molecule verify -s dns_check, covers: [dns_check], lab: cluster}
+  lab-internet:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_lab_internet.py
+    covers: ['lab/internet/*', tests/e2e/lab_internet.py, tests/e2e/test_lab_internet.py]
+    lab: cluster
+  forwards:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_forwards.py
+    covers: [postsrsd, postfix, queue_journal, rspamd, 'plugins/*/mail_log*', tests/e2e/test_forwards.py]
+    lab: cluster
+  junk:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_junk.py
+    covers: [dovecot, rspamd, tests/e2e/test_junk.py]
+    lab: cluster
+  check-dns:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_check_dns.py
+    covers: [dns_check, tests/e2e/test_check_dns.py]
+    lab: cluster
+  outbound-tls:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_outbound_tls.py
+    covers: [unbound, mta_sts, tests/e2e/test_outbound_tls.py]
+    lab: cluster
+  filter:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_filter.py
+    covers: [rspamd, clamav, tests/e2e/mail_clients.py, tests/e2e/test_filter.py]
+    lab: cluster
+  valkey-faults:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_valkey.py
+    covers: [valkey, tests/e2e/test_valkey.py]
+    lab: cluster
+  acme-renewal:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_acme.py
+    covers: [acme, certificates, tests/e2e/renewal_client.py, tests/e2e/test_acme.py]
+    lab: cluster
+  internet-drills:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_internet_drills.py
+    covers: [rspamd, valkey, unbound, postsrsd, tests/e2e/test_internet_drills.py]
+    lab: cluster
+  internet-switch:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_internet_switch.py
+    covers: [playbooks/site.yml, tests/e2e/test_internet_switch.py]
     lab: cluster
   role-haproxy: {run: lab/enter molecule verify -s haproxy, covers: [haproxy], lab: cluster}
   role-keepalived: {run: lab/enter molecule verify -s keepalived, covers: [keepalived, node_library], lab: cluster}
@@ -452,6 +510,12 @@ parts:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
     core: true
+    lab: cluster
+  torture-internet:
+    run: >-
+      lab/enter python -m tests.torture --seed 3 --minutes 1
+      --faults "$(echo {rspamd,senders,valkey,unbound,postsrsd}-{killed,frozen})"
+    covers: [rspamd, valkey, unbound, postsrsd]
     lab: cluster
   torture-restore:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore

@@ -3,7 +3,7 @@
 # carries the whole lab, but check-redundancy.yml proves on paper that any rack of such a site could go.
 all:
   # Not in group_vars, which the layouts of tests/layouts share.
-  vars: {mail_monitoring: true}
+  vars: {mail_monitoring: true, mail_internet: true}
   children:
     site_a:
       hosts:

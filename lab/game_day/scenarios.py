@@ -73,8 +73,8 @@ def scenarios(cluster: Cluster, seed: int) -> dict[int, Scenario]:
                 )
             ],
             [
-                "Postfix answers, but accepts no mail. What does it log?",
-                "Compare `postconf smtpd_milters` with the sockets in /run.",
+                "Postfix runs, but HAProxy uses no server. Which step of its check fails, according to its log?",
+                "Compare `postconf -x smtpd_milters` with the sockets in /run.",
                 "Set the milter's path to /run/ha-mail-queue-journal on each mail server, and reload Postfix.",
             ],
         ),

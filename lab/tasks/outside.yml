@@ -1,7 +1,7 @@
 # `outside` is where every client, probe and foreign mail server of the lab runs.
 - name: Install the tools of the outside
   ansible.builtin.apt:
-    name: "{{ lab_outside_packages }}"
+    name: "{{ lab_outside_packages + (lab_internet_packages if __internet else []) }}"
     install_recommends: false
     policy_rc_d: 101
 
@@ -33,7 +33,21 @@
     group: mail
     mode: '0700'
 
-- name: Let dnsmasq answer for this host as well
+- name: Set up the signed DNS root, the ACME server and the verifier of mail
+  ansible.builtin.include_tasks: internet.yml
+  when: __internet
+
+- name: Return port 53 to dnsmasq in a lab that had mail_internet
+  ansible.builtin.shell:
+    cmd: |
+      set -e
+      systemctl disable --now knot unbound lab-pebble lab-web lab-mx
+      systemctl unmask dnsmasq
+      rm /var/lib/lab-internet/installed
+    removes: /var/lib/lab-internet/installed
+  when: not __internet
+
+- name: Use the lab's name server on this host as well
   ansible.builtin.copy:
     content: |
       nameserver 127.0.0.1
@@ -47,6 +61,7 @@
     state: "{{ 'restarted' if item is changed or __lab_receiver is changed else 'started' }}"
     daemon_reload: "{{ item is changed }}"
     enabled: true
+  when: not (__internet and item.item.service == 'dnsmasq')
   loop: "{{ __lab_outside.results }}"
   loop_control:
     label: "{{ item.item.service }}"

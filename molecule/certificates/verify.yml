@@ -19,7 +19,8 @@
           - "'DNS:mail1.' ~ mail_internal_domain in __verify_certificates.results[0].subject_alt_name"
           - "'IP:' ~ mail_seats[11].address in __verify_certificates.results[0].subject_alt_name"
           - __verify_certificates.results[0].extended_key_usage | length == 2
-          - __verify_certificates.results[1].subject_alt_name == ['DNS:' ~ mail_service_name]
+          - __verify_certificates.results[1].subject_alt_name | difference(['DNS:' ~ acme_node_name])
+            == ['DNS:' ~ mail_service_name]
           - __verify_certificates_key.stat.mode == '0640' and __verify_certificates_key.stat.gr_name == 'ha-mail-tls'
 
     - name: Install a reload hook that leaves a file when it runs

@@ -261,6 +261,7 @@
           retries: 30
           delay: 1
 
+    # With mail_internet, one from before a reload stays as long as it has clients.
     - name: Find auth's first process, which has connections and asks nothing over them
       ansible.builtin.command: pgrep --exact --full dovecot/auth
       register: __verify_first
@@ -272,7 +273,8 @@
       register: __verify_connections
       changed_when: false
       until: >-
-        __verify_connections.stdout_lines | reject('search', 'pid=' ~ __verify_first.stdout ~ ',') | select('search', '"(auth|proxymap)"') | list | length == 0
+        __verify_connections.stdout_lines | reject('search', 'pid=(' ~ __verify_first.stdout_lines | join('|') ~ '),')
+        | select('search', '"(auth|proxymap)"') | list | length == 0
       retries: 30
       delay: 1
 

@@ -386,3 +386,6 @@
           - __verify_haproxy_owed.files == ['/etc/haproxy/haproxy.cfg']
           - __verify_haproxy_paid.files == []
           - __verify_haproxy_paid.read_at > __verify_haproxy_owed.read_at
+
+- name: Check what Internet mail adds
+  ansible.builtin.import_playbook: internet.yml

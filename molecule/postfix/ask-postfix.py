@@ -87,6 +87,20 @@ def health(arguments, answers):
     session.quit()
 
 
+def ciphers(arguments, answers):
+    for name, suites in (("modern ciphers", "ECDHE+AESGCM"), ("old ciphers", "ALL:!ECDHE+AESGCM:!ECDHE+CHACHA20")):
+        context = tls()
+        context.maximum_version = ssl.TLSVersion.TLSv1_2
+        context.set_ciphers(suites)
+        session = Session(arguments.host, arguments.smtp, arguments.client)
+        try:
+            session.starttls(context=context)
+            answers[name] = [220, session.sock.cipher()[0]]
+        except ssl.SSLError as error:
+            answers[name] = [0, str(error)]
+        session.close()
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     for option in ("host", "client", "account", "password"):
@@ -101,6 +115,7 @@ def main():
             pool.submit(inbound, arguments, answers),
             pool.submit(submission, arguments, answers, "submission", arguments.submission, False),
             pool.submit(submission, arguments, answers, "submissions", arguments.submissions, True),
+            pool.submit(ciphers, arguments, answers),
             pool.submit(health, arguments, answers),
         ]
     for conversation in asked:

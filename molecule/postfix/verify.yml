@@ -79,6 +79,8 @@
           - "answers['submissions: foreign name'][0] == 553"
           - "answers['submission: own name'][0] == 250"
           - "answers['submissions: own name'][0] == 250"
+          - "answers['modern ciphers'][0] == 220"
+          - "(answers['old ciphers'][0] == 220) != postfix_internet"
           - "answers['health'][0] == 250"
           - "answers['health: mail'][0] == 554"
         fail_msg: It answered {{ answers }}

@@ -2,3 +2,4 @@
   hosts: loadbalancers:mailservers:databases:monitors:backups
   roles:
     - role: resolver
+      when: not __unbound

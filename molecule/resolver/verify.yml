@@ -1,5 +1,5 @@
 - name: A name server that is dead delays no answer
-  hosts: mailservers[0]
+  hosts: loadbalancers[0]
   gather_facts: true
   tasks:
     - name: Put one that never answers beside the site's own
@@ -30,7 +30,7 @@
         name: resolver
 
 - name: Without it names are looked up all the same
-  hosts: mailservers[0]
+  hosts: loadbalancers[0]
   gather_facts: false
   tasks:
     - name: Stop it

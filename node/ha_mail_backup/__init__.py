@@ -4,6 +4,7 @@ Everything is below one folder::
 
     present/mail/DOMAIN/NAME    a copy of each mailbox, by its id, with a manifest
     present/directory           the database: base backups, and its WAL without a gap
+    present/learnt              what the spam filter has learnt (learnt.py)
     present/*.json              what the last run lacks, held snapshots, and the former ids of mailboxes (history.py)
     archive                     snapshots of present (restic)
     restores                    the last restore of each mailbox, for a repeated request

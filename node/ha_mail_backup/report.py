@@ -8,6 +8,7 @@ from ha_mail_backup.state import State
 
 # Hours after which something is overdue: two backups were missed, or two nights without a proof.
 LATE = {"saved": ("backup of everything", 3), "well_proved": ("proof that backups can be restored", 50)}
+LEARNT_LATE = datetime.timedelta(days=1)
 # Bytes a second that a restore of everything gives back, until one was made here: docs/measurements.md.
 RATE = 2_000_000
 UNITS = ("B", "kB", "MB", "GB", "TB")
@@ -47,6 +48,8 @@ def overdue(known: State, now: datetime.datetime, installed: datetime.datetime) 
                     ]
                 )
             )
+    if (since := known.get("learnt_failing_since")) and now - datetime.datetime.fromisoformat(since) > LEARNT_LATE:
+        found.append(f"What the spam filter has learnt is in no backup since {short(since)} UTC, expected it in each.")
     return found
 
 

@@ -46,9 +46,8 @@ SINGLE_REPLAYS_PER_SEAT, MAX_SINGLE_REPLAYS = 3, 500
 Result = TypeVar("Result")
 
 
-@contextlib.contextmanager
-def reading(settings: Settings) -> Iterator[Copies]:
-    """The archive, safe from a prune. A new backup host first gets it from the remote repositories."""
+def obtain_archive(settings: Settings) -> list[str]:
+    """On a new backup host, get the archive from the remote repositories. Return the errors if none of them gave it."""
     remotes.create_archive(settings)
     doubts = []
     for place in settings.places:
@@ -56,10 +55,17 @@ def reading(settings: Settings) -> Iterator[Copies]:
             remotes.pull(settings, place, remotes.LONGEST_SECONDS)
         except Problem as problem:
             doubts.append(f"This host has never got the backups that {place.name} may have. {problem}")
+    return doubts if len(doubts) == len(settings.places) else []
+
+
+@contextlib.contextmanager
+def reading(settings: Settings) -> Iterator[Copies]:
+    """The archive, safe from a prune."""
+    doubts = obtain_archive(settings)
     state.remove_abandoned(settings)
     with state.lock(settings, "archive", shared=True), state.scratch(settings) as work:
         copies = Copies(settings, work, mailboxes.system())
-        copies.doubts = doubts if len(doubts) == len(settings.places) else []
+        copies.doubts = doubts
         yield copies
 
 

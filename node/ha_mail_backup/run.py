@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 
 from ha_mail import commands
-from ha_mail_backup import archive, directory, fetch, history, mailboxes, manifest, progress, remotes, state
+from ha_mail_backup import archive, directory, fetch, history, learnt, mailboxes, manifest, progress, remotes, state
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.settings import Settings
 
@@ -84,6 +84,8 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
     problems += _lacking(wanted, failed)
     with collecting(problems, "Directory: "), state.lock(settings, "directory"):
         directory.refresh(settings)
+    learnt_warnings = learnt.refresh(settings)
+    warnings = learnt_warnings + warnings
     with collecting(problems):
         os.makedirs(settings.present, exist_ok=True)
         flushed = time.time()
@@ -129,6 +131,7 @@ def snapshot(settings: Settings) -> tuple[list[str], bool]:
     state.note(
         settings,
         run=report,
+        learnt_failing_since=(known.get("learnt_failing_since") or began) if learnt_warnings else None,
         mailboxes={address: when for address, when in fetched.items() if when},
         saved=known.get("saved") if problems else began,
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+from typing import Any
 
 CONFIGURATION = "/etc/ha-mail/backup"
 
@@ -36,6 +37,8 @@ class Settings:
     deleted_folder: str = ""  # where Dovecot keeps what users delete; empty if it does not
     tls: str = "/etc/ha-mail/tls"
     databases: tuple[str, ...] = ()
+    # hosts, port and password; empty without a spam filter
+    valkey: dict[str, Any] = dataclasses.field(default_factory=dict, repr=False, compare=False)
 
     @property
     def present(self) -> str:

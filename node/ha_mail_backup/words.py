@@ -11,12 +11,14 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
 from ha_mail import Problem
 from ha_mail.mailboxes import NAME
 from ha_mail_backup import (
     archive,
     directory,
     history,
+    learnt,
     mailboxes,
     pause,
     progress,
@@ -50,7 +52,7 @@ def moment(text: str) -> datetime.datetime:
 
 def address(text: str) -> str:
     """An address or a domain as the directory has it."""
-    return text.strip().lower()
+    return str(spelling.address(text.strip()))
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -69,6 +71,7 @@ def _parser() -> argparse.ArgumentParser:
     for name, what in (
         ("accounts", "what accounts.yml takes to have accounts again as they were"),
         ("site", "give whole mailboxes back"),
+        ("learnt", "restore what the spam filter has learnt"),
         ("mail", "give deleted messages back"),
     ):
         command = commands.add_parser(name, help=what)
@@ -89,7 +92,7 @@ def _parser() -> argparse.ArgumentParser:
             command.add_argument(
                 "--empty-seat", action="append", default=[], help="with --look: a seat that is not served yet"
             )
-        else:
+        elif name == "mail":
             command.add_argument("--address", required=True, type=address)
             command.add_argument("--source", default="", help="id of the mailbox then, if it was another")
             command.add_argument("--merge", action="store_true", help="into the folders where they were")
@@ -148,9 +151,16 @@ def _mail(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
     return restore.mail(ours, wish, given.look)
 
 
+def _learnt(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
+    if (doubts := restore.obtain_archive(ours)) and not given.at:
+        raise Problem(" ".join(doubts))
+    with state.lock(ours, "archive", shared=True):
+        return learnt.restore(ours, given.at, given.look)
+
+
 def _restore(ours: Settings, given: argparse.Namespace) -> int:
     with progress.recorded(ours, given.progress):
-        found = {"accounts": _accounts, "mail": _mail, "site": _site}[given.command](ours, given)
+        found = {"accounts": _accounts, "learnt": _learnt, "mail": _mail, "site": _site}[given.command](ours, given)
     print(json.dumps(found))
     return int(bool(found.get("problems")))
 

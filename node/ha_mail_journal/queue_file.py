@@ -140,6 +140,7 @@ def _envelope_records(data: mmap.mmap) -> Iterator[tuple[bytes, bytes]]:
 
 def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content: bool) -> Message:
     sender, original, arrived, recipients, lines = "", "", 0, list[Recipient](), list[bytes]()
+    in_content = False
     for kind, text in found:
         if kind == b"S":
             sender = text.decode("utf-8", "surrogateescape")
@@ -152,7 +153,10 @@ def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content:
             original = ""
         elif kind == b"/":  # a recipient that was taken off
             original = ""
-        elif with_content and kind in (b"N", b"L"):
+        elif kind in (b"M", b"X"):
+            in_content = kind == b"M"
+        # In the envelope, L names a content filter, as the second pass of a forward has one.
+        elif with_content and in_content and kind in (b"N", b"L"):
             lines += [text, b"\r\n"] if kind == b"N" else [text]
     return Message(sender, tuple(recipients), b"".join(lines), arrived, owners)
 

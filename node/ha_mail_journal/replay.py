@@ -11,7 +11,7 @@ import subprocess
 import time
 from collections.abc import Callable
 
-from ha_mail import Problem
+from ha_mail import Problem, mail_filter
 from ha_mail_journal.directory import Directory, Undeliverable
 from ha_mail_journal.kept import STORED, Kept
 from ha_mail_journal.peers import Away, Peer, Refused
@@ -33,9 +33,11 @@ Deliver = Callable[[str, Message, Recipient], str]
 
 
 def _submit(message: Message, address: str) -> None:
+    mail_filter.require()
     try:
         done = subprocess.run(
-            ["sendmail", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
+            # -G: Postfix neither adds nor rewrites headers, which would break the message's signatures.
+            ["sendmail", "-G", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
             input=message.content.replace(b"\r\n", b"\n"),
             capture_output=True,
             timeout=PATIENCE,

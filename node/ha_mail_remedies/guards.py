@@ -77,7 +77,8 @@ def common(view: View) -> Iterator[str]:
 
 
 def _good_elsewhere(view: View, service: str) -> Iterator[str]:
-    others = view.others(GROUP_OF[service])
+    # The optional services all run on the mail servers.
+    others = view.others(GROUP_OF.get(service, "mailservers"))
     if not others:
         yield f"no other node runs {service}"
     for name, state in others.items():

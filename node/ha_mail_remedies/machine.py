@@ -16,6 +16,25 @@ from ha_mail_remedies import probes
 COMMAND_SECONDS = 10
 EVIDENCE_SECONDS = 4
 MAX_PROCESSES = 200
+PROBES = {
+    "dovecot": probes.dovecot,
+    "postfix": probes.postfix,
+    "haproxy": probes.haproxy,
+    "rspamd": probes.rspamd,
+    "valkey": probes.valkey,
+    "valkey_proxy": probes.valkey_proxy,
+}
+# Services that not every site has, each with a file that its role installs.
+OPTIONAL = {
+    "rspamd": "/usr/local/lib/ha-mail/check-rspamd",
+    "valkey": "/etc/systemd/system/ha-mail-valkey.service",
+    "valkey_proxy": "/etc/systemd/system/ha-mail-valkey-proxy.service",
+}
+
+
+def unit_of(service: str) -> str:
+    """The name of a service's unit."""
+    return {"valkey": "ha-mail-valkey", "valkey_proxy": "ha-mail-valkey-proxy"}.get(service, service) + ".service"
 
 
 class Machine:
@@ -34,10 +53,14 @@ class Machine:
     def __init__(self, patroni_url: str, ca_file: str | None) -> None:
         self._patroni_url, self._ca_file = patroni_url, ca_file
 
+    def optional_services(self) -> list[str]:
+        """Those that are installed here."""
+        return [service for service, path in OPTIONAL.items() if pathlib.Path(path).exists()]
+
     def probe(self, service: str, timeout: float) -> str:
         """One of the results in the module probes."""
         if service != "patroni":
-            return {"dovecot": probes.dovecot, "postfix": probes.postfix, "haproxy": probes.haproxy}[service](timeout)
+            return PROBES[service](timeout)
         try:
             context = ssl.create_default_context(cafile=self._ca_file)
         except OSError:
@@ -57,7 +80,7 @@ class Machine:
     def invocation(self, service: str) -> str:
         """The ID of the unit's current run; empty while it starts, stops, is stopped or is frozen by systemctl."""
         properties = "--property=ActiveState,FreezerState,InvocationID"
-        text = commands.output("systemctl", "show", properties, f"{service}.service", seconds=COMMAND_SECONDS)
+        text = commands.output("systemctl", "show", properties, unit_of(service), seconds=COMMAND_SECONDS)
         unit = dict(line.partition("=")[::2] for line in text.splitlines())
         running = unit.get("ActiveState") in {"active", "reloading"} and unit.get("FreezerState") == "running"
         return unit.get("InvocationID", "") if running else ""
@@ -82,7 +105,7 @@ class Machine:
         return pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
 
     def _pids(self, service: str) -> list[int]:
-        return [int(pid) for pid in (self.cgroups / f"{service}.service/cgroup.procs").read_bytes().split()]
+        return [int(pid) for pid in (self.cgroups / unit_of(service) / "cgroup.procs").read_bytes().split()]
 
     def waits_for_disk(self, service: str) -> bool:
         """Whether the mail disk hangs, or a process of the unit stays in uninterruptible sleep for a second."""
@@ -105,7 +128,9 @@ class Machine:
             with contextlib.suppress(OSError):
                 lines += [f"/proc/{name}:", pathlib.Path("/proc", name).read_text(encoding="ascii")]
         try:
-            lines.append(commands.output("journalctl", f"--unit={service}", "--lines=100", seconds=EVIDENCE_SECONDS))
+            lines.append(
+                commands.output("journalctl", f"--unit={unit_of(service)}", "--lines=100", seconds=EVIDENCE_SECONDS)
+            )
         except Problem as problem:
             lines.append(str(problem))
         return "\n".join(lines)
@@ -117,7 +142,7 @@ class Machine:
         wait for the stop timeout, and start a unit that an administrator has just stopped.
         """
         # The exit code may report a process that had already ended. The probe that follows decides.
-        commands.run("systemctl", "kill", "--signal=KILL", f"{service}.service", seconds=COMMAND_SECONDS)
+        commands.run("systemctl", "kill", "--signal=KILL", unit_of(service), seconds=COMMAND_SECONDS)
 
     def flush(self) -> None:
         """Have Postfix retry all deferred mail."""

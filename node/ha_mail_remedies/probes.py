@@ -5,6 +5,7 @@ import http.client
 import pathlib
 import socket
 import ssl
+import struct
 import urllib.parse
 
 # FAILING is a refusal or a wrong answer. systemd restarts what has died, and a restart repairs no configuration.
@@ -52,6 +53,22 @@ def postfix(timeout: float, spool: str = "/var/spool/postfix") -> str:
 def haproxy(timeout: float) -> str:
     """The worker serves this socket from the event loop of its clients, and regardless of their limit."""
     return unix_socket("/run/haproxy/admin.sock", b"show info\n", b"Name: ", timeout)
+
+
+def rspamd(timeout: float) -> str:
+    """A scanner negotiates the milter options in its event loop. A scan could also wait for DNS or Valkey."""
+    header = struct.pack("!Ic", 13, b"O")
+    return unix_socket("/run/rspamd/milter.sock", header + struct.pack("!III", 6, 0x1FF, 0xFF080), header, timeout)
+
+
+def valkey(timeout: float) -> str:
+    """The demand for a password is answer enough."""
+    return unix_socket("/run/ha-mail-valkey/server.sock", b"PING\r\n", b"-NOAUTH", timeout)
+
+
+def valkey_proxy(timeout: float) -> str:
+    """The runtime API answers without any Valkey server."""
+    return unix_socket("/run/ha-mail-valkey-proxy/admin.sock", b"show info\n", b"Name: ", timeout)
 
 
 def patroni(url: str, context: ssl.SSLContext, timeout: float) -> str:

@@ -12,7 +12,7 @@ from ha_mail import Problem, files, log
 from ha_mail_remedies import guards
 from ha_mail_remedies.guards import GROUP_OF, State, View
 from ha_mail_remedies.history import History
-from ha_mail_remedies.machine import Machine
+from ha_mail_remedies.machine import Machine, unit_of
 from ha_mail_remedies.probes import HUNG, OK
 
 # Raise it when the keys of state() change: peers of another format count as not answering.
@@ -75,6 +75,7 @@ class Remedies:
             if (groups := set(node["groups"]) & set(GROUP_OF.values()))
         }
         self._services = [service for service, group in GROUP_OF.items() if group in settings["groups"]]
+        self._services += self._machine.optional_services() if "mailservers" in settings["groups"] else []
         names = [f"restart_{service}" for service in self._services]
         names += ["flush_queue"] if "postfix" in self._services else []
         names += ["drain"] if set(self._services) - {"patroni"} else []
@@ -170,8 +171,9 @@ class Remedies:
                 yield restart
                 continue
             self._exhausted.add(restart.name)
-            # A hung Patroni gets no work that a drain could take away.
-            if service != "patroni":
+            # A hung Patroni gets no work that a drain could take away. Neither does rspamd, whose node fails the
+            # load balancers' SMTP check, and mail flows without Valkey.
+            if service in {"dovecot", "postfix", "haproxy"}:
                 finding = f"{service} hangs again, and has reached its limit of restarts"
                 yield Remedy("drain", service, finding, guards.drain, self._drain, restart.confirm)
 
@@ -290,7 +292,7 @@ class Remedies:
                 self._observe(name, PROBE_SECONDS)
             if is_met():
                 return
-        raise Problem(f'found no {expected}, expected one within {seconds} s. See "journalctl -u {service}".')
+        raise Problem(f'found no {expected}, expected one within {seconds} s. See "journalctl -u {unit_of(service)}".')
 
     def _drain(self) -> None:
         # Saved first: after a crash the drain must not pass for an administrator's, which raises no alert.

@@ -56,6 +56,7 @@ class Port:
     """A port of a Postfix, for one session. :param proxied: it wants a PROXY header; :param login: "", "inside" TLS or "before" it"""
 
     def __init__(self, certificate, proxied=False, implicit_tls=False, login="", ehlo=250):
+        self.mail_reply = b"250 Ok\r\n"
         self.proxied, self.implicit_tls, self.login, self.ehlo = proxied, implicit_tls, login, ehlo
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(certificate)
@@ -85,6 +86,8 @@ class Port:
                         "".join(f"{self.ehlo}-{offer}\r\n" for offer in offers).encode()
                         + f"{self.ehlo} SIZE\r\n".encode()
                     )
+                elif line.startswith(b"MAIL"):
+                    peer.sendall(self.mail_reply)
                 elif line.startswith(b"STARTTLS"):
                     peer.sendall(b"220 go on\r\n")
                     peer, inside = self.context.wrap_socket(peer, server_side=True), True
@@ -250,3 +253,13 @@ def test_other_findings_of_postfix_check_are_faults(program, monkeypatch, stderr
     postfix_check_prints(program, monkeypatch, RESOLVED + stderr, code)
     with pytest.raises(program.Problem, match=f"finds: {found}"):
         program.check_configuration()
+
+
+def test_a_failing_milter_is_found_at_mail_from(program, certificates):
+    healthy, failing = Port(certificates[0]), Port(certificates[0])
+    failing.mail_reply = b"451 4.7.1 Service unavailable\r\n"
+    program.check_milters(healthy.number)
+    with pytest.raises(program.Problem, match=r"answers MAIL FROM with 451 .*journalctl -u rspamd"):
+        program.check_milters(failing.number)
+    healthy.close()
+    failing.close()

@@ -446,3 +446,10 @@ def test_a_long_queue_is_replayed_without_reading_each_outcome_again(tmp_path, m
     monkeypatch.setattr(json, "load", lambda file: read.append(file.name) or json.loads(file.read()))
     done, _problems = replay.replay(kept, QUEUE, lambda *_: replay.STORED, set())
     assert len(done) == 30 and len(read) <= 30
+
+
+def test_the_content_filter_of_a_second_pass_is_not_part_of_the_message():
+    lines = [b"Subject: forwarded", b"", b"x" * 3000]
+    data = written("SRS0=hash=AB=far.test=a@mail.test", [("b@far.test", "b@far.test")], lines)
+    data = record(b"L", b"smtp:") + data.removesuffix(record(b"E")) + record(b"L", b"smtp:") + record(b"E")
+    assert queue_file.parse(data).content == b"\r\n".join([*lines, b""])

@@ -15,6 +15,8 @@ RECORDING = next(FIXTURES.glob("cluster*/healthy.json")).read_text()
 MAIL = ["mail1", "mail2", "mail3"]
 GROUPS = dict.fromkeys(MAIL, ("mailservers", "databases")) | dict.fromkeys(["lb1", "lb2"], ("loadbalancers",))
 SERVICES = [("mail1", "dovecot"), ("mail1", "postfix"), ("mail1", "patroni"), ("lb1", "haproxy")]
+OPTIONAL = ["rspamd", "valkey", "valkey_proxy"]
+SERVICES += [("mail1", service) for service in OPTIONAL]
 
 
 class Node:
@@ -45,6 +47,9 @@ class Node:
 
     def sleep(self, seconds):
         self.cluster.now += seconds
+
+    def optional_services(self):
+        return OPTIONAL
 
     def probe(self, service, timeout):
         return HUNG if timeout < self.latency else self.faults.get(service, OK)
@@ -177,6 +182,12 @@ def test_refusal_slowness_and_a_paused_machine_are_no_hang(cluster):
     cluster.run(5)
     cluster.now += 600
     assert not cluster.run(30)
+
+
+@pytest.mark.parametrize("service", OPTIONAL)
+def test_an_optional_service_that_keeps_hanging_alerts_but_drains_nothing(cluster, service):
+    assert cluster.hang("mail1", service, 4) == [("mail1", service)] * 2
+    assert f'exhausted{{remedy="restart_{service}"}} 1' in cluster["mail1"].metrics_file.read_text()
 
 
 def test_a_load_balancer_needs_half_of_the_lock_nodes(cluster):

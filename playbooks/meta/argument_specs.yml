@@ -15,6 +15,17 @@ argument_specs:
         choices: [text, json]
         default: text
         description: How the report is printed.
+  check-dns:
+    short_description: Does DNS have the records that the site needs?
+    options:
+      check_dns_format:
+        type: str
+        choices: [text, json]
+        default: text
+        description: How the report is printed.
+      check_dns_domain:
+        type: str
+        description: Only the records at and below this name.
   check-drift:
     short_description: Are nodes that should be alike really alike?
     options:
@@ -98,10 +109,18 @@ argument_specs:
           - postgresql-leader-cut
           - postgresql-leader-killed
           - postgresql-switchover
+          - postsrsd-frozen
+          - postsrsd-killed
           - queue-journal-frozen
+          - rspamd-frozen
+          - rspamd-killed
           - store-brick-killed
           - store-not-writable
           - two-of-three-cut
+          - unbound-frozen
+          - unbound-killed
+          - valkey-frozen
+          - valkey-killed
         description: What to break.
       drill_target:
         type: str
@@ -132,6 +151,20 @@ argument_specs:
         type: int
         default: 900
         description: Seconds after which a member undoes the change by itself if the run dies.
+  show-dns:
+    short_description: Which DNS records does the site need?
+    options:
+      show_dns_format:
+        type: str
+        choices: [zone, json]
+        default: zone
+        description: How the records are printed.
+      show_dns_domain:
+        type: str
+        description: Only the records at and below this name.
+      show_dns_file:
+        type: path
+        description: File on the control node for the records.
   show-queues:
     short_description: What waits in the queues, since when, and why?
     options:
@@ -336,8 +369,8 @@ argument_specs:
       what:
         type: str
         required: true
-        choices: [mail, account, directory, all]
-        description: A user's messages, an account that is gone, all accounts, or everything.
+        choices: [mail, account, directory, learnt, all]
+        description: A user's messages, an account that is gone, all accounts, the spam filter's training, or everything.
       address:
         type: str
         description: Whose mail, or which account.

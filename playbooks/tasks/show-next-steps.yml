@@ -4,8 +4,8 @@
     text: "{{ lookup('ansible.builtin.template', 'next-steps.txt.j2') }}"
   vars:
     __next_lists:
-      mail_domains: "{{ mail_domains | default([], true) }}"
-      mail_accounts: "{{ mail_accounts | default([], true) }}"
+      mail_domains: "{{ mail_domains | default([], true) | mail.ha.canonical }}"
+      mail_accounts: "{{ mail_accounts | default([], true) | mail.ha.canonical }}"
     __next_address: "{{ __next_lists | mail.ha.usual_postmaster }}"
     __next_generated: "{{ __next_address in __next_lists.mail_accounts | mail.ha.needs_password }}"
     __next_password_file: "{{ mail_secrets_dir }}/accounts/{{ __next_address }}"

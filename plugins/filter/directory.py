@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, spelling
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import accounts as inventory_accounts
 
 
 def directory_errors(wanted, seats=None):
     """See the file directory_errors.yml beside this one."""
-    return addresses.check_directory(wanted['domains'], wanted['accounts'], wanted['aliases'], seats)
+    return addresses.check_directory(*(spelling.canonical(wanted[kind]) for kind in ('domains', 'accounts', 'aliases')), seats)
 
 
 def needs_password(accounts):

@@ -6,18 +6,21 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.mail.ha.plugins.module_utils._directory.spelling import canonical
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import ledger_accounts
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 
 def usable(accounts: t.Any, domains: t.Any) -> list[str]:
     """See the file ledger_accounts.yml beside this one."""
-    return ledger_accounts.usable(plain(accounts), plain(domains))
+    return ledger_accounts.usable(canonical(plain(accounts)), canonical(plain(domains)))
 
 
 def refusals(chosen: t.Any, accounts: t.Any, domains: t.Any, without_password: t.Any, directory: str) -> list[str]:
     """See the file ledger_refusals.yml beside this one."""
-    return ledger_accounts.refusals(plain(chosen), plain(accounts), plain(domains), plain(without_password), directory)
+    return ledger_accounts.refusals(
+        plain(chosen), canonical(plain(accounts)), canonical(plain(domains)), plain(without_password), directory
+    )
 
 
 class FilterModule:

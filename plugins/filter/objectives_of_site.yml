@@ -10,7 +10,7 @@ DOCUMENTATION:
     - Where load balancers are mail servers too, the loss of either is the loss of both.
   notes:
     - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
-  positional: groups, public_addresses
+  positional: groups, public_addresses, internet
   options:
     _input:
       description: What the filter P(mail.ha.objectives#filter) returns.
@@ -24,6 +24,10 @@ DOCUMENTATION:
       description: Whether clients use the load balancers' own addresses, which do not move.
       type: bool
       default: false
+    internet:
+      description: Whether the site has the daemons of Internet mail.
+      type: bool
+      default: true
 
 EXAMPLES: |
   - name: Show the objectives of a site

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.mail.ha.plugins.module_utils._directory.spelling import canonical
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import ledger_accounts
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 
 def probe_accounts(accounts: t.Any, domains: t.Any) -> list[str]:
     """See the file probe_accounts.yml beside this one."""
-    return ledger_accounts.for_probe(plain(accounts), plain(domains))
+    return ledger_accounts.for_probe(canonical(plain(accounts)), canonical(plain(domains)))
 
 
 class FilterModule:

@@ -33,9 +33,9 @@ options:
     default: true
     vars: [{name: mail_secrets_make}]
   kind:
-    description: What a new secret is, a password or a private key (ECDSA P-256, PEM).
+    description: What a new secret is, a password, an ECDSA P-256 key or an RSA 2048 key. Keys are in PEM form.
     type: str
-    choices: [password, private_key]
+    choices: [password, private_key, rsa_key]
     default: password
   encrypted:
     description:
@@ -68,6 +68,8 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 
+KEY_GENERATORS = {'private_key': secret_files.new_private_key, 'rsa_key': secret_files.new_rsa_key}
+
 
 class LookupModule(LookupBase):
     """The lookup; see DOCUMENTATION."""
@@ -87,12 +89,12 @@ class LookupModule(LookupBase):
                 'run that playbook first (mail.ha.accounts for passwords of accounts), or restore the file from a backup.'
             )
         encrypted, length = self.get_option('encrypted'), self.get_option('length')
-        is_key = self.get_option('kind') == 'private_key'
+        new_key = KEY_GENERATORS.get(self.get_option('kind'))
         if check_mode:
             if encrypted:
                 secret_files.encryption_password()  # fails where the real run would
-            return secret_files.new_private_key() if is_key else secret_files.placeholder(path, length)
-        secret = secret_files.new_private_key() if is_key else secret_files.new_password(length)
+            return new_key() if new_key else secret_files.placeholder(path, length)
+        secret = new_key() if new_key else secret_files.new_password(length)
         try:
             secret_files.store(path, secret, encrypted=encrypted)
         except OSError as error:

@@ -69,9 +69,13 @@ options:
         type: path
         required: true
       warn_days:
-        description: Warn with fewer days left than this, but not before the last third of the certificate's lifetime.
+        description: Warn with fewer days left than this, but not before the last part of the certificate's lifetime.
         type: int
         required: true
+      warn_divisor:
+        description: That last part is the lifetime divided by this number.
+        type: int
+        default: 3
       remedy:
         description: A sentence that says how to renew it.
         type: str

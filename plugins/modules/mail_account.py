@@ -14,7 +14,7 @@ description:
   - Sessions are left alone. For a change that ends some, use C(playbooks/accounts.yml).
 options:
   address:
-    description: Address of the account, which is also its login name; lower case.
+    description: Address of the account, which is also its login name. It is stored in lower case.
     type: str
     required: true
   password:

@@ -13,7 +13,7 @@ description:
   - Refuses an alias with the address of an account, a loop, and a destination that does not exist in the service's own domains.
 options:
   address:
-    description: The alias, in lower case.
+    description: The alias. It is stored in lower case.
     type: str
     required: true
   destinations:

@@ -264,7 +264,7 @@ counts:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection, directory
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection, directory, spelling
 
 
 def main():
@@ -308,7 +308,7 @@ def main():
         },
         supports_check_mode=True,
     )
-    wanted = {kind: module.params[kind] for kind in directory.KINDS}
+    wanted = {kind: spelling.canonical(module.params[kind]) for kind in directory.KINDS}
     repeated = addresses.check_repeated(wanted)
     if repeated:
         module.fail_json(msg='. '.join(repeated))

@@ -12,7 +12,7 @@ description:
   - Creates, changes or removes a domain in the ha-mail directory.
 options:
   name:
-    description: The domain, in lower case; international names in their C(xn--) form.
+    description: The domain. It is stored in lower case, without a final dot, and in its C(xn--) form.
     type: str
     required: true
   catch_all:

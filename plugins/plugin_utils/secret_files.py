@@ -20,7 +20,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals
 
 # ansible-core requires the library, but ansible-test imports every plugin without it.
 with contextlib.suppress(ImportError):
-    from cryptography.hazmat.primitives.asymmetric import ec
+    from cryptography.hazmat.primitives.asymmetric import ec, rsa
     from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 CHARACTERS = string.ascii_letters + string.digits
@@ -102,6 +102,12 @@ def placeholder(path: str, length: int) -> str:
 def new_private_key() -> str:
     """An ECDSA key on the curve P-256, in PEM form."""
     key = ec.generate_private_key(ec.SECP256R1())
+    return key.private_bytes(Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()).decode().rstrip()
+
+
+def new_rsa_key() -> str:
+    """An RSA key of 2048 bits, in PEM form. DNS providers and DKIM verifiers often refuse longer ones."""
+    key = rsa.generate_private_key(public_exponent=65537, key_size=2048)
     return key.private_bytes(Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()).decode().rstrip()
 
 

@@ -1,21 +1,32 @@
 """Shared by the tests that build a new site on the stock machines of LAYOUT=hoster."""
 
 import json
+import time
 
+import lab_internet
+import yaml
 from hoster_lab import LAB, NODES, ROOT, address, on, public, run, until
 
 LAB_SECRETS = ROOT / "tests/layouts/hoster/secrets" / LAB / "ssh"
 USER = "postmaster@ha.test"
 # Standard input has the password. Sends a message in and one out if a subject is given; prints the subjects in INBOX.
+# It trusts only public CAs, and writes complete messages, because the spam filter has its default thresholds.
 CLIENT = """
-import imaplib, smtplib, ssl, sys
-user, password, context = sys.argv[1], input(), ssl.create_default_context(cafile="/root/ca.crt")
+import email.message, email.utils, imaplib, smtplib, ssl, sys
+user, password, context = sys.argv[1], input(), ssl.create_default_context()
+def compose(author, recipient, subject):
+    message = email.message.EmailMessage()
+    message["From"], message["To"], message["Subject"] = author, recipient, subject
+    message["Date"] = email.utils.formatdate(localtime=True)
+    message["Message-ID"] = email.utils.make_msgid(domain=author.partition("@")[2])
+    message.set_content("Hello, does the new mail server work?")
+    return message
 for subject in sys.argv[2:]:
     with smtplib.SMTP("mail.ha.test", 25, "mx.foreign.test", 30) as smtp:
-        smtp.sendmail("friend@foreign.test", user, f"Subject: {subject}\\r\\n\\r\\nin")
+        smtp.send_message(compose("friend@foreign.test", user, subject))
     with smtplib.SMTP_SSL("mail.ha.test", 465, context=context, timeout=30) as smtp:
         smtp.login(user, password)
-        smtp.sendmail(user, "friend@foreign.test", f"From: {user}\\r\\nSubject: {subject}\\r\\n\\r\\nout")
+        smtp.send_message(compose(user, "friend@foreign.test", subject))
 with imaplib.IMAP4_SSL("mail.ha.test", ssl_context=context, timeout=30) as imap:
     imap.login(user, password)
     if imap.select()[1] != [b"0"]:
@@ -23,10 +34,15 @@ with imaplib.IMAP4_SSL("mail.ha.test", ssl_context=context, timeout=30) as imap:
 """
 
 
+def lab_up(*arguments):
+    """With the lab's Internet, which the layout's own inventory leaves off."""
+    run("ansible-playbook", "playbooks/lab-up.yml", "-e", '{"mail_internet": true}', *arguments, timeout=1800)
+
+
 def create_machines():
     """Fresh machines that refuse root logins; returns their lines for known_hosts."""
     run("lab/down")
-    run("ansible-playbook", "playbooks/lab-up.yml", timeout=1800)
+    lab_up()
     for node in NODES:  # the control host is only in the management network; the routes go with it
         run("ip", "route", "replace", public(node), "via", address(node, "eth0"))
     known_hosts = run("ssh-keyscan", *map(public, NODES)).stdout
@@ -59,8 +75,31 @@ def assert_both_monitors_page(run_check_alerts):
     assert senders == {"mail2", "mail3"}
 
 
-def trust_ca(inventory):
-    on("outside", "cat >/root/ca.crt", input=(inventory / "secrets/ca/ca.crt").read_text())
+def use_lab_internet(inventory):
+    """Replace each public service that a new site contacts. Call this before the first run of site.yml."""
+    settings = {
+        "mail_acme_directory": "https://acme.test/dir",
+        "unbound_trust_anchor": (LAB_SECRETS.parent / "internet/root.ds").read_text().strip(),
+        "unbound_root_servers": [address("outside", "eth0")],
+        "rspamd_public_services": False,
+        "rspamd_public_suffixes": ["test", "com", "net", "org"],
+    }
+    (inventory / "group_vars/all/lab.yml").write_text(yaml.safe_dump(settings))
+
+
+def publish_first_records(run_show_dns, records_file):
+    """Step 2 of docs/going-live.md."""
+    run_show_dns("-e", json.dumps({"show_dns_format": "json", "show_dns_file": str(records_file)}))
+    records = json.loads(records_file.read_text())["records"]
+    lab_internet.publish_site([record for record in records if not record["publish_last"]])
+
+
+def publish_all_records(records_file):
+    """Step 4 of docs/going-live.md, which needs a public certificate on every mail server."""
+    for node in NODES:
+        on(node, "cd /etc/ha-mail/tls; openssl verify -untrusted service.crt service.crt")
+    lab_internet.publish_site(json.loads(records_file.read_text())["records"])
+    time.sleep(lab_internet.TTL_SECONDS + 1)
 
 
 def send_in_and_out(subject, password):
@@ -73,9 +112,7 @@ def send_in_and_out(subject, password):
 
     client(subject)
     until(lambda: subject in client(), 60, "the message is in the mailbox")
-    until(
-        lambda: not on("outside", f"grep -rq '^Subject: {subject}' /var/mail/foreign", check=False).returncode,
-        60,
-        "the message is at the foreign server",
-    )
+    arrival = lab_internet.wait_for(f"Subject: {subject}", seconds=60)
+    assert [(signature["domain"], signature["result"]) for signature in arrival.dkim] == [("ha.test", "pass")]
+    assert (arrival.spf, arrival.dmarc, arrival.refusal) == ("pass", "pass", "")
     assert client().count("Subject: built") == 1

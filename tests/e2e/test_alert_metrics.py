@@ -25,6 +25,7 @@ MAY_BE_ABSENT = {
     "ha_mail_queue_oldest_seconds": "an empty queue has no oldest message",
     "ha_mail_remedy_last_timestamp_seconds": "it appears with the first remedy",
     "ha_mail_replicator_further_oldest": "the lab has no additional replicas",
+    "ha_mail_sending_limit_reached_timestamp_seconds": "it appears when an account reaches its limit",
 }
 # The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks this value with one.
 EMAIL_ONLY = {("alertmanager_notifications_failed_total", "receiver_name", ".+/failures")}
@@ -67,6 +68,12 @@ def unmet(monitor, required):
 @pytest.fixture(scope="module", autouse=True)
 def fixture_firewall_metrics():
     playbook("check-health")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def fixture_metrics_of_timers():
+    """After a boot, these metrics are missing until the timers have run."""
+    on("mail1", "systemctl", "start", "ha-mail-dns-check.service", "ha-mail-acme.service")
 
 
 @pytest.mark.parametrize("monitor", ["ops1", "mail3"])

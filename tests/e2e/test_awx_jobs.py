@@ -50,5 +50,6 @@ def test_the_renewal_job_renews_only_what_is_due(job):
     assert job("renew-certificates")["changed"] == {}
     stats = job("renew-certificates", "--limit=mail2", certificates_renew_days=398)
     assert stats["artifact_data"]["renew_certificates_result"] == {"due": ["mail2"]}
-    assert {name for name, checksum in checksums().items() if checksum != before[name]} == {"node.crt", "service.crt"}
+    internal = {"node.crt"} if "acme.key" in before else {"node.crt", "service.crt"}
+    assert {name for name, checksum in checksums().items() if checksum != before[name]} == internal
     job("check-certificates")

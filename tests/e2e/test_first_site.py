@@ -19,14 +19,18 @@ from stock_site import (
     answers,
     assert_both_monitors_page,
     create_machines,
+    lab_up,
     pages,
+    publish_all_records,
+    publish_first_records,
     send_in_and_out,
     store_url_command,
-    trust_ca,
+    use_lab_internet,
 )
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
+RECORDS = FOLDER / "records.json"
 # Only options, as a user gives them.
 OPTIONS = [
     "-i",
@@ -111,6 +115,7 @@ def test_new_site():
     VAULT.write_text(secrets.token_hex())
     KNOWN_HOSTS.write_text(create_machines())
     screen = run("tools/new-site", str(SITE), *answers(), "encrypt=yes").stdout
+    use_lab_internet(SITE)
     run(*store_url_command(screen), env=ENVIRONMENT | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT)})
     playbook("check-inventory")
 
@@ -123,8 +128,10 @@ def test_check_mode_leaves_nothing():
 
 
 def test_build():
+    publish_first_records(lambda *options: playbook("show-dns", *options), RECORDS)
     screen = playbook("site").stdout
-    assert all(text in screen for text in ("ansible-vault view", "ca.crt", "mail.ha.accounts", *map(public, NODES)))
+    assert all(text in screen for text in ("ansible-vault view", "ca.crt", "mail.ha.accounts", "mail.ha.show_dns"))
+    assert all(public(node) in RECORDS.read_text() for node in NODES)
     assert USER in playbook("accounts").stdout
     assert "Could not match supplied host pattern, ignoring: backups" not in (FOLDER / "site.log").read_text()
     plain = [
@@ -137,9 +144,13 @@ def test_build():
         assert on(node, "systemctl list-units --failed --no-legend 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
 
 
+def test_dns_is_right():
+    publish_all_records(RECORDS)
+    assert "DNS is right" in playbook("check-dns").stdout
+
+
 def test_a_message_in_and_out():
     assert "MAIL WORKS" in playbook("check-service").stdout
-    trust_ca(SITE)
     carries_mail("built")
     wait_until_healthy()
     playbook("check-drift")
@@ -179,7 +190,7 @@ def test_reboot_of_all_three():
 
 def test_rebuild_of_one():
     run("podman", "rm", "--force", "--time=0", f"{LAB}-mail2")
-    run("ansible-playbook", "playbooks/lab-up.yml", "-e", "lab_only=mail2")
+    lab_up("-e", "lab_only=mail2")
     key = on("mail2", "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").stdout.split()[1]
     playbook("rebuild-node", "-e", "node=mail2", "-e", f"host_key={key}")
     wait_until_healthy()

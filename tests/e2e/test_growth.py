@@ -62,4 +62,4 @@ def test_growth_to_separate_load_balancers():
     until(lambda: playbook("check-health", BALANCERS, check=False).returncode == 0, 120, "the cluster is healthy")
     playbook("check-service", BALANCERS)
     for node in NODES:
-        on(node, "! pgrep haproxy && ! grep vip1 /etc/keepalived/keepalived.conf")
+        on(node, "! systemctl is-active haproxy ha-mail-web && ! grep vip1 /etc/keepalived/keepalived.conf")

@@ -20,9 +20,11 @@ from stock_site import (
     assert_both_monitors_page,
     create_machines,
     pages,
+    publish_all_records,
+    publish_first_records,
     send_in_and_out,
     store_url_command,
-    trust_ca,
+    use_lab_internet,
 )
 
 INSTALL = ("ansible-galaxy", "collection", "install", "--offline")
@@ -68,10 +70,9 @@ def fixture_machines(user):
             run("lab/down")
 
 
-def playbook(user, name):
-    return user.run(
-        "ansible-playbook", "-i", "inventory", f"mail.ha.{name}", "--become-password-file", user.home / "sudo"
-    )
+def playbook(user, name, *options):
+    become = ("--become-password-file", user.home / "sudo")
+    return user.run("ansible-playbook", "-i", "inventory", f"mail.ha.{name}", *become, *options)
 
 
 def carries_mail(user, subject):
@@ -93,11 +94,16 @@ def test_install_the_tarball_without_root_or_checkout(user, release):
 def test_a_new_site_carries_mail(user):
     installed = modification_times(user.home / INSTALLATION)
     screen = user.run("ansible-playbook", "mail.ha.new_site", *(f"-e{answer}" for answer in answers()))
+    use_lab_internet(user.site / "inventory")
+    user.own_home()
     user.run(*store_url_command(screen))
+    records_file = user.home / "records.json"
+    publish_first_records(lambda *options: playbook(user, "show_dns", *options), records_file)
     assert "mail.ha.accounts" in playbook(user, "site")
     assert USER in playbook(user, "accounts")
+    publish_all_records(records_file)
+    assert "DNS is right" in playbook(user, "check_dns")
     assert "MAIL WORKS" in playbook(user, "check_service")
-    trust_ca(user.site / "inventory")
     carries_mail(user, "built")
     assert installed and modification_times(user.home / INSTALLATION) == installed, "a reinstall would lose these"
 

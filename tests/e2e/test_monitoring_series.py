@@ -63,6 +63,10 @@ def rows_read(plan):
 @pytest.fixture(name="before", scope="module")
 def fixture_before():
     """Adds the accounts, and yields what the nodes served without them."""
+    # The first run of these timers after a boot adds series.
+    for node in MAILSERVERS:
+        on(node, "systemctl", "start", "ha-mail-dns-check.service", "ha-mail-acme.service")
+    on("lb1", "systemctl", "start", "ha-mail-acme.service")
     before, names = scrape(), list(seats())
     sql(
         f"INSERT INTO mail.domains (name) VALUES ('{DOMAIN}'); INSERT INTO mail.accounts (address, password, seat) "

@@ -146,7 +146,10 @@ def assert_no_page(since):
 def fixture_fourth():
     """An empty machine for a fourth mailserver, which is gone afterwards, also from what the others know."""
     empty_machine("mail4", GROWN)
+    # Its certificate needs a name of its own in DNS.
+    playbook("lab-up", "-e", "lab_only=outside", inventory=GROWN)
     yield "mail4"
+    playbook("lab-up", "-e", "lab_only=outside")
     run("podman", "rm", "--force", "--ignore", "--time", "0", f"{LAB}-mail4")
     known = [
         line.split()[0]
@@ -164,6 +167,9 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in wait_until_healthy(inventory=GROWN)
+        if REPLICATED:  # the shared layout has no public certificates
+            chain = "/etc/ha-mail/tls/service.crt"
+            run("podman", "exec", f"{LAB}-{fourth}", "openssl", "verify", "-untrusted", chain, chain)
         said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
         assert (
             "expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail"

@@ -55,7 +55,8 @@ def at_the_sink(subject):
 @pytest.fixture(name="stuck")
 def fixture_stuck():
     """mail2 accepts, and delivers nothing to other servers; then nothing at all."""
-    on("mail2", "sh", "-c", "postconf defer_transports=smtp && postfix reload")
+    # A forward would get a new queue ID in its second pass through Postfix.
+    on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp && postfix reload")
     yield
     run("podman", "start", f"{LAB}-mail2", check=False)
     on("mail2", "sh", "-c", "postconf -X defer_transports; systemctl reload postfix || true")
@@ -75,7 +76,7 @@ def test_the_queue_of_a_lost_mailserver():
     mark = f"lost-{time.time_ns()}"
     half = send(f"{mark}-half", ANNA, SINK)
     wait_for(lambda: times(ANNA, f"{mark}-half") == 1)
-    on("mail2", "sh", "-c", "postconf defer_transports=smtp,lmtp && postfix reload")
+    on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp,lmtp && postfix reload")
     none = send(f"{mark}-none", BEN)
     result, said = replay(check=False)
     assert result.returncode == 2 and "mail2 is alive, and delivers by itself what it has" in said, said[-2000:]
@@ -104,7 +105,7 @@ def test_the_queue_of_a_lost_mailserver():
 @pytest.mark.usefixtures("stuck")
 def test_a_rolled_back_queue_is_replayed_but_not_what_was_removed():
     mark = f"rollback-{time.time_ns()}"
-    on("mail2", "sh", "-c", "postconf defer_transports=smtp,lmtp && postfix reload")
+    on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp,lmtp && postfix reload")
     lost, removed, removed_offline = (
         send(f"{mark}-{number}", f"ben+{number}@alpha.test", sender='"a,b"@foreign.test') for number in range(3)
     )

@@ -134,13 +134,11 @@ def test_a_package_that_breaks_its_daemon():
     install_debians_version("lb2", "haproxy")
     publish("lb2", "haproxy", broken="/usr/sbin/haproxy")
     said = upgrade("lb2", code=2)
-    assert (
-        "The upgrade stopped at lb2" in said and "haproxy ran on lb2 before the upgrade, expected the same now" in said
-    )
+    # ha-mail-web runs the same program.
+    reason = re.compile("haproxy( and ha-mail-web)? ran on lb2 before the upgrade, expected the same now")
+    assert "The upgrade stopped at lb2" in said and reason.search(said)
     assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
-    assert "haproxy ran on lb2 before the upgrade" in upgrade("lb2", code=2), (
-        "called again without a repair, it says the same"
-    )
+    assert reason.search(upgrade("lb2", code=2)), "called again without a repair, it says the same"
     publish("lb2", "--remove")
     # The command of roles/upgrade/README.md.
     (command,) = (

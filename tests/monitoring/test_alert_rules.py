@@ -10,7 +10,7 @@ import yaml
 from alert_rules import RUNBOOK_URL, TEMPLATES, THRESHOLDS, alerts, groups
 
 FOLDER = Path(__file__).with_name("rule_cases")
-CASES = yaml.safe_load((FOLDER / "alerts.yml").read_text() + (FOLDER / "events.yml").read_text())
+CASES = yaml.safe_load("".join(path.read_text() for path in sorted(FOLDER.glob("*.yml")) if path.stem != "scenarios"))
 SCENARIOS = yaml.safe_load((FOLDER / "scenarios.yml").read_text())
 NODE = {"node": "n"}
 

@@ -218,3 +218,13 @@ def test_the_job_creates_no_ca(site):
     before = site.files()
     code, output = site.job(healthy="true")
     assert code == 2 and "ca/ca.key" in output and site.changed_since(before) == [], output
+
+
+@pytest.mark.parametrize("public", [True, False])
+def test_with_acme_only_an_internal_service_certificate_is_renewed(site, public):
+    if public:
+        options = ["-x509", "-subj", "/CN=public", "-days", "10", "-key", "service.key", "-out", "service.crt"]
+        subprocess.run(["openssl", "req", *options], cwd=site.root / "two", check=True)
+    before = site.files()
+    code, output = site.play("--limit=two", "-e", "certificates_service_acme_key=set")
+    assert code == 0 and site.changed_since(before) == ["two/node.crt"] + ["two/service.crt"] * (not public), output

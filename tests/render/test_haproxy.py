@@ -36,8 +36,9 @@ ONLY_SMTP = {"haproxy_services": [{"name": "smtp", "check": "postfix", "balance"
         {"haproxy_status_address": "192.0.2.11", "haproxy_source_rate": 50},
         {"haproxy_status_address": "2001:db8::11", "haproxy_source_connections": 0},
         ONLY_SMTP,
+        {"haproxy_check_milters": True},
     ],
-    ids=["defaults", "limits", "no limits", "one service"],
+    ids=["defaults", "limits", "no limits", "one service", "milters"],
 )
 def test_haproxy_accepts(changes):
     code, output = on_node(render("haproxy", "haproxy.cfg.j2", SITE | changes), "haproxy -c -f $1")

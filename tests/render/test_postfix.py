@@ -53,6 +53,8 @@ SITES = {
     },
     "sends over IPv4 only": {"postfix_outbound_protocols": "ipv4"},
     "mailserver without a database": {"postfix_directory_sockets": []},
+    "Internet mail": {"postfix_internet": True, "postfix_journal": True, "postfix_postmaster": "ops@alpha.test"},
+    "Internet mail without journal and SRS": {"postfix_internet": True, "postfix_srs": False},
     "further services": {"postfix_services": services_of_postfix(FURTHER)},
 }
 
@@ -145,7 +147,7 @@ def test_postfix_finds_no_fault(site):
 
 def test_every_seat_has_its_class(site):
     _, configuration = site
-    assert configuration.value("smtpd_restriction_classes") == "quota_seat01 quota_seat_02"
+    assert configuration.value("smtpd_restriction_classes").removeprefix("srs_valid ") == "quota_seat01 quota_seat_02"
     assert "inet:198.51.100.201:12340" in configuration.value("quota_seat01")
     assert "inet:[2001:db8::202]:12340" in configuration.value("quota_seat_02")
 
@@ -157,6 +159,7 @@ def test_maps_hold_no_password_and_verify_the_server(site):
         "accounts",
         "always",
         "domains",
+        *(["own_senders"] if "own_senders.cf" in (files / "main.cf").read_text() else []),
         "recipients",
         "routes",
         "senders",
@@ -167,3 +170,22 @@ def test_maps_hold_no_password_and_verify_the_server(site):
         assert "secret" not in text
         assert text.count("postgresql://") == text.count("sslmode=verify-full") == 2
         assert "@[2001:db8::23]:5432/" in text
+
+
+def test_rspamd_comes_first_and_is_told_the_source(site):
+    files, configuration = site
+    inputs = yaml.safe_load((files / "inputs.yml").read_text())
+    sockets = {
+        "postfix_internet": "unix:/run/rspamd/milter.sock,",
+        "postfix_journal": "unix:/run/ha-mail-queue-journal,",
+    }
+    milters = [word for word in configuration.value("non_smtpd_milters").split() if word.startswith("unix:")]
+    assert milters == [socket for option, socket in sockets.items() if inputs.get(option)]
+    if inputs.get("postfix_internet"):
+        assert configuration.value("smtp_tls_security_level") == "dane"
+        for setting, source in (
+            ("cleanup_service_name=cleanup", "mail.ha.test"),
+            ("cleanup_service_name=cleanup-submission", "submission"),
+        ):
+            found = on_node("postconf", "-c", configuration.path, "-o", setting, "-xh", "milter_macro_daemon_name")
+            assert found.stdout.strip() == source

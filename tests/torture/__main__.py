@@ -34,10 +34,12 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     """Do a run; returns its directory."""
     directory = ROOT / ".cache/torture" / f"{time.strftime('%Y%m%d-%H%M%S', time.gmtime())}-seed{arguments.seed}"
     lab = Lab(directory)
-    if not lab.having("prometheus"):
-        if named := sorted(set(arguments.faults.split()) & set(schedule.MONITORING_KINDS)):
-            raise LabError(f"lab {lab.name!r} has no monitoring, expected it for {' '.join(named)}; name other FAULTS")
-        arguments.kinds = [kind for kind in arguments.kinds if kind in schedule.KINDS]
+    features = {"monitoring": ("prometheus", schedule.MONITORING_KINDS), "rspamd": ("rspamd", schedule.INTERNET_KINDS)}
+    for feature, (unit, kinds) in features.items():
+        if not lab.having(unit):
+            if named := " ".join(sorted(set(arguments.faults.split()) & set(kinds))):
+                raise LabError(f"lab {lab.name!r} has no {feature}, expected it for {named}; name other FAULTS")
+            arguments.kinds = [kind for kind in arguments.kinds if kind not in kinds]
     # The lock is a file of the lab itself, so it holds across checkouts and is removed with the lab.
     with open(f"/proc/{lab.outside.pid}/root/run/torture.lock", "w", encoding="utf-8") as lock:
         try:

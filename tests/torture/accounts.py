@@ -103,7 +103,10 @@ class Accounts:
         network = ipaddress.ip_interface(interface).network.supernet(new_prefix=16)
         if not all(ipaddress.ip_address(vip) in network for vip in vips):
             raise LabError(f"{name} resolves to {vips} on `outside`, expected addresses in the lab's network {network}")
-        self.service = {"name": name, "vips": vips, "ca": mailserver.run("cat", "/etc/ha-mail/tls/ca.crt")}
+        # The lab's ACME root is a local addition to the system's trust store.
+        local_roots = ("/usr/local/share/ca-certificates", "/etc/ha-mail/tls/ca.crt")
+        roots = mailserver.run("find", *local_roots, "-name", "*.crt", "-exec", "cat", "{}", "+")
+        self.service = {"name": name, "vips": vips, "ca": roots}
 
     @property
     def current(self) -> list[Account]:

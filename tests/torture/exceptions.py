@@ -4,7 +4,7 @@ import dataclasses
 import math
 from typing import Any
 
-from .schedule import OBSERVER_KINDS
+from .schedule import INTERNET_KINDS, OBSERVER_KINDS
 
 Record = dict[str, Any]
 
@@ -81,7 +81,7 @@ class Exceptions:
         for event in events:
             is_open = bool(self.windows) and self.windows[-1].end == math.inf
             # Users must not notice a fault of monitoring, so it excuses nothing.
-            if event["event"] == "fault" and event["kind"] not in OBSERVER_KINDS:
+            if event["event"] == "fault" and event["kind"] not in OBSERVER_KINDS + INTERNET_KINDS:
                 if not is_open:
                     degraded = event.get("degraded", False)
                     self.windows.append(Window(confirmed if degraded else event["time"], began_degraded=degraded))

@@ -11,7 +11,7 @@ from . import disks, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
-from .schedule import ALL_UNITS, DAEMON_KINDS, OBSERVER_KINDS, Fault
+from .schedule import ALL_UNITS, DAEMON_KINDS, INTERNET_KINDS, OBSERVER_KINDS, Fault
 
 PLAYBOOK_SECONDS = 600
 REMEDY_SECONDS = 240
@@ -386,7 +386,7 @@ class NewOwner(Playbook):
 
 
 INJECTORS: dict[str, type[Injector]] = {
-    **dict.fromkeys(DAEMON_KINDS, Daemon),
+    **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS, Daemon),
     **dict.fromkeys(OBSERVER_KINDS, Observer),
     **dict.fromkeys(("dovecot-hung", "postfix-hung", "haproxy-hung"), Hung),
     "postfix-drained": Drained,

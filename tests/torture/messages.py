@@ -40,9 +40,9 @@ def body(token: str) -> bytes:
     return base64.encodebytes(rng.randbytes(57 * lines)) + f".end of {token}\n".encode()
 
 
-def compose(token: str) -> bytes:
+def compose(token: str, author: str = "sender@foreign.test") -> bytes:
     """The message as it is sent."""
-    headers = f"From: sender@foreign.test\nSubject: {token}\nMessage-ID: <{token}@foreign.test>\n{HEADER}: {token}\n\n"
+    headers = f"From: {author}\nSubject: {token}\nMessage-ID: <{token}@foreign.test>\n{HEADER}: {token}\n\n"
     return (headers.encode() + body(token)).replace(b"\n", b"\r\n")
 
 

@@ -34,12 +34,20 @@ MONITORING_UNITS = {
     "prometheus": "prometheus",
     "alertmanager": "prometheus-alertmanager",
 }
-ALL_UNITS = UNITS | MONITORING_UNITS
+INTERNET_UNITS = {
+    "rspamd": "rspamd",
+    "senders": "ha-mail-senders",
+    "valkey": "ha-mail-valkey",
+    "unbound": "unbound",
+    "postsrsd": "postsrsd",
+}
+INTERNET_KINDS = tuple(f"{daemon}-{how}" for daemon in INTERNET_UNITS for how in ("killed", "frozen"))
+ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS
 OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how in ("killed", "frozen"))
 # Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
 REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained")
 MONITORING_KINDS = (*OBSERVER_KINDS, *REMEDY_KINDS)
-ALL_KINDS = (*KINDS, *MONITORING_KINDS)
+ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS)
 # A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
 ORDINARY_ROUNDS = 5
 
@@ -97,13 +105,13 @@ def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
 
 
 def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
-    """Endless rounds. Monitoring has its own decks, so a seed gives the same ordinary rounds with and without it.
+    """Endless rounds. Optional features have their own decks, so a seed always gives the same ordinary rounds.
 
     `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
-        for group, count in ((KINDS, ORDINARY_ROUNDS), (OBSERVER_KINDS, 1), (REMEDY_KINDS, 1))
+        for group, count in ((KINDS, ORDINARY_ROUNDS), (INTERNET_KINDS, 1), (OBSERVER_KINDS, 1), (REMEDY_KINDS, 1))
         if (chosen := [kind for kind in kinds if kind in group])
     ]
     for deck, count in itertools.cycle(decks):

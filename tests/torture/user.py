@@ -251,12 +251,13 @@ class User:
         """Send a message to this user. A failed one is never repeated, so a duplicate is the service's doing."""
         address, token = self.account.address, self.new_token()
         with contextlib.closing(self.account.smtp(submission)) as smtp:
-            if smtp.mail(address if submission else "sender@foreign.test")[0] != 250 or smtp.rcpt(address)[0] != 250:
+            sender = address if submission else "sender@foreign.test"
+            if smtp.mail(sender)[0] != 250 or smtp.rcpt(address)[0] != 250:
                 raise Refused("sender or recipient")
             with self.operation(
                 "deliver", to="INBOX", messages=[{"token": token, "flags": []}], submission=submission
             ) as record:
-                code, text = smtp.data(messages.compose(token))
+                code, text = smtp.data(messages.compose(token, sender))
                 record["answer"] = f"{code} {text.decode()}"
                 # 421 comes from a server that is going down, whatever it has done with the message.
                 if code != 250:

@@ -36,12 +36,16 @@ OPTIONS = {
 
 
 def site(**changes):
-    """A good inventory as the check gets it, with the specs of our roles; role variables are set by keywords, groups in ``groups``."""
+    """A good inventory as the check gets it, with the specs of our roles; role variables are set by keywords, groups in ``groups``.
+
+    Site variables are in ``values``.
+    """
     spec = importlib.util.spec_from_file_location("rules_of_inventories", RULES)
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
     data = module.good() | {"site_options": OF_SITES, "role_options": OPTIONS}
     module.regroup(**changes.pop("groups", {}))(data)
+    data["values"].update(changes.pop("values", {}))
     data["role_values"] = [{"variable": name, "host": "", "value": value} for name, value in changes.items()]
     return data
 
@@ -132,6 +136,21 @@ ASSERTS = {
     ): "all of it follows from other variables (wiring, objectives)",
     ("prober", "Check the intervals and timeouts of the prober"): [
         ({"prober_interval": 0}, "prober_interval: found 0, expected 1 s, or more")
+    ],
+    ("acme", "Check the URL of the ACME server"): [
+        ({"values": {"mail_acme_directory": "ca.example"}}, "mail_acme_directory: it is no usable URL")
+    ],
+    ("clamav", "Check the signatures of the inventory"): [
+        ({"clamav_signatures": ["Name:0:*:xyz"]}, "clamav_signatures: found 'Name:0:*:xyz', expected the form"),
+        ({"clamav_freshclam": False}, "clamav_signatures: found none"),
+    ],
+    ("valkey", "Refuse limits that Valkey cannot work with"): [
+        ({"valkey_max_memory_mib": 15}, "valkey_max_memory_mib: found 15, expected 16 MiB, or more"),
+        ({"valkey_down_after_ms": 3}, "valkey_down_after_ms: found 3, expected 1000 ms, or more"),
+    ],
+    ("unbound", "Check the settings of Unbound"): [
+        ({"unbound_private_zones": ["lan"], "values": {"mail_nameservers": []}}, "set mail_nameservers"),
+        ({"unbound_trust_anchor": ". DS 1 13 2 ab", "unbound_recursion": True}, "set unbound_root_servers"),
     ],
 }
 

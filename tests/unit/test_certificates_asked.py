@@ -28,7 +28,16 @@ NOT_ASKED = {
     "wireguard",
     "dovecot_metrics",
     "etcd_metrics",
+    "http",
+    "srs_smtp",
+    "srs_forward",
+    "srs_reverse",
+    "valkey_read",
+    "valkey_write",
     "vxlan",  # no TLS
+    "https",  # optional; role acme verifies these certificates, and has alerts for them
+    "valkey",
+    "valkey_sentinel",  # optional; the node's own certificate
     "node_exporter",
     "node_monitor",
     "prometheus",

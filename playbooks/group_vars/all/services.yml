@@ -49,6 +49,18 @@ mail_cluster_ports:
   prometheus: 9090
   alertmanager: 9093
   alertmanager_cluster: 9094
+  # Internet mail. On the load balancers: ACME challenges, the MTA-STS policy and autoconfig
+  http: 80
+  https: 443
+  # what the spam filter has learnt, and the sending limits
+  valkey: 6379
+  valkey_sentinel: 26379
+  valkey_write: 6380 # only on the node itself
+  valkey_read: 6381 # only on the node itself
+  # forwards, only on the node itself: the second pass through Postfix, and postsrsd
+  srs_smtp: 10110
+  srs_forward: 10111
+  srs_reverse: 10112
   # between machines without a common network (UDP): WireGuard at their public addresses, and VXLAN inside it
   wireguard: 51820
   vxlan: 4789
@@ -65,7 +77,8 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 # firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and `limit` limits new connections of
 # one source.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
-  + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else []) }}"
+  + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
+  + (__flows_of_internet_mail if __internet else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
@@ -84,6 +97,16 @@ __flows_of_monitoring:
      ports: ["{{ mail_ports.prometheus }}", "{{ mail_ports.alertmanager }}"]}
   - {name: alertmanager cluster, from: [monitors], to: [monitors], ports: ["{{ mail_ports.alertmanager_cluster }}"]}
   - {name: notifications, from: [monitors], to: [any], ports: [443, 465, 587]}
+__flows_of_internet_mail:
+  - {name: web for mail clients, from: [any], to: [loadbalancers], at: service_vips,
+     ports: ["{{ mail_ports.http }}", "{{ mail_ports.https }}"], limit: {per_minute: 240, burst: 400}}
+  - {name: certificates and policies, from: [loadbalancers, mailservers], to: [any], ports: [443]}
+  - {name: recursive dns, from: [mailservers], to: [any], protocol: udp, ports: [53]}
+  - {name: recursive dns over tcp, from: [mailservers], to: [any], ports: [53]}
+  - {name: fuzzy hashes of rspamd, from: [mailservers], to: [any], protocol: udp, ports: [11335]}
+  - {name: valkey, from: [mailservers, databases], to: [mailservers, databases],
+     ports: ["{{ mail_ports.valkey }}", "{{ mail_ports.valkey_sentinel }}"]}
+  - {name: backups of valkey, from: [backups], to: [mailservers], ports: ["{{ mail_ports.valkey }}"]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],

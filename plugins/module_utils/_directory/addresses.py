@@ -57,7 +57,7 @@ def check_domain(name):
     if name != name.lower():
         return [f'{name!r} must be in lower case: {name.lower()}']
     if not name.isascii():
-        return [f'{name!r} is not ASCII: write it in its xn-- form']
+        return [f'{name!r} is not ASCII: correct it, or write it in its xn-- form']
     if len(name) > DOMAIN_MAX:
         return [f'{name!r} has {len(name)} characters, a domain has at most {DOMAIN_MAX}']
     labels = name.split('.')

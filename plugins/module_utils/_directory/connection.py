@@ -19,7 +19,7 @@ else:
     PSYCOPG2_IMPORT_ERROR = None
 
 from ansible.module_utils.basic import missing_required_lib
-from ansible_collections.mail.ha.plugins.module_utils._directory import directory, directory_moves, passwords, pausing
+from ansible_collections.mail.ha.plugins.module_utils._directory import directory, directory_moves, passwords, pausing, spelling
 
 CONNECT_TIMEOUT = 5
 # Seconds within which every database has to have what the leader has, when nobody may ask one that has not.
@@ -286,6 +286,8 @@ def password_settings(params):
 
 def run(module, wanted, **settings):
     """What every account module does with its parameters: converge, then report; never returns."""
+    wanted = {kind: spelling.canonical(entries) for kind, entries in wanted.items()}
+
     def work():
         if 'scheme' in settings:
             passwords.complete_cost(settings['scheme'], settings['cost'])

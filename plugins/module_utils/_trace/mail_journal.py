@@ -14,7 +14,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health.asking import GIVE
 
 COMMAND = ['journalctl', '--quiet', '--no-pager', '--output=short-unix', '--no-hostname', '--all']
 # Postfix and Dovecot log as "mail", whatever their services are called; the program that finds second copies has only its name.
-OF_MAIL = ['SYSLOG_FACILITY=2', '+', 'SYSLOG_IDENTIFIER=delivered-already']
+OF_MAIL = ['SYSLOG_FACILITY=2', '+', 'SYSLOG_IDENTIFIER=delivered-already', '+', '_SYSTEMD_UNIT=rspamd.service']
 
 
 class MailJournal:

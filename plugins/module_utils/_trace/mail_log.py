@@ -22,6 +22,7 @@ class Event(t.NamedTuple):
     sender, recipient}, attempt {recipient, original, relay, status, answer}, refused {where, client, answer, sender, recipient}, expired {sender},
     notified {what, child}, broken {text}, removed, held, released, note {text}. Kinds of Dovecot, all with {user, session, message_id}: stored
     {folder}, failed {folder, text}, forwarded {recipient}, rejected, discarded, repeated, passed {place, answer}, note {text}.
+    Of rspamd: verdict {source, action, score, signed, reason}.
     """
 
     time: float
@@ -90,6 +91,22 @@ _SIEVE = [
     )
 ]
 _REPEATED = re.compile(r'(?P<user>.*?): delivered before, and not stored again: .* id (?P<queue_id>\w+)\b.*', re.S)
+# Only rspamd's own prefix (process, task, module, place) may precede it, because other lines quote senders' text.
+_VERDICT = re.compile(
+    r'(?:[^;]*; \w+; )?(?:[\w./:-]+: ){0,2}ha-mail verdict: queue_id=(?P<queue_id>\w+) source=(?P<source>\S+) '
+    r'action=(?P<action>\S+) score=(?P<score>\S+) signed=(?P<signed>\S+) reason=(?P<reason>.*)',
+    re.S,
+)
+# The client that hands a forward to its second pass (master.cf of role postfix).
+_FORWARDER = 'postfix/forward/smtp'
+
+
+def second_pass(event: Event) -> str:
+    """The queue id under which a forward continues on the same node after this event, or ''."""
+    if event.program != _FORWARDER or event.kind != 'attempt':
+        return ''
+    found = re.fullmatch(r'250 .* queued as (\w+)', event.data['answer'])
+    return found[1] if found else ''
 
 
 def parse(line: str) -> Event | None:
@@ -100,6 +117,9 @@ def parse(line: str) -> Event | None:
     time, program, text = float(found['time']), found['program'], found['text']
     if program == 'dovecot':
         return _of_dovecot(time, text)
+    if program.startswith('rspamd'):
+        data = _given(verdict) if (verdict := _VERDICT.fullmatch(text)) else {}
+        return Event(time, program, data.pop('queue_id'), 'verdict', data) if data else None
     if program == 'delivered-already':
         again = _REPEATED.fullmatch(text)
         return Event(time, program, again['queue_id'], 'repeated', {'user': again['user']}) if again else None

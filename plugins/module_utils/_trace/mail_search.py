@@ -196,6 +196,15 @@ def lines_of(queue_ids: t.Collection[str], since: str, read: Read) -> list[str]:
     return list(itertools.islice(read(pattern(queue_ids), begin(queue_ids, since)), MOST_LINES)) if queue_ids else []
 
 
+def _other_passes(lines: t.Iterable[str], known: t.Collection[str]) -> list[str]:
+    """The queue ids that these messages have before or after the second pass of a forward."""
+    found = set()
+    for event in map(mail_log.parse, lines):
+        if event and (second := mail_log.second_pass(event)):
+            found |= {event.queue_id, second}
+    return sorted(found.difference(known))
+
+
 def look(words: Words, since: str, limit: int, read: Read, queue: t.Callable[[], t.Iterable[str]]) -> dict[str, t.Any]:
     """Find messages by words.
 
@@ -208,8 +217,13 @@ def look(words: Words, since: str, limit: int, read: Read, queue: t.Callable[[],
     found = find(read(pattern(texts), since), words, limit)
     there = waiting(queue(), words, set(found.queue_ids), limit)
     queue_ids = list(dict.fromkeys([*found.queue_ids, *there]))
+    lines = lines_of(queue_ids, since, read)
+    if others := _other_passes(lines, queue_ids):
+        queue_ids += others
+        lines += lines_of(others, since, read)
+        there |= waiting(queue(), {}, others, 0)
     return {
-        'lines': found.refusals + lines_of(queue_ids, since, read),
+        'lines': found.refusals + lines,
         'queue_ids': queue_ids,
         'queue': there,
         'more': found.more,

@@ -10,6 +10,9 @@ from collections.abc import Iterator
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster, Holders, MessagesByHost
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
 
+# In the problem of a health command whose output begins with "waiting: ": it only waits for other nodes.
+WAITING = ': found "waiting: '
+
 
 def active_firewalls(cluster: Cluster) -> list[str]:
     """The firewalls that report that they forward traffic."""
@@ -67,7 +70,7 @@ def _own_problems(cluster: Cluster, host: str) -> Iterator[str]:
     for check, result in cluster.results.get(host, {}).items():
         others = cluster.results_of(check, without=host).values()
         for message in result.get('problems', []):
-            if not any(message in other.get('problems', []) for other in others):
+            if WAITING not in message and not any(message in other.get('problems', []) for other in others):
                 yield f'{check} on {host}: {message}'
 
 

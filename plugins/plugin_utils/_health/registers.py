@@ -5,6 +5,7 @@
 Each role says it in one variable, ``__ROLE_registers``, a list of entries::
 
     groups    [loadbalancers, mailservers]     the nodes that it is about; the group ``nodes`` is all of them
+    enabled   false                            leaves the entry out, for a role that the site has not turned on
     checks    {vrrp: {arp: true}}              what these nodes answer: files in checks/, with their options
     commands  [{name, argv, expected, remedy, environment}]     what must end well there, as the check ``node`` takes it
     drift     {subjects: [keepalived], packages: [keepalived*]}     what must be the same on them, as twin_state_info takes it
@@ -64,7 +65,7 @@ def _of_entry(variable: str, entry: Mapping[str, Any], options: Mapping[str, Map
         ]
     checks: Mapping[str, Any] = entry.get('checks', {})
     drift: Mapping[str, Any] = entry.get('drift', {})
-    told = _unknown(variable, 'key', entry, ('groups', *NOTHING))
+    told = _unknown(variable, 'key', entry, ('groups', 'enabled', *NOTHING))
     told += _unknown(variable, 'group', entry['groups'], GROUPS)
     told += _unknown(variable, 'check', checks, options)
     for check, known in options.items():
@@ -108,6 +109,10 @@ def problems(registers: Registers) -> list[str]:
     return told
 
 
+def _enabled_entries(registers: Registers) -> list[Mapping[str, Any]]:
+    return [entry for entries in registers.values() for entry in entries if entry.get('enabled', True)]
+
+
 def _together(first: Any, second: Any) -> Any:
     """Lists one after the other, mappings key by key."""
     if isinstance(first, list):
@@ -130,8 +135,7 @@ def registered(registers: Registers, kind: str, groups: Iterable[str]) -> Any:
         _together,
         (
             entry[kind]
-            for entries in registers.values()
-            for entry in entries
+            for entry in _enabled_entries(registers)
             if kind in entry and not set(groups).isdisjoint(entry['groups'])
         ),
         NOTHING[kind],
@@ -147,14 +151,9 @@ def registered(registers: Registers, kind: str, groups: Iterable[str]) -> Any:
 
 def with_checks(nodes: Mapping[str, Mapping[str, Any]], registers: Registers) -> dict[str, Node]:
     """``nodes`` as topology.cluster_nodes returns them, each with the names of its checks (``checks``) in the order of the page."""
+    entries = _enabled_entries(registers)
     due = {
-        group: {
-            check
-            for entries in registers.values()
-            for entry in entries
-            if group in entry['groups']
-            for check in entry.get('checks', {})
-        }
+        group: {check for entry in entries if group in entry['groups'] for check in entry.get('checks', {})}
         for group in GROUPS
     }
     return {
@@ -184,9 +183,7 @@ def scrape_jobs(registers: Registers, groups: Mapping[str, Iterable[str]]) -> di
 
 def drift_groups(registers: Registers, groups: Mapping[str, Iterable[str]]) -> dict[str, list[str]]:
     """``{group: [host]}``: the nodes that are compared with each other. ``groups`` are those of the inventory."""
-    compared = {
-        group for entries in registers.values() for entry in entries if 'drift' in entry for group in entry['groups']
-    }
+    compared = {group for entry in _enabled_entries(registers) if 'drift' in entry for group in entry['groups']}
     hosts = {group: list(groups.get(group, [])) for group in OF_THE_CLUSTER}
     hosts[EVERY_NODE] = list(dict.fromkeys(host for group in OF_THE_CLUSTER for host in hosts[group]))
     return {group: hosts[group] for group in GROUPS if group in compared and hosts[group]}

@@ -11,7 +11,7 @@ import unicodedata
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, spelling
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
     WARNING,
     finding,
@@ -46,6 +46,7 @@ def check_accounts(given: Mapping[str, Any], options: Mapping[str, Any], seats: 
     """
     result: list[Finding] = []
     lists = {name: _unwrapped(name, [] if given.get(name) is None else given[name], result) for name in LISTS}
+    lists = {name: spelling.canonical(entries) for name, entries in lists.items()}
     for name in LISTS:
         result += _check_further(name, lists[name], (options.get(name) or {}).get('options') or {})
     told = _exported(lists, result)
@@ -63,12 +64,13 @@ def check_accounts(given: Mapping[str, Any], options: Mapping[str, Any], seats: 
     ]
     for place, account in _present('mail_accounts', lists['mail_accounts']):
         result += _check_password(place, account) + _check_quota(place, account)
-    address = _bare(POSTMASTER, given.get(POSTMASTER), result)
+    address = spelling.address(_bare(POSTMASTER, given.get(POSTMASTER), result))
     return result + _check_postmaster(address, lists) + _check_expected(given.get(EXPECTED), lists)
 
 
 def usual_postmaster(lists: Mapping[str, Any]) -> str:
     """Who gets the mail to postmaster@ and abuse@ where nobody is named: the first account of the first domain, or ''."""
+    lists = {name: spelling.canonical(entries) for name, entries in lists.items()}
     first = list(_working(lists, 'mail_domains'))[:1]
     return next((address for address in _working(lists, 'mail_accounts') if addresses.domain_of(address) in first), '')
 

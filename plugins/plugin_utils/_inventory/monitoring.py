@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._directory.spelling import domain_name
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import HOST_ADDRESSES, parse_address
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.alert_receivers import (
     Finding,
@@ -136,6 +136,4 @@ def _canonical(host: object) -> str:
     address = parse_address(name)
     if address is not None:
         return "localhost" if address.is_loopback else str(address)
-    with contextlib.suppress(UnicodeError):
-        name = name.encode("idna").decode()
-    return name
+    return domain_name(name)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.mail.ha.plugins.module_utils._directory.addresses import check_domain
+from ansible_collections.mail.ha.plugins.module_utils._directory.spelling import domain_name
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import enumerate_names, finding, show
 
 # RFC 1123 section 2.1: letters, digits and inner hyphens; 63 octets (RFC 1035 section 2.3.4). Lower case, because these
@@ -24,7 +25,10 @@ def check_site_names(values):
     alternatives = values.get('mail_service_alternative_names', [])
     named += [(f'mail_service_alternative_names[{index}]', name) for index, name in enumerate(alternatives)]
     for variable, name in named:
-        if check_domain(str(name)):
+        spelt = domain_name(str(name))
+        if spelt != str(name).lower() and not check_domain(spelt):
+            result.append(finding(variable, f'found {show(name)}', 'a host name as certificates have it', f'write {spelt}'))
+        elif check_domain(str(name)):
             result.append(finding(
                 variable, f'found {show(name)}', 'a full host name in lower case such as mail.example.org',
                 f'correct it ({_after_value(check_domain(str(name))[0], name)})'))
@@ -45,7 +49,7 @@ def check_own_names(hosts, values, domains):
         return []
     taken = {str(name).lower(): 'the name of the service' for name in [values.get('mail_service_name', '')] + values.get('mail_service_alternative_names', [])}
     for entry in domains if isinstance(domains, list) else []:
-        taken.setdefault(str(entry.get('name') if isinstance(entry, dict) else entry).lower(), 'a mail domain')
+        taken.setdefault(domain_name(str(entry.get('name') if isinstance(entry, dict) else entry)), 'a mail domain')
     names = [('inventory host', name) for name in hosts] + [('mail_seats', str(seat['name'])) for seat in values.get('mail_seats', [])]
     return [
         finding(kind, f"{show(name)} is called {name}.{values['mail_internal_domain']} as a node, which is {taken[full]} too", 'a name of its own',

@@ -32,6 +32,18 @@ LEAST = {
     'prober_timeout': (1, 's'),
     'prober_round_trip_interval': (1, 's'),
     'prober_round_trip_timeout': (1, 's'),
+    'dovecot_sieve_daily_addresses': (0, 'addresses'),
+    'postfix_submission_recipient_limit': (0, 'recipients'),
+    'postsrsd_generation': (1, '(the first secret)'),
+    'rspamd_junk_score': (1, 'point'),
+    'rspamd_reject_score': (0, 'points'),
+    'rspamd_recipients_per_hour': (0, 'recipients'),
+    'rspamd_recipients_per_day': (0, 'recipients'),
+    'rspamd_scanners': (1, 'process'),
+    'haproxy_web_maxconn': (1, 'connection'),
+    'unbound_cache_megabytes': (1, 'MB'),
+    'valkey_max_memory_mib': (16, 'MiB'),
+    'valkey_down_after_ms': (1000, 'ms'),
     'drill_runs': (1, 'runs'),
     **dict.fromkeys(
         ('drill_settle', 'drill_hold', 'drill_heal', 'drill_margin', 'drill_deadline', 'drill_allowance'), (0, 's')

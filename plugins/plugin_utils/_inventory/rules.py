@@ -16,6 +16,8 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     backups as inventory_backups,
     firewall as inventory_firewall,
     host_order as inventory_host_order,
+    internet as inventory_internet,
+    internet_roles as inventory_internet_roles,
     leftovers as inventory_leftovers,
     monitoring as inventory_monitoring,
     names as inventory_names,
@@ -37,7 +39,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory.places import e
 
 # Each node has its own; nodes of different sites may ask different servers; all other site variables have one value.
 PER_HOST = ('mail_address', 'mail_address6', 'mail_rack', 'mail_firewall_addresses', 'mail_hoster_id',
-            *inventory_overlay.PUBLIC_ADDRESSES)
+            inventory_internet.OUTGOING, *inventory_overlay.PUBLIC_ADDRESSES)
 PER_SITE = ('mail_nameservers', 'mail_ntp_servers')
 
 # Made of other variables: where it cannot be read, one of these is wrong, and that is told.
@@ -95,8 +97,10 @@ def check_inventory(data):
     for item in data['role_values']:
         result += inventory_variables.check_values(
             data['role_options'], {item['variable']: item['value']}, {item['variable']: item['host']})
-    result += inventory_roles.check_roles([{**item, 'value': value} for item in data['role_values'] for value in inventory_variables.well_formed(
-        data['role_options'], {item['variable']: item['value']}).values() if value is not None], data['role_options'], groups)
+    role_values = [{**item, 'value': value} for item in data['role_values'] for value in inventory_variables.well_formed(
+        data['role_options'], {item['variable']: item['value']}).values() if value is not None]
+    result += inventory_roles.check_roles(role_values, data['role_options'], groups)
+    result += inventory_internet_roles.check_internet_roles(role_values, data['role_options'], values)
 
     result += inventory_names.check_site_names(values)
     result += inventory_names.check_own_names(hosts, values, given.get('mail_domains'))
@@ -140,6 +144,7 @@ def check_inventory(data):
     result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                               set(groups.get('backups', [])) - holding)
     result += inventory_monitoring.check_monitoring(data, values)
+    result += inventory_internet.check_internet(hosts, values)
     names = [values['mail_service_name']] if 'mail_service_name' in values else []
     result += check_service_certificate(
         data['certificate'], names + values.get('mail_service_alternative_names', []), data['now'], data['certificate_days'])

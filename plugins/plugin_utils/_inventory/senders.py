@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
 from ansible_collections.mail.ha.plugins.module_utils._directory.addresses import check_destination, check_domain
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import finding, show
 
@@ -23,7 +24,7 @@ def check_senders(place: str, senders: Sequence[Mapping[str, Any]]) -> list[dict
     result = []
     first: dict[str, str] = {}
     for entry in senders:
-        sender, action = str(entry['sender']), str(entry['action'])
+        sender, action = spelling.address(str(entry['sender'])), str(entry['action'])
         here = f'{place} ({sender})'
         meant = (
             sender.removeprefix('*@').removeprefix('@').replace('*.', '.', 1)

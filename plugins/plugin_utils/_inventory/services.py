@@ -28,6 +28,8 @@ MONITORING_PORTS = (
     'alertmanager',
     'alertmanager_cluster',
 )
+# The same for sites without Internet mail, as prefixes of names.
+INTERNET_PORTS = ('http', 'valkey', 'srs_')
 # It names sections of HAProxy, listeners of Dovecot and lines in the log of Postfix.
 _NAME = re.compile(r'^[a-z][a-z0-9_]{0,30}$')
 # HAProxy has a section of its own under this name.
@@ -48,6 +50,7 @@ def check_services(values: Mapping[str, Any], groups: Mapping[str, Sequence[str]
         port: name
         for name, ports in (values.get('mail_cluster_ports') or {}).items()
         if values.get('mail_monitoring') or name not in MONITORING_PORTS
+        if values.get('mail_internet') or not name.startswith(INTERNET_PORTS)
         for port in _range(ports)
     }
     for service in ours:

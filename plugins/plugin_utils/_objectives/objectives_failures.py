@@ -234,6 +234,9 @@ FAULTS = {
     'postfix-frozen': {'smtp': (3000, (_balancer_hangs,)), 'submission': (3000, (_balancer_hangs,))},
     # Postfix asks it before it greets anybody.
     'queue-journal-frozen': {'smtp': (3000, (_balancer_hangs,)), 'submission': (3000, (_balancer_hangs,))},
+    'rspamd-killed': {'smtp': (3000, (_balancer_hangs,)), 'submission': (3000, (_balancer_hangs,))},
+    'rspamd-frozen': {'smtp': (3000, (_balancer_hangs,)), 'submission': (3000, (_balancer_hangs,))},
+    **{f'{daemon}-{how}': _NOTHING_LOST for daemon in ('valkey', 'unbound', 'postsrsd') for how in ('killed', 'frozen')},
     'dovecot-killed': {'imap': (3000, (_remembered(_balancer_refused), _remembered(_check_refused))), 'submission': (3000, (_remembered(_balancer_refused),))},
     'dovecot-frozen': {'imap': (3000, (_remembered(_balancer_hangs), _remembered(_check_hangs))), 'submission': (3000, (_remembered(_balancer_hangs),))},
     'delivery-outage': _NOTHING_LOST,

@@ -26,6 +26,8 @@ LOSES = {
     'postfix-killed': ['mailservers'],
     'postfix-frozen': ['mailservers'],
     'queue-journal-frozen': ['mailservers'],
+    'rspamd-killed': ['mailservers'],
+    'rspamd-frozen': ['mailservers'],
     'dovecot-killed': ['mailservers'],
     'dovecot-frozen': ['mailservers'],
     'store-not-writable': ['mailservers'],
@@ -34,20 +36,24 @@ LOSES = {
 }
 # Seconds beyond the failure itself that a drill may see: a machine that has to boot.
 GRACE = 60.0
+INTERNET_FAULTS = ('rspamd-', 'valkey-', 'unbound-', 'postsrsd-')
 
 
-def of_site(derived: dict, groups: dict[str, list[str]], public_addresses: bool = False) -> dict:
+def of_site(derived: dict, groups: dict[str, list[str]], public_addresses: bool = False, internet: bool = True) -> dict:
     """The objectives as they are at this site.
 
     :param derived: what ``objectives.derive`` returns
     :param groups: hosts of each group of the inventory
     :param public_addresses: whether clients use the load balancers' own addresses, which do not move
+    :param internet: whether the site has the daemons of Internet mail
     :returns: the same, where a failure that nobody takes over is ``exceeded`` and has no end by itself (``worst`` None); those of
         firewalls are left out where the inventory has none
     """
     failures = []
     for failure in objectives_layout.of_layout(derived['failures'], groups, public_addresses):
         if failure['fault'].startswith('firewall-') and not groups.get('firewalls'):
+            continue
+        if failure['fault'].startswith(INTERNET_FAULTS) and not internet:
             continue
         loses = LOSES.get(failure['fault'], [])
         short = [group for group in loses if len(groups.get(group) or []) < _needed(group, failure['service'])]

@@ -26,6 +26,8 @@ IGNORED_INPUTS = frozenset(
         'certificates_authority_dir',
         # upgrade.yml renews certificates while the node stays in service.
         'certificates_renew_days',
+        # A new domain must not drain a node.
+        'dns_check_site',
         # Options of one run.
         'directory_removed_mailbox_days',
         'directory_timeout',

@@ -51,6 +51,7 @@ class Copy:
     queue_id: str
     events: list[mail_log.Event]
     entry: Answer | None = None
+    first_pass: str = ''  # of a forward in its second pass: the earlier queue id
 
     def first(self, *kinds: str) -> mail_log.Event | None:
         """The first event of one of these kinds."""
@@ -147,6 +148,10 @@ def _copies(lines: t.Iterable[Line], answers: t.Mapping[str, t.Sequence[Answer]]
         for answer in some:
             for queue_id, entry in answer['queue'].items():
                 copies.setdefault((node, queue_id), Copy(node, queue_id, [])).entry = entry
+    for copy in copies.values():
+        for event in copy.events:
+            if second := copies.get((copy.node, mail_log.second_pass(event))):
+                second.first_pass = copy.queue_id
     return copies
 
 
@@ -158,7 +163,7 @@ def _name(copy: Copy, copies: t.Mapping[tuple[str, str], Copy]) -> str:
         named, again = copy.first('named'), copy.first('submitted')
         if named and named.data['message_id'] not in ('', '<>'):
             return named.data['message_id']
-        copy = copies.get((copy.node, again.data.get('origin', '') if again else ''), copy)
+        copy = copies.get((copy.node, again.data.get('origin', '') if again else copy.first_pass), copy)
     return f'{seen[-1].queue_id} on {seen[-1].node}'
 
 
@@ -215,7 +220,7 @@ def _story(name: str, copies: list[Copy], dovecot: list[Line]) -> Story:
         for line in events
         if line.event.kind == 'header' and line.event.data['name'].lower() == 'subject'
     ]
-    fates = [fate for copy in copies for fate in _fates(copy, dovecot)]
+    fates = _final_fates(copies, dovecot)
     if not copies:
         fates = [
             fate
@@ -234,6 +239,18 @@ def _story(name: str, copies: list[Copy], dovecot: list[Line]) -> Story:
         fates=fates,
         events=events,
     )
+
+
+def _final_fates(copies: t.Sequence[Copy], dovecot: t.Sequence[Line]) -> list[Fate]:
+    """The fates of all copies. That of a forward is decided in its second pass."""
+    fates = {(copy.node, copy.queue_id): {fate.recipient: fate for fate in _fates(copy, dovecot)} for copy in copies}
+    for copy in copies:
+        for event in copy.events:
+            if second := mail_log.second_pass(event):
+                recipient, first = event.data['recipient'], fates[copy.node, copy.queue_id]
+                if recipient in first and (final := fates.get((copy.node, second), {}).get(recipient)):
+                    final.original = first.pop(recipient).original
+    return [fate for by_recipient in fates.values() for fate in by_recipient.values()]
 
 
 def _fates(copy: Copy, dovecot: t.Sequence[Line]) -> list[Fate]:
@@ -301,6 +318,8 @@ def _of_attempt(copy: Copy, event: mail_log.Event, dovecot: t.Sequence[Line]) ->
             DELIVERED,
             f"in the mailbox of {data['recipient']}; the log does not say in which folder",
         )
+    elif second := mail_log.second_pass(event):
+        fate.state, fate.text = ACCEPTED, f'queued for forwarding as {second}, of which the log has no delivery'
     elif data['status'] == 'sent':
         fate.state, fate.text = SENT_ON, f"{data['relay']} has taken it: {data['answer']}"
     elif data['status'] == 'deferred':

@@ -8,6 +8,7 @@ import datetime
 import re
 import typing as t
 
+from ansible_collections.mail.ha.plugins.module_utils._trace import mail_log
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import enumerate_names
 from ansible_collections.mail.ha.plugins.plugin_utils._reports.mail_story import Fate, Line, Story
 
@@ -155,10 +156,20 @@ def _events(story: Story) -> list[str]:
     return result
 
 
+def _verdict(data: t.Mapping[str, str]) -> str:
+    signature = '' if data['signed'] == '-' else f", signed as {data['signed']}"
+    reason = '' if data['reason'] in ('', '-') else f": {data['reason']}"
+    return f"rspamd's verdict is {data['action']}, score {data['score']}{signature}{reason}"
+
+
 def _words(line: Line) -> str:
     """An event in words, or '' for one that says nothing new."""
     event = line.event
     data = event.data
+    if second := mail_log.second_pass(event):
+        return f"forward to {data['recipient']} continues as {second}"
+    if event.kind == 'arrived' and event.program == 'postfix/forward/smtpd':
+        return ''
     if event.kind == 'attempt':
         if data['status'] == 'sent':
             # A socket is Dovecot's.
@@ -184,5 +195,6 @@ def _words(line: Line) -> str:
         'discarded': lambda: f"the filter of {data['user']} discards it",
         'repeated': lambda: f"{data['user']} has it already",
         'passed': lambda: f"passed on to the seat of {data['user']} at {data['place']}",
+        'verdict': lambda: _verdict(data),
         'note': lambda: data['text'],
     }.get(event.kind, lambda: '')()

@@ -13,3 +13,4 @@ backup_control_node: []
 backup_writer_password: ''
 backup_replicator_port: 0
 backup_deleted_folder: Recently deleted
+backup_valkey: {}

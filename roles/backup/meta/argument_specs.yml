@@ -116,3 +116,8 @@ argument_specs:
         elements: path
         default: []
         description: Folders of the control node that are backed up.
+      backup_valkey:
+        type: dict
+        default: {}
+        no_log: true
+        description: The `hosts`, `port` and `password` of the spam filter's Valkey servers; empty if there are none.

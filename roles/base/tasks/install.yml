@@ -4,7 +4,8 @@
     src: resolv.conf.j2
     dest: /etc/resolv.conf
     mode: '0644'
-  when: base_nameservers | length > 0
+  # Role unbound has taken the file over if it names only this node.
+  when: base_nameservers | length > 0 and ansible_facts['dns']['nameservers'] | default([]) != ['127.0.0.1']
 
 # For all roles that install packages, so also in a run with the tag of one of them.
 - name: Make sure that apt has package lists

@@ -52,3 +52,12 @@ argument_specs:
       certificates_service_key_file:
         type: str
         description: PEM file on the control node with the key of C(certificates_service_file); may be encrypted with ansible-vault.
+      certificates_service_tlsa:
+        type: list
+        elements: str
+        description: TLSA digests of the current service key and of the next. The following run refuses any other key.
+      certificates_service_acme_key:
+        type: str
+        description: >-
+          Private key in PEM form for which role acme orders the service's certificate. If set, a valid certificate of
+          another CA is never replaced.

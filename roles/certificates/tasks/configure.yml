@@ -18,11 +18,31 @@
   vars:
     __certificates_item: "{{ __certificates_node }}"
 
+- name: Prepare the service certificate for ACME
+  ansible.builtin.include_tasks: before_acme.yml
+  when: __certificates_service_acme
+
+- name: Refuse to replace a service key that a TLSA record still announces
+  ansible.builtin.command:
+    argv: [python3, '-', "{{ certificates_service_names[0] }}", "{{ __certificates_dir }}/acme.tlsa"]
+    stdin: "{{ lookup('ansible.builtin.file', 'refuse_published_key.py') }}"
+    removes: "{{ __certificates_dir }}/acme.key"
+  changed_when: false
+  check_mode: false
+  when: certificates_service_wanted and not __certificates_service_acme
+
+# Without this key, role acme's timer leaves service.crt alone.
+- name: Remove the service key for ACME
+  ansible.builtin.file:
+    path: "{{ __certificates_dir }}/acme.key"
+    state: absent
+  when: certificates_service_wanted and not __certificates_service_acme
+
 - name: Issue the certificate of the service
   ansible.builtin.import_tasks: issue.yml
   vars:
     __certificates_item: "{{ __certificates_service }}"
-  when: __certificates_service_issued
+  when: __certificates_service_issued and not __certificates_service_acme
 
 - name: Install the service certificate that the site provides
   ansible.builtin.copy:

@@ -11,9 +11,14 @@
   ansible.builtin.set_fact:
     __certificates_files: "{{ __certificates_contents }}"
     __certificates_due: >-
-      {{ __certificates_contents | dict2items | selectattr('key', 'in', ['node.crt', 'service.crt']) | items2dict
+      {{ __certificates_contents | dict2items | selectattr('key', 'in', __certificates_internal) | items2dict
          | mail.ha.certificates_due(certificates_renew_days) }}
   vars:
+    __certificates_internal: "{{ ['node.crt'] + ([] if __certificates_public else ['service.crt']) }}"
+    __certificates_public: >-
+      {{ __certificates_service_acme and ['ca.crt', 'service.crt'] is subset(__certificates_contents | list)
+         and (__certificates_contents['service.crt'] | community.crypto.x509_certificate_info).issuer
+             != (__certificates_contents['ca.crt'] | community.crypto.x509_certificate_info).subject }}
     __certificates_found: "{{ __certificates_read.results | selectattr('content', 'defined') }}"
     __certificates_contents: >-
       {{ dict(__certificates_found | map(attribute='item')

@@ -1,7 +1,7 @@
 # Signs a certificate for an existing key, if necessary. Only the last task writes, so the others run in check mode too.
 - name: Request the certificate of {{ __certificates_item.file }}
   community.crypto.openssl_csr_pipe:
-    privatekey_path: "{{ __certificates_dir }}/{{ __certificates_item.file }}.key"
+    privatekey_path: "{{ __certificates_dir }}/{{ __certificates_key_file | default(__certificates_item.file ~ '.key') }}"
     common_name: "{{ __certificates_item.names | first }}"
     subject_alt_name: >-
       {{ __certificates_item.names | map('regex_replace', '^', 'DNS:') | list
@@ -54,6 +54,6 @@
 - name: Install the certificate of {{ __certificates_item.file }}
   ansible.builtin.copy:
     content: "{{ __certificates_signed.certificate }}"
-    dest: "{{ __certificates_dir }}/{{ __certificates_item.file }}.crt"
+    dest: "{{ __certificates_dir }}/{{ __certificates_item.file }}.crt{{ __certificates_suffix | default('') }}"
     mode: '0644'
   notify: Reload certificates

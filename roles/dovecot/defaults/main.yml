@@ -49,3 +49,7 @@ dovecot_memory_limit: 512M
 dovecot_open_files: 16384
 dovecot_keepalive_idle: 10
 dovecot_metrics_port: 0
+dovecot_internet: false
+dovecot_junk_to_inbox: []
+dovecot_junk_neutral_folders: [Trash, Deleted Items, Deleted Messages, Spam, Junk E-mail, Junk Email]
+dovecot_sieve_daily_addresses: 500

@@ -250,3 +250,29 @@ argument_specs:
             Seconds without data before TCP checks whether the other end is still there (then every 2 s, three times),
             for every connection of the node. It disconnects clients in IDLE whose seat died or moved, so that they
             reconnect. The default of Linux is two hours.
+      dovecot_internet:
+        type: bool
+        default: false
+        description: >-
+          Whether to file spam, train rspamd, check the mail that Sieve scripts send, and offer only ciphers with ECDHE
+          and AEAD.
+      dovecot_junk_to_inbox:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Accounts whose spam is stored in INBOX, such as those that use only POP3. An asterisk matches any text. Write
+          international domains in their xn-- form.
+      dovecot_junk_neutral_folders:
+        type: list
+        elements: str
+        default: [Trash, Deleted Items, Deleted Messages, Spam, Junk E-mail, Junk Email]
+        description: >-
+          Folders that mail clients create for deleted mail or spam. A move from Junk to one of them does not mark a
+          message as good. The site's own Trash folder always counts as one.
+      dovecot_sieve_daily_addresses:
+        type: int
+        default: 500
+        description: >-
+          Number of different addresses to which an account's Sieve script may redirect in 24 hours. As many again may
+          get vacation replies, rejections and notifications. 0 means no limit.

@@ -83,6 +83,10 @@
         group: root
         mode: '0644'
 
+    - name: Configure what Internet mail needs
+      ansible.builtin.import_tasks: internet.yml
+      when: dovecot_internet
+
     - name: Configure Dovecot
       ansible.builtin.template:
         src: dovecot.conf.j2
@@ -104,16 +108,8 @@
   ansible.builtin.import_role:
     name: node_library
   vars:
-    __node_library_programs:
-      - deleted-limit
-      - delivered-already
-      - dovecot-health
-      - dovecot-health-probe
-      - login-guard
-      - dovecot-orphans
-      - end-sessions
-      - expired-mailboxes
-      - mailbox-repair
+    __node_library_programs: >-
+      {{ __dovecot_programs + (['junk-learning', 'sieve-sendmail'] if dovecot_internet else []) }}
 
 - name: Install Dovecot's helper scripts and units
   ansible.builtin.copy:

@@ -22,6 +22,19 @@
   retries: 5
   delay: 1
 
+- name: Start the timer that trains rspamd, now and at boot
+  ansible.builtin.systemd_service:
+    name: ha-mail-junk-learning.timer
+    state: started
+    enabled: true
+  when:
+    - dovecot_internet
+    - not ansible_check_mode or __dovecot_program.stat.exists and __dovecot_internet_installed is not changed
+
+- name: Remove what Internet mail needs
+  ansible.builtin.import_tasks: remove_internet.yml
+  when: not dovecot_internet
+
 - name: Find changes that the running ha-mail-dovecot-health has not read
   mail.ha.unit_outdated_info:
     unit: ha-mail-dovecot-health.service

@@ -84,6 +84,13 @@
     quiet: true
   when: __drill_fault is match('queue-journal-')
 
+- name: Check that the site has Internet mail
+  ansible.builtin.assert:
+    that: __drill_fault in drill_failures | map(attribute='fault')
+    fail_msg: "{{ __drill_fault }} breaks a daemon that only a site with mail_internet has; name another fault."
+    quiet: true
+  when: __drill_fault is match('(rspamd|valkey|unbound|postsrsd)-')
+
 - name: Check that the firewalls run Linux
   ansible.builtin.assert:
     that: drill_firewall_devices | length == 2

@@ -12,6 +12,14 @@
   register: __drill_members
   changed_when: false
 
+- name: Find the node that the fault prefers
+  ansible.builtin.command: "{{ __drill_find_target }}"
+  delegate_to: "{{ drill_mailservers[0].name }}"
+  register: __drill_found
+  until: __drill_found.rc == 0 and __drill_found.stdout != ''
+  changed_when: false
+  when: __drill_find_target != ''
+
 # From the check for full strength, which has just asked both.
 - name: Find the active firewall
   ansible.builtin.set_fact:
@@ -29,7 +37,7 @@
     __drill_leader: "{{ __drill_members.stdout | from_json | selectattr('Role', 'equalto', 'Leader') | map(attribute='Member') | first }}"
     __drill_wanted: >-
       {{ drill_target if drill_target | length > 0 else __drill_active_firewall if __drill_where == 'firewall'
-         else __drill_holder if __drill_where == 'loadbalancer' else __drill_leader }}
+         else __drill_holder if __drill_where == 'loadbalancer' else __drill_found.stdout | default(__drill_leader) }}
     # If the leader is not among the candidates, the first of them is taken.
     __drill_first: "{{ __drill_candidates | selectattr('name', 'equalto', __drill_wanted) }}"
 

@@ -7,6 +7,8 @@
 # __drill_closed: services that have to refuse, with the seconds after the fault from which on, until it is repaired
 # __drill_closed_shared: the same, where the mailservers share a store
 # __drill_may_page: pages that may fire, with their earliest time in seconds after the drill's first fault
+# __drill_find_target: a command for a mail server that prints the name of the node to hit
+__drill_find_target: ""
 __drill_may_page: {}
 __drill_least: 0
 __drill_ledger: {}

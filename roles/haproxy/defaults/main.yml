@@ -23,3 +23,12 @@ haproxy_source_connections: 500
 haproxy_source_rate: 0
 haproxy_status_port: 8404
 haproxy_status_address: ''
+haproxy_keep_package: false
+haproxy_check_milters: false
+haproxy_web: false
+haproxy_web_maxconn: 500
+haproxy_web_status_port: 8406
+haproxy_acme_thumbprint: ''
+haproxy_mta_sts_policy: []
+haproxy_service_name: ''
+haproxy_autoconfig_services: []

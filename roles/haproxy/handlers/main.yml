@@ -5,3 +5,9 @@
     name: haproxy.service
     state: reloaded
   when: not ansible_check_mode and __haproxy_started is not changed
+
+- name: Reload haproxy's web instance
+  ansible.builtin.systemd_service:
+    name: ha-mail-web.service
+    state: reloaded
+  when: not ansible_check_mode and __haproxy_web_started is not changed

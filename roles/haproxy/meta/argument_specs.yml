@@ -214,3 +214,58 @@ argument_specs:
         type: str
         default: ''
         description: Additional address for haproxy_status_port, for monitoring. Empty means none.
+      haproxy_keep_package:
+        type: bool
+        default: false
+        description: Whether the package stays when the role is removed, because another service runs the program.
+      haproxy_check_milters:
+        type: bool
+        default: false
+        description: Whether the check of Postfix goes on to MAIL FROM, where a dead milter or a full queue disk shows.
+      haproxy_web:
+        type: bool
+        default: false
+        description: Whether the web instance runs, at the ports http and https of haproxy_ports.
+      haproxy_web_maxconn:
+        type: int
+        default: 500
+        description: >-
+          Connections at each of the two web ports, independent of haproxy_maxconn. One client address (with IPv6, one
+          /64 network) gets a tenth.
+      haproxy_web_status_port:
+        type: int
+        default: 8406
+        description: HTTP port of the web instance's /alive and /metrics, on 127.0.0.1.
+      haproxy_acme_thumbprint:
+        type: str
+        default: ''
+        description: Thumbprint of the ACME account key (RFC 7638). If it is empty, no challenge is answered.
+      haproxy_mta_sts_policy:
+        type: list
+        elements: str
+        default: []
+        description: Lines of the MTA-STS policy. Without any, no policy is served.
+      haproxy_service_name:
+        type: str
+        default: ''
+        description: Server name that autoconfig gives to mail clients, in ASCII.
+      haproxy_autoconfig_services:
+        type: list
+        elements: dict
+        default: []
+        description: What autoconfig chooses from. It is served only if there is submission, and IMAP or POP3.
+        options:
+          protocol:
+            type: str
+            required: true
+            choices: [smtp, submission, imap, pop3, sieve]
+            description: Protocol of the service.
+          port:
+            type: int
+            required: true
+            description: Public port.
+          tls:
+            type: str
+            required: true
+            choices: [implicit, starttls]
+            description: How TLS begins.

@@ -4,6 +4,14 @@
 - name: Configure the daemon
   ansible.builtin.import_tasks: configure.yml
 
+- name: Configure the web instance
+  ansible.builtin.import_tasks: web.yml
+  when: haproxy_web
+
+- name: Remove a web instance that is no longer wanted
+  ansible.builtin.import_tasks: remove_web.yml
+  when: not haproxy_web
+
 - name: Apply pending changes now
   ansible.builtin.meta: flush_handlers
 

@@ -7,7 +7,7 @@ __node_monitor_collectors:
 # Each unit costs D-Bus calls at every scrape. No instances of ha-mail's templates, because their names vary.
 __node_monitor_watched_units:
   ['ha-mail-[a-z-]+', 'mail-store[a-z-]*', chrony, dovecot, etcd, glusterd, haproxy, keepalived, patroni, postfix,
-   'prometheus[a-z-]*']
+   postsrsd, 'prometheus[a-z-]*', rspamd, unbound, 'clamav-[a-z]+']
 
 # The exporter's unit replaces Debian's, so that it can never start without TLS.
 __node_monitor_files:

@@ -11,6 +11,11 @@ postfix_health_clients: []
 # A copy of all accepted mail on another mailserver (role queue_journal)
 postfix_journal: false
 
+# Internet mail (roles rspamd, postsrsd, unbound and mta_sts)
+postfix_internet: false
+postfix_srs: true
+postfix_submission_recipient_limit: 0
+
 # Directory
 postfix_directory_sockets: []
 postfix_directory_hosts: []
@@ -44,7 +49,7 @@ postfix_domain_senders: []
 postfix_inet_protocols: all
 postfix_outbound_protocols: all
 postfix_address_preference: any
-postfix_outbound_tls: may
+postfix_outbound_tls: "{{ 'dane' if postfix_internet else 'may' }}"
 
 # Queue
 postfix_retry_first: 5

@@ -23,6 +23,19 @@ argument_specs:
       postfix_journal:
         type: bool
         description: Whether nothing is accepted without a copy on another mail server, which role queue_journal makes.
+      postfix_internet:
+        type: bool
+        description: Whether Postfix uses the roles rspamd, postsrsd, unbound and mta_sts, and offers only modern ciphers.
+      postfix_srs:
+        type: bool
+        description: >-
+          Whether the senders of forwards are rewritten, with Internet mail. Bounces to addresses that were rewritten
+          earlier return in any case.
+      postfix_submission_recipient_limit:
+        type: int
+        description: >-
+          Most recipients of a submitted message, because one that exceeds the hourly sending limit could never be sent.
+          With 0, only Postfix's own limit of 1000 applies.
       postfix_seats:
         type: list
         elements: dict

@@ -4,7 +4,9 @@
     fail_msg: "{{ __postfix_problems | join(' ') | regex_replace('\\s+', ' ') }}"
     quiet: true
   vars:
-    __postfix_needed_ports: "{{ ['health_postfix', 'quota_status'] + postfix_services | map(attribute='name') | map('regex_replace', '^', 'proxied_') | list }}"
+    __postfix_needed_ports: >-
+      {{ ['health_postfix', 'quota_status'] + (['srs_smtp', 'srs_forward', 'srs_reverse'] if postfix_internet else [])
+         + postfix_services | map(attribute='name') | map('regex_replace', '^', 'proxied_') | list }}
     __postfix_missing_ports: "{{ __postfix_needed_ports | difference(postfix_ports.keys()) }}"
     __postfix_odd_seats: >-
       {{ postfix_seats | map(attribute='name', default='') | reject('match', '^[A-Za-z0-9_-]+$')
@@ -20,12 +22,34 @@
             if __postfix_odd_seats else [])
          + (['postfix_message_size_limit is ' ~ postfix_message_size_limit ~ ' bytes: below 1048576 (1 MiB) ordinary mail is refused;
             is it meant in another unit?'] if postfix_message_size_limit < 1048576 else [])
+         + (['postfix_inet_protocols is ipv6, but Internet mail needs 127.0.0.1: remove it, and set
+            postfix_outbound_protocols to ipv6 instead.'] if postfix_internet and postfix_inet_protocols == 'ipv6' else [])
          + (['postfix_directory_timeout is ' ~ postfix_directory_timeout ~ ' s: 2 is the least that libpq takes.']
             if postfix_directory_timeout < 2 else [])
          + (['postfix_retry_first (' ~ postfix_retry_first ~ ' s) must lie between 3 and postfix_retry_longest (' ~ postfix_retry_longest ~ ' s).']
             if not 3 <= postfix_retry_first <= postfix_retry_longest else [])
          + (['postfix_queue_lifetime and postfix_bounce_lifetime are a number with one of s, m, h, d, w, such as 4d; found: '
             ~ __postfix_odd_times | join(', ') ~ '.'] if __postfix_odd_times else []) }}
+
+# A run with --tags or --skip-tags may be the first one after mail_internet was set.
+- name: Refuse to use daemons that are not installed
+  when: postfix_internet and not ansible_check_mode
+  vars:
+    __postfix_needed_units: [ha-mail-tls-policy.service, postsrsd.service, rspamd.service]
+  block:
+    - name: Look for the daemons of Internet mail
+      ansible.builtin.find:
+        paths: /etc/systemd/system
+        patterns: "{{ __postfix_needed_units }}"
+      register: __postfix_found_units
+
+    - name: Check that the daemons of Internet mail are installed
+      ansible.builtin.assert:
+        that: __postfix_found_units.matched == __postfix_needed_units | length
+        fail_msg: >-
+          Found {{ __postfix_found_units.matched }} of {{ __postfix_needed_units | join(', ') }}, expected all with
+          mail_internet, or Postfix would defer mail. Postfix was not changed. Run mail.ha.site without tags first.
+        quiet: true
 
 - name: Install Postfix
   ansible.builtin.import_tasks: install.yml

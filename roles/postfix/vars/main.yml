@@ -1,6 +1,15 @@
+# In this order, because new processes of a running Postfix read main.cf at once, and need what it names.
+__postfix_files: "{{ (__postfix_internet_files if postfix_internet else []) + __postfix_common_files }}"
+__postfix_internet_files:
+  - {src: openssl.cf.j2, dest: openssl.cf}
+  - src: directory.cf.j2
+    dest: directory/own_senders.cf
+    what: "Senders in a domain of the service, whose mail needs no second pass."
+    query: SELECT 'DUNNO' FROM mail.active_domains WHERE name = '%d'
+
 # Every lookup is a SELECT from a view that the role directory publishes; keys arrive in lower case and quoted.
 # `%u@%d` asks only whole addresses, `%s` also '@domain', which is the key of a catch-all.
-__postfix_files:
+__postfix_common_files:
   - {src: main.cf.j2, dest: main.cf}
   - {src: master.cf.j2, dest: master.cf}
   - {src: bounce.cf.j2, dest: bounce.cf}

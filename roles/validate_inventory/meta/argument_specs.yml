@@ -490,7 +490,7 @@ argument_specs:
           name:
             type: str
             required: true
-            description: The domain in lower case, as in example.org.
+            description: The domain, as in example.org. Upper case, a final dot and Unicode are converted.
           catch_all:
             type: str
             description: Address that receives mail for addresses which do not exist. By default such mail is refused.
@@ -531,7 +531,7 @@ argument_specs:
           address:
             type: str
             required: true
-            description: Address and login name in lower case, as in anna@example.org.
+            description: Address and login name, as in anna@example.org.
           password:
             type: str
             description: >-
@@ -592,7 +592,7 @@ argument_specs:
           address:
             type: str
             required: true
-            description: The alias in lower case.
+            description: Address of the alias.
           destinations:
             type: list
             elements: str
@@ -730,6 +730,78 @@ argument_specs:
             description: >-
               Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without
               any it is not backed up.
+      mail_internet:
+        type: bool
+        default: false
+        description: >-
+          Whether the site signs and filters mail, limits senders, rewrites forwards, gets public certificates and
+          serves autoconfig; see docs/going-live.md. Off, so that an upgrade changes nothing unasked; new sites turn it
+          on.
+      mail_dkim_selectors:
+        type: list
+        elements: str
+        default: [dkim1, dkim2]
+        description: >-
+          Names of the DKIM keys, in order of preference. Mail is signed with the first key that DNS shows for its
+          domain. A new name creates a new key.
+      mail_mta_sts_mode:
+        type: str
+        choices: [enforce, testing, none]
+        description: >-
+          Mode of the MTA-STS policy that the load balancers serve (RFC 8461). By default C(enforce), or C(testing) with
+          C(mail_service_certificate_file).
+      mail_acme:
+        type: bool
+        default: true
+        description: >-
+          Whether a site with C(mail_internet) gets its certificates by ACME, which accepts the CA's terms of service.
+          C(mail_service_certificate_file) takes precedence for the mail services.
+      mail_acme_directory:
+        type: str
+        default: https://acme-v02.api.letsencrypt.org/directory
+        description: URL of the ACME server.
+      mail_acme_key_number:
+        type: int
+        default: 1
+        description: >-
+          Number of the key in the mail services' ACME certificates. Add one to change to the next key, whose TLSA
+          record is published already.
+      mail_dns:
+        type: dict
+        description: What the DNS records need and the inventory does not say elsewhere; see docs/dns.md.
+        options:
+          service_addresses:
+            type: list
+            elements: str
+            description: Public addresses of the service, where a router translates them to the service VIPs.
+          spf_senders:
+            type: list
+            elements: str
+            description: SPF mechanisms for other servers that send as all domains, such as include:spf.example.net.
+          dmarc_policy:
+            type: str
+            choices: [none, quarantine, reject]
+            default: quarantine
+            description: What receivers should do with mail that fails DMARC. A domain may publish a stricter policy.
+          report_address:
+            type: str
+            description: Address that gets the DMARC and TLS reports. By default postmaster@ of each domain.
+          omit:
+            type: list
+            elements: dict
+            description: Records that are neither printed nor checked.
+            options:
+              name:
+                type: str
+                description: Name of the records, in which an asterisk matches anything. By default all names.
+              kind:
+                type: str
+                choices: [address, mx, ptr, spf, dkim, dmarc, reports, tlsa, mta-sts, tlsrpt, srv, caa]
+                description: Kind of the records. By default all kinds.
+      mail_virus_scan:
+        type: bool
+        default: false
+        description: Whether a site with C(mail_internet) scans mail with ClamAV, which needs 3 GB on each mail server.
       mail_monitoring:
         type: bool
         default: false
@@ -837,6 +909,12 @@ argument_specs:
       mail_public_address6:
         type: str
         description: A public IPv6 address of a load balancer at which clients are served too, where mail_public_address is IPv4.
+      mail_outgoing_addresses:
+        type: list
+        elements: str
+        description: >-
+          Public addresses from which this mail server's mail leaves, where a router outside the inventory translates
+          them. Only the SPF and PTR records follow from it.
       mail_bind_address:
         type: str
         description: The machine's own address, where a 1:1 NAT translates mail_public_address to it.
@@ -857,6 +935,9 @@ argument_specs:
       lab_name:
         type: str
         description: Name of the lab, from the environment variable LAB.
+      lab_trust_anchor_file:
+        type: path
+        description: File with the DS record of the lab's DNS root.
       lab_octet:
         type: int
         description: Second octet of all its addresses.

@@ -65,5 +65,6 @@ def test_nothing_else_is_open(site, vip):
         return True
 
     ports = [110, 143, 10025, 10993, 2424, 12340, 5432, 2379, 8008, 9199, 9090, 9093, 9094, 9100, 9198]
+    ports += [53, 6379, 6380, 6381, 26379, 10110, 10111, 10112]  # Unbound, Valkey and SRS
     with concurrent.futures.ThreadPoolExecutor(len(ports)) as pool:
         assert not [port for port, answer in zip(ports, pool.map(answers, ports)) if answer]

@@ -140,6 +140,9 @@ mail_objectives:
     directory: 0
     site: returns_with_site
 
+# DKIM, spam filtering, sending limits, public certificates and autoconfig; see docs/going-live.md.
+mail_internet: true
+
 # The status page, alerts, automatic remedies and measured availability; see docs/monitoring.md.
 mail_monitoring: true
 # Nobody is paged until this names a receiver of yours (docs/alerts.md). Keep secret URLs and keys in ansible-vault.

@@ -14,6 +14,9 @@ mail_seats: "{{ '192.0.2.201' | mail.ha.seats_from }}"
 mail_store_strategy: replicated
 mail_objectives: {rpo: {queue: 0}}
 
+# DKIM, spam filtering, sending limits, public certificates and autoconfig; see docs/going-live.md.
+mail_internet: true
+
 # The status page, alerts, automatic remedies and measured availability; see docs/monitoring.md.
 mail_monitoring: true
 # Nobody is paged without a receiver. This one reads its URL from a secret file; docs/alerts.md has all types.

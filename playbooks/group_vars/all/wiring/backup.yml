@@ -10,6 +10,9 @@ backup_deleted_folder: >-
 backup_replication_password: "{{ postgresql_replication_password }}"
 backup_dovecot_password: "{{ dovecot_backup_password }}"
 backup_dovecot_port: "{{ mail_ports.doveadm }}"
+backup_valkey: >-
+  {{ {'hosts': __mailservers | map(attribute='address') | list, 'port': mail_ports.valkey | int,
+      'password': valkey_backup_password} if __internet else {} }}
 backup_archive_key: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/backup_archive') }}"
 # What mail_backups says, with what it leaves out.
 __backup_site: "{{ mail_backups | default({}) }}"

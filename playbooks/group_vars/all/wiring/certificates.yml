@@ -9,6 +9,9 @@ certificates_service_names: "{{ [mail_service_name] + mail_service_alternative_n
 certificates_service_wanted: "{{ __is_mailserver }}"
 certificates_service_file: "{{ mail_service_certificate_file | default('') }}"
 certificates_service_key_file: "{{ mail_service_certificate_key_file | default('') }}"
+certificates_service_acme_key: "{{ __acme_service_keys | first if __acme_service and __is_mailserver else '' }}"
+certificates_service_tlsa: "{{ __tlsa_digests if __is_mailserver else [] }}"
+__certificates_external: "{{ __acme_service or certificates_service_file is truthy }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 # One port of each daemon, if possible one where TLS starts at once, to keep the logs short; check-certificates.yml checks all ports.
@@ -18,8 +21,8 @@ cluster_gate_endpoints: >-
       if __is_loadbalancer else [])
      + (__databases | selectattr('name', 'equalto', inventory_hostname)
         | mail.ha.endpoints([{'port': mail_ports.postgresql, 'starttls': 'postgresql'}, {'port': mail_ports.patroni}])) }}
-# If the site provides the certificate, the nodes may not know its authority.
-cluster_gate_ca_file: "{{ '' if __is_loadbalancer and certificates_service_file else '/etc/ha-mail/tls/ca.crt' }}"
+# If the site provides the certificate, the nodes may not know its authority. Role acme verifies its own.
+cluster_gate_ca_file: "{{ '' if __is_loadbalancer and __certificates_external else '/etc/ha-mail/tls/ca.crt' }}"
 # Six weeks, or less where the site renews later than that.
 __certificates_warn_days: "{{ [42, certificates_renew_days | default(42) | int] | min }}"
 __certificates_watched:
@@ -27,9 +30,11 @@ __certificates_watched:
   - {path: /etc/ha-mail/tls/node.crt, warn_days: "{{ __certificates_warn_days }}", remedy: Run mail.ha.renew_certificates.}
   - path: /etc/ha-mail/tls/service.crt
     warn_days: "{{ 21 if certificates_service_file else __certificates_warn_days }}"
+    # An ACME certificate is renewed with about a third of its lifetime left, which is no reason to warn.
+    warn_divisor: "{{ 4 if __acme_service else 3 }}"
     remedy: >-
       {{ 'Replace mail_service_certificate_file, and run mail.ha.site with --tags certificates.' if certificates_service_file
-         else 'Run mail.ha.renew_certificates.' }}
+         else 'See "journalctl -u ha-mail-acme".' if __acme_service else 'Run mail.ha.renew_certificates.' }}
 __certificates_registers:
   - groups: [nodes]
     alerts: [certificates]

@@ -10,6 +10,7 @@ __backups: "{{ groups['backups'] | default([]) | reject('in', groups['mailserver
   | mail.ha.members(hostvars, mail_internal_domain) }}"
 __monitors: "{{ groups['monitors'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
 __monitored: "{{ mail_monitoring | default(false) | bool and groups['monitors'] | default([]) | length > 0 }}"
+__internet: "{{ mail_internet | default(false) | bool }}"
 # Every host with a service address; hosts that are only lab infrastructure have none.
 __nodes: "{{ groups['all'] | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
 # Host names in the order that sets VRRP priorities and GlusterFS bricks (mail_host_order).
@@ -58,7 +59,7 @@ __is_monitor: "{{ __monitored and inventory_hostname in groups['monitors'] }}"
 __objectives: "{{ mail_objectives | default({}, true) | mail.ha.objectives }}"
 # How long each failure may take here.
 __objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated)
-  | mail.ha.objectives_of_site(groups, __overlay) }}"
+  | mail.ha.objectives_of_site(groups, __overlay, __internet) }}"
 # The client services of this site, with the defaults filled in.
 __services: "{{ mail_services | mail.ha.client_services(mail_further_services | default([]), mail_services_off | default([])) }}"
 # Where served certificates are checked: at all client services of a mailserver, with the PROXY header of the balancers ...

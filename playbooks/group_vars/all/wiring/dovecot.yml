@@ -15,6 +15,7 @@ dovecot_seats: "{{ __seats }}"
 dovecot_peers: "{{ __mailservers }}"
 dovecot_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
 dovecot_metrics_port: "{{ mail_ports.dovecot_metrics if __monitored else 0 }}"
+dovecot_internet: "{{ __internet }}"
 dovecot_ports: "{{ mail_ports }}"
 dovecot_services: "{{ __services | selectattr('daemon', 'equalto', 'dovecot') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Enough for all accounts while one mailserver is away.

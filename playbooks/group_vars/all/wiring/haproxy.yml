@@ -14,6 +14,16 @@ haproxy_check_again: "{{ __objectives.timers.haproxy_check_again }}"
 haproxy_check_fall: "{{ __objectives.timers.haproxy_check_fall }}"
 haproxy_connect_timeout: "{{ __objectives.timers.haproxy_connect_timeout }}"
 haproxy_agent_interval: "{{ __objectives.timers.haproxy_agent_interval }}"
+# For Valkey's proxy.
+haproxy_keep_package: "{{ __internet and __is_mailserver }}"
+haproxy_check_milters: "{{ __internet }}"
+haproxy_web: "{{ __internet }}"
+haproxy_acme_thumbprint: "{{ __acme_thumbprint }}"
+haproxy_mta_sts_policy: "{{ __mta_sts_policy if __internet else [] }}"
+haproxy_service_name: "{{ mail_service_name | mail.ha.domain_name if __internet else '' }}"
+# Not the services that only some networks may use.
+haproxy_autoconfig_services: >-
+  {{ __services | selectattr('from', 'contains', 'any') | mail.ha.only_keys('protocol', 'port', 'tls') }}
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __haproxy_registers:
@@ -22,3 +32,11 @@ __haproxy_registers:
     alerts: [haproxy]
     checks: {haproxy: {}}
     drift: {subjects: [haproxy], packages: [haproxy*]}
+  - groups: [loadbalancers]
+    enabled: "{{ __internet }}"
+    scrape: [{job: haproxy_web, url: "http://127.0.0.1:{{ haproxy_web_status_port | default(8406) }}/metrics"}]
+    commands:
+      - name: web
+        argv: [timeout, "3", /usr/local/lib/ha-mail/vrrp-check, http, 127.0.0.1,
+               "{{ haproxy_web_status_port | default(8406) | string }}", /alive]
+        remedy: See "journalctl -u ha-mail-web", and run "systemctl restart ha-mail-web"; mail sessions stay open.

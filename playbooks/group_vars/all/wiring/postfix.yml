@@ -1,9 +1,9 @@
 postfix_hostname: "{{ inventory_hostname }}.{{ mail_internal_domain }}"
 # If the firewalls send outgoing mail from the service's address, HELO uses the service's name too, because other servers compare the two.
 postfix_helo_name: >-
-  {{ mail_service_name if groups['firewalls'] | default([]) and (mail_firewall | default({}, true)).nat | default([], true) | selectattr('address', 'defined')
+  {{ postfix_service_name if groups['firewalls'] | default([]) and (mail_firewall | default({}, true)).nat | default([], true) | selectattr('address', 'defined')
      | selectattr('address', 'in', mail_service_vips | map(attribute='address') | list) | list else postfix_hostname }}
-postfix_service_name: "{{ mail_service_name }}"
+postfix_service_name: "{{ mail_service_name | mail.ha.domain_name }}"
 postfix_directory_sockets: "{{ __directory_socket }}"
 postfix_directory_hosts: "{{ __directory_remote }}"
 postfix_directory_port: "{{ mail_ports.postgresql }}"
@@ -11,22 +11,26 @@ postfix_directory_password: "{{ directory_reader_password }}"
 postfix_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
 postfix_health_clients: "{{ groups['monitors'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) | map(attribute='address') | list }}"
 postfix_journal: "{{ __queue_copied }}"
+postfix_internet: "{{ __internet }}"
+postfix_submission_recipient_limit: "{{ rspamd_recipients_per_hour | default(200) | int if __internet else 0 }}"
 postfix_seats: "{{ mail_seats | mail.ha.only_keys('name', 'address') }}"
 postfix_ports: "{{ mail_ports }}"
 postfix_services: "{{ __services | selectattr('daemon', 'equalto', 'postfix') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Who answers for a domain whose postmaster has no name.
 postfix_postmaster: >-
-  {{ mail_postmaster | default('', true) or {'mail_domains': mail_domains | default([], true), 'mail_accounts': mail_accounts | default([], true)}
-                                            | mail.ha.usual_postmaster }}
-postfix_senders: "{{ mail_senders | default([], true) }}"
+  {{ (mail_postmaster | default('', true)
+      or {'mail_domains': mail_domains | default([], true) | mail.ha.canonical,
+          'mail_accounts': mail_accounts | default([], true) | mail.ha.canonical}
+         | mail.ha.usual_postmaster) | mail.ha.canonical }}
+postfix_senders: "{{ mail_senders | default([], true) | mail.ha.canonical }}"
 # Only domains with rules: the others are in the directory, and must not change the configuration checksum.
 postfix_domain_senders: >-
   {{ mail_domains | default([], true) | selectattr('senders', 'defined') | selectattr('senders')
-     | mail.ha.only_keys('name', 'senders') }}
+     | mail.ha.only_keys('name', 'senders') | mail.ha.canonical }}
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 cluster_gate_delivery_socket: "{{ postfix_lmtp_socket | default('/run/dovecot/lmtp-postfix') }}"
-cluster_gate_domains: "{{ mail_domains | default([]) | map(attribute='name') | list }}"
+cluster_gate_domains: "{{ mail_domains | default([]) | map(attribute='name') | map('mail.ha.domain_name') | list }}"
 __postfix_registers:
   - groups: [mailservers]
     alerts: [postfix]
@@ -34,7 +38,8 @@ __postfix_registers:
       - name: Postfix
         argv: >-
           {{ ['/usr/local/lib/ha-mail/check-postfix'] + postfix_services | mail.ha.port_options(mail_ports)
-             + ['--health=' ~ mail_ports.health_postfix, '--certificate=/etc/ha-mail/tls/service.crt'] }}
+             + ['--health=' ~ mail_ports.health_postfix, '--certificate=/etc/ha-mail/tls/service.crt']
+             + (['--milters'] if __internet else []) }}
         remedy: Look at "journalctl -u postfix".
     checks:
       # Mail that Dovecot deferred because a seat moved is delivered within half a minute. Only this check finds a node that defers every other
@@ -52,4 +57,4 @@ __postfix_registers:
       packages: [postfix*]
       map_keys: >-
         {{ (mail_domains | default([]) | map(attribute='name') + mail_accounts | default([]) | map(attribute='address')
-           + mail_aliases | default([]) | map(attribute='address')) | list }}
+           + mail_aliases | default([]) | map(attribute='address')) | list | mail.ha.canonical }}

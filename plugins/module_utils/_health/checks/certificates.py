@@ -31,6 +31,7 @@ ARGUMENTS = {
     "files": {"type": "list", "elements": "dict", "default": [], "options": {
         "path": {"type": "path", "required": True},
         "warn_days": {"type": "int", "required": True},
+        "warn_divisor": {"type": "int", "default": 3},
         "remedy": {"type": "str", "required": True},
     }},
     "timeout": {"type": "float", "default": 5},
@@ -103,7 +104,7 @@ def examine(endpoint, authority, min_days, timeout, now):
 def expiry_warning(file: dict, now: datetime.datetime) -> str:
     """A sentence about an entry of ``files`` that expires soon, or an empty one.
 
-    Never before the last third of its lifetime, because the remedy would not renew it yet.
+    Never before the last third (``warn_divisor``) of its lifetime, because the remedy would not renew it yet.
     """
     try:
         with open(file["path"], "rb") as pem:
@@ -111,7 +112,8 @@ def expiry_warning(file: dict, now: datetime.datetime) -> str:
     except (OSError, ValueError):
         return f"{file['path']} holds no readable certificate. Run mail.ha.site."
     end = certificate.not_valid_after_utc
-    if (end - now).days >= min(file["warn_days"], (end - certificate.not_valid_before_utc).days // 3):
+    lifetime = end - certificate.not_valid_before_utc
+    if (end - now).days >= min(file["warn_days"], lifetime.days // file.get("warn_divisor", 3)):
         return ""
     return f"{file['path']} {'expires' if end > now else 'expired'} on {end:%Y-%m-%d}. {file['remedy']}"
 

@@ -97,6 +97,15 @@ def test_nothing_to_do(run):
         assert written == ['lock']
 
 
+def test_another_spelling_is_the_same_object(run):
+    for module, params in ((mail_domain, {'name': 'A.Test.'}), (mail_account, {'address': 'Anna@A.test'}),
+                           (mail_alias, {'address': 'INFO@a.test.', 'destinations': ['Anna@a.test']})):
+        assert run(module, **params)[0]['changes'] == []
+    result, _written = run(mail_directory, domains=[{'name': 'B\xfccher.test'}])
+    assert result['changes'][0]['name'] == 'xn--bcher-kva.test'
+    assert 'is there twice' in run(mail_directory, domains=[{'name': 'b.test'}, {'name': 'B.test.'}])[0]['msg']
+
+
 def test_changes_are_written_in_one_transaction(run):
     result, written = run(mail_directory, domains=[{'name': 'b.test'}], aliases=[{'address': 'x@b.test', 'destinations': ['anna@a.test']}],
                           accounts=[{'address': 'ben@b.test', 'password': 'hidden-two', 'quota': '1MB'}], scheme='SSHA512')

@@ -1,0 +1,1 @@
+"""The lab's own Internet, which runs on the host `outside`. See README.md."""

@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: loadbalancers:mailservers
+  roles:
+    - role: acme

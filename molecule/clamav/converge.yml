@@ -1,0 +1,5 @@
+- name: Converge
+  hosts: mailservers[0]
+  vars_files: [vars.yml]
+  roles:
+    - role: clamav

@@ -1,0 +1,2 @@
+scenario:
+  name: dns_check

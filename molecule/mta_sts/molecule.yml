@@ -1,0 +1,2 @@
+scenario:
+  name: mta_sts

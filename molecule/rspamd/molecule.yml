@@ -1,0 +1,2 @@
+scenario:
+  name: rspamd

@@ -1,0 +1,1 @@
+"""Orders, verifies and installs the public certificates of one node, with uacme."""

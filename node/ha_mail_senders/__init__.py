@@ -1,0 +1,1 @@
+"""Directory lookups for rspamd, which has no PostgreSQL client."""

@@ -1,0 +1,51 @@
+"""The configuration that role valkey writes."""
+
+import json
+import socket
+from typing import NamedTuple
+
+from ha_mail import Problem
+
+PATH = "/etc/ha-mail/valkey.json"
+TLS = "/etc/ha-mail/tls"
+SERVICE = "ha-mail"  # the name under which the Sentinels know the primary
+
+
+class Settings(NamedTuple):
+    """One node's configuration."""
+
+    address: str
+    servers: dict[str, str]  # node names by address
+    sentinels: list[str]  # addresses
+    ports: dict[str, int]  # server, sentinel, read, write
+    password: str
+    down_after_ms: int
+
+    @property
+    def quorum(self) -> int:
+        """A majority of the Sentinels."""
+        return len(self.sentinels) // 2 + 1
+
+    def name(self, address: str) -> str:
+        """Return a server's node name, or the address of one that has left the inventory."""
+        return self.servers.get(address, address)
+
+
+def canonical(address: str) -> str:
+    """Spell an IP address as Sentinel does."""
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
+    return socket.inet_ntop(family, socket.inet_pton(family, address))
+
+
+def read(path: str = PATH) -> Settings:
+    """Read the configuration."""
+    try:
+        with open(path, encoding="utf-8") as file:
+            given = Settings(**json.load(file))
+    except (OSError, ValueError) as error:
+        raise Problem(f"{error}; expected a readable {path}. Run this as root, after mail.ha.site.") from error
+    return given._replace(
+        address=canonical(given.address),
+        servers={canonical(address): name for address, name in given.servers.items()},
+        sentinels=[canonical(address) for address in given.sentinels],
+    )

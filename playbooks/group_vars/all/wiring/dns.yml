@@ -1,0 +1,29 @@
+# The domains that take mail: sorted, in lower case, without a final dot, with A-labels.
+__mail_domain_names: "{{ mail_domains | default([], true) | mail.ha.domain_names }}"
+
+# Without Internet mail, nothing here reads or creates a key.
+__dns_facts:
+  service: "{{ mail_service_name }}"
+  aliases: "{{ mail_service_alternative_names | default([], true) + (__acme_node_names if __acme else []) }}"
+  domains: "{{ __mail_domain_names }}"
+  client_addresses: "{{ __client_addresses }}"
+  firewall: "{{ mail_firewall | default({}, true) }}"
+  services: "{{ __services }}"
+  settings: "{{ mail_dns | default({}, true) }}"
+  dkim_keys: "{{ dict(rspamd_dkim_selectors | zip(rspamd_dkim_keys)) }}"
+  tlsa: "{{ __tlsa_digests if __internet else [] }}"
+  # Only ACME gives the web names certificates. Without one, clients that find these names would warn their users.
+  mta_sts_id: "{{ __mta_sts_id if __acme else '' }}"
+  acme_directory: >-
+    {{ mail_acme_directory | default('https://acme-v02.api.letsencrypt.org/directory') if __acme_service else '' }}
+__dns_site: "{{ __dns_facts | mail.ha.dns_site(groups, hostvars) }}"
+# [{name, type, value, kind, publish_last}]: names without a final dot, values in zone file syntax.
+__dns_records: "{{ __dns_site | mail.ha.dns_records }}"
+
+dns_check_site: "{{ __dns_site }}"
+
+# No health command: wrong records, or a check that is late, are no reason to hold up an upgrade.
+__dns_check_registers:
+  - groups: [mailservers]
+    enabled: "{{ __internet }}"
+    alerts: [dns_check]

@@ -1,0 +1,53 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Public digests of the site's ACME keys."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import hashlib
+import json
+import typing as t
+
+from ansible.errors import AnsibleFilterError
+
+# ansible-core requires the library, but ansible-test imports every plugin without it.
+with contextlib.suppress(ImportError):
+    from cryptography.hazmat.primitives.asymmetric import ec
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
+
+
+def _public_key(pem: str) -> ec.EllipticCurvePublicKey:
+    with contextlib.suppress(ValueError, TypeError):
+        key = load_pem_private_key(pem.encode(), None)
+        if isinstance(key, ec.EllipticCurvePrivateKey) and key.curve.name == 'secp256r1':
+            return key.public_key()
+    raise AnsibleFilterError(
+        'A key in the folder acme of mail_secrets_dir is damaged or of another type, expected an ECDSA P-256 key in '
+        'PEM form; restore it from a backup.'
+    )
+
+
+def _base64url(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip('=')
+
+
+def jwk_thumbprint(pem: str) -> str:
+    """See the file jwk_thumbprint.yml beside this one."""
+    point = _public_key(pem).public_numbers()
+    jwk = {'crv': 'P-256', 'kty': 'EC', 'x': _base64url(point.x.to_bytes(32)), 'y': _base64url(point.y.to_bytes(32))}
+    return _base64url(hashlib.sha256(json.dumps(jwk, separators=(',', ':')).encode()).digest())
+
+
+def tlsa_digest(pem: str) -> str:
+    """See the file tlsa_digest.yml beside this one."""
+    return hashlib.sha256(_public_key(pem).public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).hexdigest()
+
+
+class FilterModule:
+    """Filters of this file."""
+
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        """Name to function."""
+        return {'jwk_thumbprint': jwk_thumbprint, 'tlsa_digest': tlsa_digest}

@@ -1,0 +1,114 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Describe a site's DNS records from the facts that playbooks/group_vars/all/wiring/dns.yml collects."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import ipaddress
+import urllib.parse
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
+from ansible_collections.mail.ha.plugins.module_utils._dns.records import Site, is_within
+from ansible_collections.mail.ha.plugins.plugin_utils._dns import outgoing
+
+# ansible-core requires the library, but ansible-test imports every plugin without it.
+with contextlib.suppress(ImportError):
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
+
+# RFC 1918, RFC 6598, RFC 4193.
+PRIVATE_NETWORKS = ('10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7')
+# RFC 6186, RFC 8314 section 5.1, RFC 5804 section 1.8.
+SRV_LABELS = ('submission', 'submissions', 'imap', 'imaps', 'pop3', 'pop3s', 'sieve')
+LETS_ENCRYPT = 'letsencrypt.org'
+
+
+def describe(
+    facts: Mapping[str, Any], groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, Mapping[str, Any]]
+) -> Site:
+    """The description from which module_utils/_dns/records.py derives the records."""
+    settings = facts['settings']
+    service = spelling.domain_name(facts['service'])
+    aliases = sorted(set(map(spelling.domain_name, facts['aliases'])) - {service})
+    addresses = settings.get('service_addresses') or [
+        *facts['client_addresses'],
+        *filter(None, (hostvars[host].get('mail_public_address6') for host in groups['loadbalancers'])),
+    ]
+    addresses = sorted({str(ipaddress.ip_address(address)) for address in addresses})
+    firewall = facts['firewall'] if groups.get('firewalls') else {}
+    senders = [
+        sender for host in sorted(groups['mailservers']) for sender in outgoing.senders(host, hostvars[host], firewall)
+    ]
+    reverse_names = outgoing.reverse_names(senders, [service, *aliases], addresses)
+    hosts = {service: addresses}
+    for address, name in reverse_names.items():
+        if name not in (service, *aliases):
+            hosts.setdefault(name, []).append(address)
+    return Site(
+        service=service,
+        domains=facts['domains'],
+        hosts=hosts,
+        outgoing=reverse_names,
+        helo_names=sorted({sender.helo for sender in senders} & set(reverse_names.values())),
+        aliases=aliases,
+        ports=_srv_ports(facts['services']),
+        dkim={selector: _public_key(selector, key) for selector, key in facts['dkim_keys'].items()},
+        tlsa=facts['tlsa'],
+        mta_sts_id=facts['mta_sts_id'],
+        caa_issuer=_caa_issuer(service, facts['domains'], facts['acme_directory']),
+        spf_senders=settings.get('spf_senders') or [],
+        dmarc_policy=settings.get('dmarc_policy') or Site.dmarc_policy,
+        report_address=spelling.address(settings.get('report_address') or ''),
+        omit=spelling.canonical(settings.get('omit') or []),
+        warnings=list(dict.fromkeys(_warnings(addresses, senders, reverse_names))),
+    )
+
+
+def _public_key(selector: str, private_key: str) -> str:
+    try:
+        key = load_pem_private_key(private_key.encode(), None).public_key()
+    except (TypeError, ValueError):
+        raise ValueError(
+            f'dkim/{selector} in mail_secrets_dir: found no usable key, expected a private key in PEM form without a '
+            'passphrase; restore the file from a backup.'
+        ) from None
+    return base64.b64encode(key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).decode()
+
+
+def _srv_ports(services: Iterable[Mapping[str, Any]]) -> dict[str, int]:
+    ports: dict[str, int] = {}
+    for service in services:
+        label = service['protocol'] + ('s' if service['tls'] == 'implicit' else '')
+        if label in SRV_LABELS and 'any' in service['from']:
+            ports.setdefault(label, int(service['port']))
+    return ports
+
+
+def _caa_issuer(service: str, domains: Iterable[str], acme_directory: str) -> str:
+    """Empty for a CA whose CAA name is unknown, and where the record would also bind a domain's other hosts."""
+    if service.count('.') == 1 or any(is_within(domain, service) for domain in domains):
+        return ''
+    return LETS_ENCRYPT if is_within(urllib.parse.urlsplit(acme_directory).hostname or '', LETS_ENCRYPT) else ''
+
+
+def _warnings(
+    addresses: Iterable[str], senders: Iterable[outgoing.Sender], reverse_names: Mapping[str, str]
+) -> Iterator[str]:
+    for subject, found, variable in (
+        ('The service has', addresses, 'mail_dns.service_addresses'),
+        ('Mail leaves from', reverse_names, 'mail_outgoing_addresses'),
+    ):
+        if private := [address for address in found if outgoing.is_in(address, PRIVATE_NETWORKS)]:
+            yield (
+                f'{subject} private addresses ({", ".join(private)}), which do not belong in public DNS. '
+                f'Behind NAT, set {variable} to the public ones.'
+            )
+    for sender in senders:
+        if sender.helo != reverse_names[sender.address]:
+            yield (
+                f'{sender.host} greets as {sender.helo}, which cannot be the reverse name of {sender.address}. '
+                f'Strict receivers compare the two: set its postfix_helo_name to {reverse_names[sender.address]}.'
+            )

@@ -1,0 +1,2 @@
+acme_packages: [uacme, ca-certificates]
+acme_check_dns: true

@@ -1,0 +1,2 @@
+dns_check_packages: [python3-dnspython, python3-spf]
+dns_check_nameservers: []

@@ -1,0 +1,2 @@
+postsrsd_packages: [postsrsd, nftables]
+postsrsd_generation: 1

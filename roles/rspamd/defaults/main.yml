@@ -1,0 +1,11 @@
+rspamd_packages: [rspamd, python3-psycopg2]
+rspamd_junk_score: 6
+rspamd_reject_score: 20
+rspamd_recipients_per_hour: 200
+rspamd_recipients_per_day: 1000
+rspamd_unlimited_accounts: []
+rspamd_trusted_networks: []
+rspamd_public_services: true
+rspamd_public_suffixes: []
+rspamd_header_rules: []
+rspamd_scanners: 2

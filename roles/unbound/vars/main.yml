@@ -1,0 +1,5 @@
+__unbound_forwards: "{{ unbound_nameservers | length > 0 and not unbound_recursion | bool }}"
+__unbound_private_zones: "{{ unbound_private_zones | map('mail.ha.domain_name') | unique | list }}"
+__unbound_unvalidated: >-
+  {{ (unbound_private_zones + unbound_insecure_domains + unbound_time_servers)
+     | map('mail.ha.domain_name') | unique | list }}

@@ -1,0 +1,8 @@
+# One node at a time, so that the Sentinels keep their quorum.
+- name: Restart valkey
+  ansible.builtin.systemd_service:
+    name: "{{ item }}"
+    state: restarted
+  loop: "{{ __valkey_outdated.results | select('changed') | map(attribute='item.name') }}"
+  throttle: 1
+  when: not ansible_check_mode

@@ -1,0 +1,12 @@
+- name: Install Valkey
+  ansible.builtin.import_tasks: install.yml
+
+- name: Configure Valkey
+  ansible.builtin.import_tasks: configure.yml
+
+- name: Apply pending changes now
+  ansible.builtin.meta: flush_handlers
+
+- name: Check the health
+  ansible.builtin.import_tasks: health.yml
+  when: not ansible_check_mode

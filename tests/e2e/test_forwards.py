@@ -1,0 +1,226 @@
+"""Forwards, bounces and replayed mail from every node pass at a strict provider, and bounces find their way back.
+
+Runs on the control host of a lab (LAB) that is up, with accounts and Internet mail.
+"""
+
+import contextlib
+import json
+import re
+import uuid
+
+import lab_internet as internet
+import pytest
+from test_ledger import on
+from test_replay_journal import JOURNAL, MAILSERVERS, times, wait_for
+from test_trace_message import report
+
+SERVICE, DAVE = "mail.ha.test", "dave@beta.test"
+ALIAS, BOUNCING_ALIAS, TARGET = "forward-test@beta.test", "bounce-test@beta.test", "target@strict.test"
+LENIENT_ALIAS = "spam-test@beta.test"
+ALIASES = {ALIAS: [TARGET, DAVE], BOUNCING_ALIAS: ["refused@strict.test"], LENIENT_ALIAS: ["target@plain.test"]}
+BODY = "Grüße\r\n.\r\n".encode() + b"a long line " * 250 + b"ends here\r\n"
+# Does what a load balancer does, but for one chosen node.
+CLIENT = r"""
+import json, smtplib, sys
+address, sender, recipient, message = json.load(sys.stdin)
+class Proxied(smtplib.SMTP):
+    def _get_socket(self, *arguments):
+        connection = super()._get_socket(*arguments)
+        connection.sendall(f"PROXY TCP4 {address} 127.0.0.1 40000 25\r\n".encode())
+        return connection
+with Proxied("127.0.0.1", 10025, "mx.foreign.test", timeout=90) as client:
+    client.ehlo()
+    reply = client.docmd(f"MAIL FROM:<{sender}> BODY=8BITMIME")
+    reply = client.rcpt(recipient) if reply[0] == 250 else reply
+    reply = client.data(message.encode("latin-1")) if reply[0] == 250 else reply
+print(reply[0], reply[1].decode())
+"""
+
+every_node = pytest.mark.parametrize("node", MAILSERVERS)
+
+
+class Mail:
+    """A signed message from a foreign author, whose mark is in its subject and its sender."""
+
+    def __init__(self, signed=True):
+        self.mark = f"m{uuid.uuid4().hex[:12]}"
+        self.author = f"{self.mark}@strict.test"
+        content = internet.compose(self.author, ALIAS, self.mark, BODY)
+        self.content = internet.sign(content, "strict.test") if signed else content
+
+    def send(self, node, recipient=ALIAS, *, sender=None, expected="250"):
+        (address,) = internet.published("mx.foreign.test", "A")
+        sender = self.author if sender is None else sender
+        request = json.dumps([address, sender, recipient, self.content.decode("latin-1")])
+        reply = on(node, "python3", "-c", CLIENT, input=request)
+        assert reply.startswith(expected), reply
+        return self
+
+    def arrival(self):
+        return internet.wait_for(f"Subject: {self.mark}", seconds=90)
+
+    def assert_forwarded(self):
+        found = self.arrival()
+        assert re.fullmatch(rf"SRS0=.{{8}}=..=strict\.test={self.mark}@{SERVICE}", found.sender)
+        assert (found.recipient, found.spf, found.dmarc) == (TARGET, "pass", "pass")
+        assert (found.arc, found.arc_domain, found.arc_dmarc) == ("pass", SERVICE, "pass")
+
+    def assert_bounced(self):
+        found = self.arrival()
+        assert (found.sender, found.recipient, found.dmarc) == ("", self.author, "pass")
+        assert {(one["domain"], one["result"]) for one in found.dkim} == {(SERVICE, "pass")}
+
+
+def sql(node, statement):
+    return on(node, "runuser", "-u", "postgres", "--", "psql", "-XAt", "mail", "-c", statement).strip()
+
+
+def write_directory(statement):
+    sql(next(node for node in MAILSERVERS if sql(node, "SELECT pg_is_in_recovery()") == "f"), statement)
+
+
+def queued(node, text):
+    return [json.loads(line)["queue_id"] for line in on(node, "postqueue", "-j").splitlines() if text in line]
+
+
+@contextlib.contextmanager
+def changed(node, change, undo):
+    try:
+        on(node, "sh", "-ec", change)
+        yield
+    finally:
+        on(node, "sh", "-ec", undo)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def aliases():
+    remove = f"DELETE FROM mail.aliases WHERE address IN {tuple(ALIASES)}"
+    rows = ", ".join(repr((alias, target)) for alias, targets in ALIASES.items() for target in targets)
+    write_directory(
+        f"{remove}; INSERT INTO mail.aliases (address) SELECT unnest(ARRAY{list(ALIASES)}); "
+        f"INSERT INTO mail.alias_destinations VALUES {rows}"
+    )
+    wait_for(lambda: all(sql(node, f"SELECT mail.destinations('{ALIAS}')") for node in MAILSERVERS))
+    yield
+    write_directory(remove)
+
+
+@pytest.fixture(name="forwarded", scope="module")
+def fixture_forwarded():
+    """A message that the first node has forwarded."""
+    mail = Mail().send(MAILSERVERS[0])
+    mail.assert_forwarded()
+    return mail
+
+
+@every_node
+def test_an_alias_rewrites_the_sender_of_the_forward_only(node):
+    mail = Mail().send(node)
+    mail.assert_forwarded()
+    wait_for(lambda: times(DAVE, mail.mark) == 1)
+    assert f"<{mail.author}>" in on(node, "doveadm", "fetch", "-u", DAVE, "hdr.return-path", "subject", mail.mark)
+
+
+@every_node
+def test_a_sieve_redirect_from_a_mailbox_on(node):
+    addresses = on(node, "hostname", "-I").split()
+    accounts = sql(
+        node,
+        "SELECT address, seat_address FROM mail.active_accounts WHERE address NOT LIKE '%@probe.%' "
+        "AND address NOT IN (SELECT account FROM mail.account_forwards) ORDER BY address",
+    )
+    users = [user for user, seat in (row.split("|") for row in accounts.split()) if seat in addresses]
+    assert users, f"{node} serves no account; are all seats at home?"
+    mail = Mail()
+    script = f'if header :is "Subject" "{mail.mark}" {{ redirect "{TARGET}"; }}'
+    arguments = f"-u {users[0]} -a forward-test"
+    with changed(node, f"echo '{script}' | doveadm sieve put {arguments}", f"doveadm sieve delete {arguments}"):
+        mail.send(node, users[0]).assert_forwarded()
+
+
+@every_node
+def test_a_refused_forward_is_bounced_to_its_author_with_our_signature(node):
+    Mail().send(node, BOUNCING_ALIAS).assert_bounced()
+
+
+@every_node
+def test_a_late_bounce_returns_through(node, forwarded):
+    found = Mail().send(node, forwarded.arrival().sender.lower(), sender="").arrival()
+    assert (found.sender, found.recipient, found.dmarc) == ("", forwarded.author, "pass")
+
+
+def test_the_srs_domain_has_a_postmaster_and_relays_nothing(forwarded):
+    altered = forwarded.arrival().sender.replace(forwarded.mark, "other")
+    for recipient in (altered, f"SRS0={'x' * 1500}@{SERVICE}", f"nobody@{SERVICE}"):
+        Mail().send("mail1", recipient, sender="", expected="550 5.1.1")
+    Mail().send("mail1", f"postmaster@{SERVICE}")
+
+
+@pytest.mark.parametrize("sender", ['"a b"@strict.test', "SRS1=incomplete@strict.test"])
+def test_a_sender_that_cannot_be_rewritten_is_kept(sender):
+    assert Mail().send("mail1", sender=sender).arrival().sender.endswith("@strict.test")
+
+
+def test_spam_is_forwarded_with_its_mark():
+    mail = Mail(signed=False)
+    mail.content = mail.content.replace(b"@strict.test", b"@quarantine.test")
+    assert mail.send("mail1", LENIENT_ALIAS).arrival().message["X-Spam"] == "Yes"
+
+
+def test_only_forwards_and_their_bounces_wait_for_postsrsd(forwarded):
+    with changed("mail1", "systemctl stop postsrsd", "systemctl start postsrsd"):
+        mail = Mail().send("mail1")
+        wait_for(lambda: times(DAVE, mail.mark) == 1)
+        Mail().send("mail1", forwarded.arrival().sender, sender="", expected="451")
+        assert Mail().send("mail1", sender="").arrival().recipient == TARGET
+        assert queued("mail1", mail.mark)
+    mail.assert_forwarded()
+
+
+def test_a_frozen_postsrsd_is_replaced():
+    with changed("mail1", "systemctl kill --signal=STOP postsrsd", "systemctl restart postsrsd"):
+        Mail().send("mail1").assert_forwarded()
+
+
+@every_node
+def test_a_peer_replays_both_passes_and_bounces_of(node, forwarded):
+    restore = "postconf -X defer_transports; systemctl start ha-mail-queue-journal postfix; systemctl reload postfix"
+    with changed(node, "postconf defer_transports=smtp; postfix reload", restore):
+        second_pass = Mail().send(node)
+        returning = Mail().send(node, forwarded.arrival().sender, sender="")
+        bounce = Mail()
+        on(node, "sendmail", "-f", bounce.author, "x@unreachable.invalid", input=f"Subject: {bounce.mark}\n\nx\n")
+        texts = [f"={second_pass.mark}@", forwarded.author, f'"address": "{bounce.author}"']
+        wait_for(lambda: all(queued(node, text) for text in texts) and not queued(node, second_pass.author))
+        on(node, "sh", "-ec", "postconf defer_transports=smtp,forward; postfix reload")
+        first_pass = Mail().send(node)
+        wait_for(lambda: times(DAVE, first_pass.mark) == 1)
+        on(node, "systemctl", "stop", "postfix", "ha-mail-queue-journal")
+        for text in (*texts, first_pass.author):
+            (queue_id,) = queued(node, text)
+            on(node, "find", "/var/spool/postfix", JOURNAL, "-name", queue_id, "-delete")
+    first_pass.assert_forwarded()
+    second_pass.assert_forwarded()
+    bounce.assert_bounced()
+    found = returning.arrival()
+    assert (found.recipient, found.dmarc) == (forwarded.author, "pass")
+    assert times(DAVE, first_pass.mark) == 1
+
+
+def trace(mail):
+    """The fates of a message by recipient, and the actions of rspamd."""
+    (story,) = report("trace-message", "-e", f"subject={mail.mark} since=-1h trace_message_format=json")["messages"]
+    events = [line["event"] for line in story["events"]]
+    actions = [data["action"] for *_place, kind, data in events if kind == "verdict"]
+    return {fate["recipient"]: fate for fate in story["fates"]}, actions
+
+
+def test_the_trace_follows_a_forward_to_the_foreign_server(forwarded):
+    fates, actions = trace(forwarded)
+    assert (fates[TARGET]["state"], fates[TARGET]["original"], actions) == ("sent on", ALIAS, ["accept"])
+    assert "127.0.0.1" not in fates[TARGET]["text"]
+
+
+def test_the_trace_has_the_verdict_on_refused_mail():
+    fates, actions = trace(Mail(signed=False).send("mail1", sender="other@plain.test", expected="5"))
+    assert (fates[ALIAS]["state"], actions) == ("refused", ["reject"])

@@ -1,0 +1,187 @@
+"""Junk, training by moves, and the mail that Sieve scripts send.
+
+Runs on the control host of a lab (LAB) with Internet mail. Each test has an account of its own.
+"""
+
+import email.utils
+import random
+import secrets
+import string
+import subprocess
+
+import lab_internet
+import pytest
+from test_node_loss import LAB, fixture_clients  # noqa: F401 - a fixture that all tests here use
+from test_second_copies import on, stopped, until
+from test_store_cases import DOMAIN, SEAT, fixture_domain, fixture_new_account, sql  # noqa: F401 - fixtures
+
+SENDER, COLLEAGUE, SPAM = "shop@foreign.test", "ben@alpha.test", b"X-Lab-Spam: yes\r\n"
+# Postfix's sendmail splits lines at 2048 bytes.
+AWKWARD_BODY = ".\r\n..\r\nFrom here\r\nGrüße \r\n".encode() + b"x" * 2047 + b"\r\n" + b"y" * 5000 + b"\r\n"
+LMTP_CLIENT = (
+    "import smtplib, sys; smtplib.LMTP('/run/dovecot/lmtp-postfix').sendmail('', sys.argv[1], sys.stdin.buffer.read())"
+)
+
+
+@pytest.fixture(name="user")
+def fixture_user(new_account):
+    return new_account(SEAT)
+
+
+@pytest.fixture(name="subject")
+def fixture_subject():
+    return f"Order {secrets.token_hex(6)}"
+
+
+@pytest.fixture(name="alias")
+def fixture_alias(user):
+    """An alias of the user in a domain that has DNS records."""
+    alias = user.address.replace(DOMAIN, "alpha.test")
+    sql(
+        f"INSERT INTO mail.aliases (address) VALUES ('{alias}');"
+        f"INSERT INTO mail.alias_destinations VALUES ('{alias}', '{user.address}')"
+    )
+    yield alias
+    sql(f"DELETE FROM mail.aliases WHERE address = '{alias}'")
+
+
+def receive(recipient, subject, headers=b"", body=b"Hello\r\n"):
+    message = lab_internet.sign(headers + lab_internet.compose(SENDER, recipient, subject, body))
+    reply = lab_internet.send(message, SENDER, recipient)
+    assert reply[0] == 250, reply
+
+
+def deliver(user, message):
+    """Over LMTP, as Postfix or the journal would."""
+    command = ["podman", "exec", "-i", f"{LAB}-{user.replica}", "python3", "-c", LMTP_CLIENT, user.address]
+    subprocess.run(command, input=message, check=True, timeout=60)
+
+
+def activate(user, commands):
+    script = f'require ["copy", "enotify", "reject", "vacation"]; {commands}'
+    user.sieve(f'PUTSCRIPT "test" {{{len(script.encode())}+}}\r\n{script}', 'SETACTIVE "test"')
+
+
+def fill(user, folder, count):
+    """Add old messages with enough words to be learnt."""
+    for _ in range(count):
+        words = " ".join("".join(random.choices(string.ascii_lowercase, k=7)) for _ in range(40))
+        command = ["doveadm", "save", "-u", user.address, "-m", folder, "-r", "2020-01-01"]
+        message = lab_internet.compose(SENDER, user.address, "old", words.encode())
+        subprocess.run(["podman", "exec", "-i", f"{LAB}-{user.primary}", *command], input=message, check=True)
+
+
+def move(user, source, uids, target):
+    user.imap("select", source)
+    user.imap("uid", "MOVE", uids, target)
+
+
+def lessons(user, node):
+    """What a node has learnt from the user, once its spool is empty."""
+    until(lambda: not on(node, "cat", "/var/lib/dovecot/junk-moves"), 120, "the spool is empty")
+    lines = on(node, "journalctl", "-o", "cat", "-u", "ha-mail-junk-learning").splitlines()
+    return [line.partition(": ")[2] for line in lines if line.startswith(user.address)]
+
+
+def test_spam_is_replicated_in_junk_and_neither_redirected_nor_answered(user, subject):
+    activate(user, 'redirect :copy "away@foreign.test"; vacation "Away";')
+    receive(user.address, f"{subject} spam", SPAM)
+    until(user.view, 30, "the spam is stored")
+    receive(user.address, f"{subject} good")
+    assert len(lab_internet.arrived(f"{subject} good", count=2, seconds=30)) == 2
+    assert not lab_internet.arrived(f"{subject} spam")
+    user.expect({"Junk": [f"{subject} spam"], "INBOX": [f"{subject} good"]})
+    assert len(user.uidls()) == 1
+
+
+def test_repeated_spam_is_stored_once_and_junk_comes_back(user):
+    queue_id = secrets.token_hex(6)
+    message = (
+        f"X-HA-Mail-Repeated: {queue_id}\r\nReceived: from mx.foreign.test\r\n"
+        f"\tby mail1 (Postfix) with ESMTP id {queue_id}; {email.utils.formatdate()}\r\n"
+        "X-Spam: Yes\r\nSubject: first\r\n\r\ntext\r\n"
+    ).encode()
+    deliver(user, message)
+    deliver(user, message)
+    user.imap("rename", "Junk", "Old")
+    deliver(user, b"X-Spam: Yes\r\nSubject: second\r\n\r\ntext\r\n")
+    user.imap("delete", "Junk")
+    deliver(user, b"X-Spam: Yes\r\nSubject: third\r\n\r\ntext\r\n")
+    assert user.expect({"Old": ["first"], "Junk": ["third"]}) == ["second"]
+
+
+def test_only_moves_train_rspamd_even_if_it_is_down(user):
+    fill(user, "INBOX", 3)
+    with stopped("rspamd", user.primary):
+        move(user, "INBOX", "1:3", "Junk")
+        deliver(user, b"X-Spam: Yes\r\nSubject: delivered\r\n\r\ntext\r\n")
+        status = ("systemctl", "is-active", "ha-mail-junk-learning.service")
+        until(lambda: on(user.primary, *status, check=False) == "active\n", 30, "training waits for rspamd")
+    assert lessons(user, user.primary) == ["learnt 3 of 3 messages as spam"]
+    move(user, "Junk", "1:2", "Trash")
+    move(user, "Junk", "3", "INBOX")
+    assert lessons(user, user.primary)[1:] == ["learnt 1 of 1 messages as ham"]
+    assert not lessons(user, user.replica)
+
+
+def test_a_redirect_keeps_its_signature_and_seal(user, subject):
+    activate(user, 'redirect "away@foreign.test";')
+    receive(user.address, subject, body=AWKWARD_BODY)
+    arrival = lab_internet.wait_for(subject)
+    assert (arrival.spf, arrival.dmarc, arrival.arc) == ("pass", "pass", "pass")
+    assert arrival.raw.endswith(AWKWARD_BODY.replace(b"\r\n", b"\n"))
+
+
+def test_a_redirect_keeps_a_colleague_as_author(user, subject):
+    activate(user, 'redirect "away@foreign.test";')
+    deliver(user, lab_internet.compose(COLLEAGUE, user.address, subject))
+    arrival = lab_internet.wait_for(subject)
+    assert (arrival.message["From"], arrival.dmarc) == (COLLEAGUE, "pass")
+
+
+def test_a_vacation_reply_comes_from_the_alias(user, alias, subject):
+    activate(user, 'vacation "Away";')
+    receive(alias, subject)
+    arrival = lab_internet.wait_for(subject)
+    assert (arrival.message["From"], arrival.dmarc) == (alias, "pass")
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        f'vacation :from "{COLLEAGUE}" "Away";',
+        f'vacation :mime "From: {COLLEAGUE}\r\nContent-Type: text/plain\r\n\r\nAway";',
+        f'notify :from "{COLLEAGUE}" "mailto:phone@foreign.test";',
+        'reject "No";',
+    ],
+)
+def test_a_script_sends_only_as_its_owner(user, subject, commands):
+    activate(user, commands)
+    # The accounts' domain is not in the inventory, so it has no records of its own.
+    names = [("dkim1._domainkey", "TXT"), ("dkim2._domainkey", "TXT"), ("_dmarc", "TXT")]
+    records = [(f"{name}.{DOMAIN}", kind, lab_internet.published(f"{name}.alpha.test", kind)) for name, kind in names]
+    with lab_internet.records(*records):
+        receive(user.address, subject)
+        arrival = lab_internet.wait_for(subject)
+    assert (arrival.message.get_all("From"), arrival.dmarc) == ([user.address], "pass")
+    assert COLLEAGUE.encode() not in arrival.raw
+
+
+def test_scripts_cannot_edit_headers(user):
+    (capabilities,) = user.sieve("CAPABILITY")
+    assert "vacation" in str(capabilities) and "editheader" not in str(capabilities)
+
+
+@pytest.mark.parametrize(
+    ("options", "is_accepted"),
+    [
+        ("-tls1_2", True),
+        ("-tls1_3", True),
+        ("-tls1_2 -cipher ALL:!AESGCM:!CHACHA20", False),
+        ("-tls1_2 -sigalgs RSA+SHA224:ECDSA+SHA224", False),
+        ("-tls1_3 -groups ffdhe2048", False),
+    ],
+)
+def test_imap_offers_only_strong_tls(options, is_accepted):
+    output = on("outside", "openssl", "s_client", "-connect", "mail.ha.test:993", *options.split(), check=False)
+    assert ("New, TLSv1" if is_accepted else "Cipher is (NONE)") in output

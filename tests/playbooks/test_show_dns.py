@@ -1,0 +1,63 @@
+"""show-dns.yml and check-dns.yml as a user runs them, before any node exists."""
+
+import base64
+import json
+import subprocess
+
+import pytest
+from test_check_inventory import ROOT, Site, words
+
+
+def play(site, name, *arguments, **variables):
+    return site.play(ROOT / f"playbooks/{name}.yml", "-e", json.dumps({"mail_internet": True} | variables), *arguments)
+
+
+@pytest.mark.parametrize(
+    ("layout", "senders"),
+    [
+        ("example", "ip4:203.0.113.101 ip6:2001:db8:a:1::101"),
+        ("hoster", "ip4:192.0.2.21 ip4:198.51.100.22 ip4:203.0.113.23"),
+        ("three", "ip4:192.0.2.21 ip4:192.0.2.22 ip4:192.0.2.23"),
+    ],
+)
+def test_records_of_a_layout(layout, senders, tmp_path):
+    site, file = Site(layout, tmp_path), tmp_path / "records.json"
+    run = play(site, "show-dns", show_dns_format="json", show_dns_file=str(file))
+    assert run.returncode == 0 and not site.touched.exists(), run.stdout
+    values = {(record["name"], record["type"]): record["value"] for record in json.loads(file.read_text())["records"]}
+    assert values["mail.example.org", "TXT"] == f'"v=spf1 {senders} ~all"'
+    key = site.inventory / "secrets/dkim/dkim1"
+    public = base64.b64encode(subprocess.check_output(["openssl", "pkey", "-in", key, "-pubout", "-outform", "DER"]))
+    assert values["dkim1._domainkey.example.org", "TXT"].replace('" "', "").endswith(f'p={public.decode()}"')
+
+
+def test_without_internet_mail_no_key_is_created(tmp_path):
+    site = Site("hoster", tmp_path)
+    run = play(site, "show-dns", mail_internet=False, show_dns_domain="Example.ORG.")
+    assert run.returncode == 0 and "\nexample.org. IN MX 10 mail.example.org.\n" in run.stdout, run.stdout
+    assert "_dmarc" not in run.stdout and " PTR " not in run.stdout and not (site.inventory / "secrets").exists()
+
+
+@pytest.mark.parametrize(
+    ("name", "arguments", "variables", "message"),
+    [
+        ("show-dns", ["--check"], {}, "Found --check"),
+        ("show-dns", [], {"mail_dkim_selectors": ["../x"]}, "mail_dkim_selectors: found '../x'"),
+        ("show-dns", [], {"mail_internet": False, "show_dns_domain": "typo.org"}, "show_dns_domain: found 'typo.org'"),
+        ("check-dns", [], {}, "expected a secret that an earlier run has made"),
+    ],
+)
+def test_refusal(name, arguments, variables, message, tmp_path):
+    site = Site("hoster", tmp_path)
+    run = play(site, name, *arguments, **variables)
+    assert run.returncode != 0 and message in words(run), run.stdout
+    assert not (site.inventory / "secrets").exists() and not site.touched.exists()
+
+
+@pytest.mark.parametrize(("setting", "hints"), [("", 1), ("mail_internet: false\n", 0)])
+def test_only_a_site_that_has_not_decided_is_told_of_internet_mail(setting, hints, tmp_path):
+    site = Site("hoster", tmp_path)
+    file = site.inventory / "group_vars/all/site.yml"
+    file.write_text(file.read_text().replace("mail_internet: true", "") + setting)
+    run = site.check()
+    assert run.returncode == 0 and run.stdout.count("Internet mail is off") == hints, run.stdout
