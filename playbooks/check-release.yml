@@ -10,6 +10,9 @@
     __release_nodes: >-
       {{ ['loadbalancers', 'mailservers', 'databases', 'monitors', 'backups'] | select('in', groups)
          | map('extract', groups) | flatten | unique }}
+    __release_results: >-
+      {{ ansible_play_hosts | map('extract', hostvars, '__release_read') | map(attribute='results', default=[])
+         | flatten }}
   tasks:
     # A node that is down or hangs must not block a repair. site.yml checks each node again before it changes it.
     - name: Read which release configured each node
@@ -21,7 +24,7 @@
            else __release_nodes | select('equalto', inventory_hostname) }}
       vars:
         ansible_ssh_timeout: 5
-      timeout: "{{ __release_timeout | default(20) }}"
+      timeout: "{{ __release_timeout | default(30) }}"
       register: __release_read
       ignore_unreachable: true
       ignore_errors: true # failed_when does not apply to a timeout
@@ -34,8 +37,27 @@
           results | map(attribute='item') | sort | join(', ') }}: {{ refusal }} {% endfor %}No node was changed.
         quiet: true
       vars:
-        __release_refused: >-
-          {{ ansible_play_hosts | map('extract', hostvars, '__release_read') | map(attribute='results', default=[])
-             | flatten | selectattr('refusal', 'defined') | selectattr('refusal') }}
+        __release_refused: "{{ __release_results | selectattr('refusal', 'defined') | selectattr('refusal') }}"
       run_once: true
       any_errors_fatal: true
+
+    # An overloaded control node makes every read time out, although the rest of the playbook would reach the nodes.
+    - name: Refuse to run if every read has timed out
+      ansible.builtin.assert:
+        that: >-
+          __release_results | selectattr('refusal', 'defined') | list | length > 0
+          or __release_results | selectattr('timedout', 'defined') | list | length == 0
+        fail_msg: >-
+          No node told its release within {{ __release_timeout | default(30) }} s, expected at least one. No node was
+          changed. Check the load of the control node and of the nodes, and run the playbook again.
+        quiet: true
+      run_once: true
+      any_errors_fatal: true
+
+    - name: Name the nodes whose release is unknown
+      ansible.builtin.debug:
+        msg: The release of {{ __release_unread | sort | join(', ') }} could not be read, and was not checked.
+      vars:
+        __release_unread: "{{ __release_results | rejectattr('refusal', 'defined') | map(attribute='item') }}"
+      when: __release_unread | length > 0
+      run_once: true

@@ -44,12 +44,21 @@ def test_a_dead_node_does_not_block_and_the_record_is_written_once(site):
     assert code == 0 and output.count("changed=1") == 2, output
     assert json.loads(site.read("mail1/release")) == json.loads(site.read("mail2/release")) == OURS
     assert "ConnectTimeout=5" in site.read("ssh.calls")
+    assert "The release of mail3 could not be read" in output
 
 
 def test_a_hanging_node_does_not_block(site):
     site.write("programs/ssh", "#!/bin/sh\nexec sleep 20\n")
-    code, output = site.play([CHECK], ["mail1"], "-e", "__release_timeout=2", down=("mail1",))
+    timeout = json.dumps({"__release_timeout": "{{ 2 if inventory_hostname == 'mail1' else 200 }}"})
+    code, output = site.play([CHECK], NODES[:2], *PATH, "-e", timeout, down=("mail1",))
     assert code == 0 and "Timed out after 2" in output, output
+    assert "The release of mail1 could not be read" in output
+
+
+def test_the_run_stops_if_every_read_times_out(site):
+    site.write("programs/ssh", "#!/bin/sh\nexec sleep 20\n")
+    code, output = site.play([CHECK, RECORD], NODES[:2], "-e", "__release_timeout=2", down=NODES[:2])
+    assert code == 2 and "No node told its release within 2 s" in output and "PLAY [Change]" not in output, output
 
 
 def test_recording_refuses_a_newer_format_and_writes_nothing_in_check_mode(site):
