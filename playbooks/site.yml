@@ -73,6 +73,15 @@
         path: "{{ __release_path | default(omit) }}"
       tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
 
+    # Role certificates would refuse only after the next task, and leave outbound mail without a resolver.
+    - name: Check the TLSA records before Internet mail is turned off
+      ansible.builtin.include_role:
+        name: certificates
+        tasks_from: check_tlsa
+        apply: {tags: [certificates]}
+      when: __is_mailserver and not __internet
+      tags: [certificates]
+
     # rspamd and the TLS policy table still ask 127.0.0.1. Where role resolver does not take over, Unbound goes last.
     - name: Remove Unbound where it is no longer wanted
       ansible.builtin.include_role:

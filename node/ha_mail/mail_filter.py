@@ -1,4 +1,4 @@
-"""Whether rspamd works, for programs that call sendmail.
+"""Whether rspamd works, for programs that call sendmail and can retry.
 
 sendmail succeeds while rspamd is down, but the message then waits in Postfix's maildrop, where it has no second copy.
 """

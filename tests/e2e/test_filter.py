@@ -93,6 +93,9 @@ def test_a_user_may_use_each_own_address(author, domain):
         f"<{USER}> <ben@alpha.test>",
         f"{USER}\r\nFrom: ben@alpha.test",
         "Ben",
+        # Escaped characters count: these are other accounts.
+        '"\\x' + USER.replace("@", '"@'),
+        '"\\c\\e\\o\\+' + USER.replace("@", '"@'),
     ],
 )
 def test_a_user_may_use_no_other_address(author):
@@ -221,18 +224,6 @@ def test_the_sending_limit_counts_recipients_on_all_nodes_and_names_the_account(
         with changed(first, f"{proxy} STOP", f"{proxy} CONT"):
             assert signatures(first) == [("beta.test", "dkim1", "pass")]
             Mail().send(first, USER)
-
-
-def test_a_redirect_does_not_wait_without_a_second_copy():
-    node, mark = MAILSERVERS[0], new_mark()
-    message = compose(TARGET, mark, headers=b"X-Sieve: x\r\nX-Sieve-Redirected-From: x\r\n").decode()
-    redirect = (
-        f"runuser -u vmail -- /usr/local/lib/ha-mail/sieve-sendmail {USER} 0 -i -f {USER} -- a@plain.test; echo $?"
-    )
-    with changed(node, "systemctl kill -s STOP rspamd", "systemctl kill -s CONT rspamd"):
-        assert on(node, "sh", "-c", redirect, input=message) == "75\n"
-    assert on(node, "sh", "-c", redirect, input=message) == "0\n"
-    internet.wait_for(mark)
 
 
 def test_an_error_in_the_policy_defers_mail():

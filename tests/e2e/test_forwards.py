@@ -121,8 +121,9 @@ def test_an_alias_rewrites_the_sender_of_the_forward_only(node):
     assert f"<{mail.author}>" in on(node, "doveadm", "fetch", "-u", DAVE, "hdr.return-path", "subject", mail.mark)
 
 
-@every_node
-def test_a_sieve_redirect_from_a_mailbox_on(node):
+@contextlib.contextmanager
+def sieve_user(node, mail, actions):
+    """An account whose seat is on this node, and whose script runs these actions on this message."""
     addresses = on(node, "hostname", "-I").split()
     accounts = sql(
         node,
@@ -131,11 +132,29 @@ def test_a_sieve_redirect_from_a_mailbox_on(node):
     )
     users = [user for user, seat in (row.split("|") for row in accounts.split()) if seat in addresses]
     assert users, f"{node} serves no account; are all seats at home?"
-    mail = Mail()
-    script = f'if header :is "Subject" "{mail.mark}" {{ redirect "{TARGET}"; }}'
+    script = f'require "fileinto"; if header :is "Subject" "{mail.mark}" {{ {actions} }}'
     arguments = f"-u {users[0]} -a forward-test"
     with changed(node, f"echo '{script}' | doveadm sieve put {arguments}", f"doveadm sieve delete {arguments}"):
-        mail.send(node, users[0]).assert_forwarded()
+        yield users[0]
+
+
+@every_node
+def test_a_sieve_redirect_from_a_mailbox_on(node):
+    mail = Mail()
+    with sieve_user(node, mail, f'redirect "{TARGET}";') as user:
+        mail.send(node, user).assert_forwarded()
+
+
+def test_a_redirect_after_fileinto_waits_for_rspamd():
+    node, other, mail = *MAILSERVERS[:2], Mail()
+    with (
+        sieve_user(node, mail, f'fileinto "Trash"; redirect "{TARGET}";') as user,
+        changed(node, "systemctl stop rspamd", "systemctl start rspamd"),
+    ):
+        mail.send(other, user)
+        wait_for(lambda: times(user, mail.mark))
+    mail.assert_forwarded()
+    assert times(user, mail.mark) == 1
 
 
 @every_node

@@ -22,14 +22,8 @@
   ansible.builtin.include_tasks: before_acme.yml
   when: __certificates_service_acme
 
-- name: Refuse to replace a service key that a TLSA record still announces
-  ansible.builtin.command:
-    argv: [python3, '-', "{{ certificates_service_names[0] }}", "{{ __certificates_dir }}/acme.tlsa"]
-    stdin: "{{ lookup('ansible.builtin.file', 'refuse_published_key.py') }}"
-    removes: "{{ __certificates_dir }}/acme.key"
-  changed_when: false
-  check_mode: false
-  when: certificates_service_wanted and not __certificates_service_acme
+- name: Check the TLSA records
+  ansible.builtin.import_tasks: check_tlsa.yml
 
 # Without this key, role acme's timer leaves service.crt alone.
 - name: Remove the service key for ACME

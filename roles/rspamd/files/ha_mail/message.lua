@@ -38,6 +38,7 @@ local function without_comments(header)
   for character in header:gmatch('.') do
     if escaped then
       escaped = false
+      kept[#kept + 1] = quoted and (character:match('[^%s@<>,;:]') or '_') or nil
     elseif character == '\\' and (quoted or depth > 0) then
       escaped = true
     elseif character == '"' and depth == 0 then
