@@ -25,7 +25,7 @@ import dns.rrset
 
 CONFIG = pathlib.Path("/etc/ha-mail/rspamd")
 # The role's defaults, which the lab overrides.
-DEFAULT_SCORES = {"junk_score": 6, "reject_score": 20}
+DEFAULT_SCORES = {"junk_score": 7, "reject_score": 25}
 # Every message comes from the same well-configured client, so only its content tells spam from good mail.
 CLIENT = "192.0.2.25"
 RECORDS = {

@@ -30,3 +30,11 @@ def test_every_role_with_a_health_registers_in_its_own_file():
     roles = {path.parents[1].name for path in (ROOT / "roles").glob("*/tasks/health.yml")} - {"firewall_pair"}
     assert {f"__{role}_registers" for role in roles} == set(REGISTERS)
     assert [role for role in roles if f"__{role}_registers" not in WIRING[role]] == []
+
+
+def test_an_entry_that_is_not_enabled_registers_nothing():
+    entry = {"groups": ["mailservers"], "commands": [{"name": "a"}], "drift": {"packages": ["a"]}}
+    for enabled in (True, False):
+        found = {"__a_registers": [entry | {"enabled": enabled}]}
+        assert bool(registers.registered(found, "commands", ["mailservers"])) is enabled
+        assert bool(registers.drift_groups(found, {"mailservers": ["mail1"]})) is enabled

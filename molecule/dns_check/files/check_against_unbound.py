@@ -3,6 +3,7 @@
 import contextlib
 import dataclasses
 import pathlib
+import resource
 import socket
 import subprocess
 import sys
@@ -171,6 +172,8 @@ class Check(unittest.TestCase):
 
     def test_thousand_domains(self):
         started = time.process_time()
+        # Room for one socket in each thread, so that a leak shows at once.
+        resource.setrlimit(resource.RLIMIT_NOFILE, (64, resource.getrlimit(resource.RLIMIT_NOFILE)[1]))
         report = checked(site=with_domains(1000))
         seconds = time.process_time() - started
         print(f"{report.summary} {seconds:.1f} s of CPU")

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import selectors
 import time
+import types
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -12,6 +14,7 @@ from typing import Any
 try:
     import dns.exception
     import dns.flags
+    import dns.query
     import dns.resolver
     import spf
 
@@ -57,6 +60,9 @@ class Resolver:
         self._timeouts, self._has_answered = 0, False
         # pyspf has no other way to choose the resolver.
         spf.DNSLookup = self._lookup_for_spf
+        # dnspython 2.7 leaves each query's selector to the garbage collector. With epoll, a large check would run out
+        # of file descriptors.
+        dns.query.selectors = types.SimpleNamespace(**vars(selectors) | {'DefaultSelector': selectors.PollSelector})
 
     def lookup(self, name: str, record_type: str) -> Answer:
         """Raises LookupFailedError for anything but an answer, NODATA and NXDOMAIN."""

@@ -1,6 +1,6 @@
 rspamd_packages: [rspamd, python3-psycopg2]
-rspamd_junk_score: 6
-rspamd_reject_score: 20
+rspamd_junk_score: 7
+rspamd_reject_score: 25
 rspamd_recipients_per_hour: 200
 rspamd_recipients_per_day: 1000
 rspamd_unlimited_accounts: []

@@ -9,11 +9,11 @@ argument_specs:
         description: Debian packages to install.
       rspamd_junk_score:
         type: float
-        default: 6
+        default: 7
         description: Score from which inbound mail goes into Junk.
       rspamd_reject_score:
         type: float
-        default: 20
+        default: 25
         description: Score from which inbound mail is refused; 0 refuses nothing for its score.
       rspamd_recipients_per_hour:
         type: int

@@ -7,6 +7,7 @@ local message = require 'ha_mail.message'
 local senders = require 'ha_mail.senders'
 local signing = require 'ha_mail.signing'
 local verdict = require 'ha_mail.verdict'
+require 'ha_mail.bayes'
 require 'ha_mail.valkey_scripts'
 require('ha_mail.scoring').register()
 
