@@ -1,5 +1,5 @@
 - name: Converge
   hosts: mailservers[0]
-  vars_files: [vars.yml]
+  vars_files: [vars/main.yml]
   roles:
     - role: clamav

@@ -1,7 +1,7 @@
 - name: Check the virus scanner
   hosts: mailservers[0]
   gather_facts: false
-  vars_files: [vars.yml]
+  vars_files: [vars/main.yml]
   tasks:
     - name: Check, and leave the lab as it was
       block:

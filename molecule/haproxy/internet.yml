@@ -43,7 +43,7 @@
   gather_facts: false
   tasks:
     - name: Stop rspamd, then freeze it
-      ansible.builtin.include_tasks: rspamd_fault.yml
+      ansible.builtin.include_tasks: tasks/rspamd_fault.yml
       loop:
         - {inject: systemctl stop rspamd, repair: systemctl start rspamd}
         - {inject: systemctl kill --signal=STOP rspamd, repair: systemctl kill --signal=CONT rspamd}

@@ -11,7 +11,7 @@
     - name: Expect that the addresses of all nodes are restored, and an altered one is not
       ansible.builtin.command:
         cmd: postmap -q - tcp:127.0.0.1:{{ mail_ports.srs_reverse }}
-        stdin: "{{ (__verify_srs_all + [__verify_srs_all[0] | replace('=al@', '=bo@')]) | join('\n') }}"
+        stdin: "{{ (__verify_srs_all | list + [__verify_srs_all[0] | replace('=al@', '=bo@')]) | join('\n') }}"
       vars:
         __verify_srs_all: "{{ ansible_play_hosts | map('extract', hostvars, ['__verify_srs_address', 'stdout']) }}"
       register: __verify_srs_restored

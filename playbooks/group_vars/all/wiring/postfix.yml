@@ -1,7 +1,8 @@
 postfix_hostname: "{{ inventory_hostname }}.{{ mail_internal_domain }}"
 # If the firewalls send outgoing mail from the service's address, HELO uses the service's name too, because other servers compare the two.
 postfix_helo_name: >-
-  {{ postfix_service_name if groups['firewalls'] | default([]) and (mail_firewall | default({}, true)).nat | default([], true) | selectattr('address', 'defined')
+  {{ postfix_service_name if groups['firewalls'] | default([])
+     and (mail_firewall | default({}, true)).nat | default([], true) | selectattr('address', 'defined')
      | selectattr('address', 'in', mail_service_vips | map(attribute='address') | list) | list else postfix_hostname }}
 postfix_service_name: "{{ mail_service_name | mail.ha.domain_name }}"
 postfix_directory_sockets: "{{ __directory_socket }}"
