@@ -38,7 +38,7 @@ def test_an_interrupted_restore_is_finished_by_the_next(monkeypatch, tmp_path):
     commands = {"GET": data.get, "SET": data.__setitem__, "SCAN": lambda *_: (b"0", list(data))}
     client = mock.Mock(call=lambda name, *values: commands[name](*values))
     monkeypatch.setattr(learnt, "connect", lambda _settings: client)
-    monkeypatch.setattr(learnt, "_bring", lambda _settings, before, _target: before == 1000)
+    monkeypatch.setattr(learnt, "_bring", lambda _settings, before, _target, skip_empty: before == 1000)
     monkeypatch.setattr(learnt, "records", lambda _path: [(b"first", 0, b""), (b"second", 0, b"")])
     monkeypatch.setattr(learnt, "_replace", mock.Mock(side_effect=[Problem("failover"), None]))
     with pytest.raises(Problem, match="failover"):

@@ -124,4 +124,5 @@ def test_ignored_inputs_exist_and_reach_no_template():
         return {word for role in ROLES for path in role.glob(pattern) for word in re.findall(r"\w+", path.read_text())}
 
     assert words("meta/argument_specs.yml") >= configuration.IGNORED_INPUTS
-    assert words("templates/**/*.j2") & configuration.IGNORED_INPUTS == set()
+    # The scheduled DNS check reads its file at each run, so a change of it needs no drain.
+    assert words("templates/**/*.j2") & configuration.IGNORED_INPUTS == {"dns_check_site"}

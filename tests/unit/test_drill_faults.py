@@ -28,7 +28,7 @@ def test_one_file_for_each_failure():
 def test_a_fault_says_where_and_how_it_is_mended(path):
     fault = yaml.safe_load(path.read_text(encoding="utf-8"))
     optional = {"__drill_nodes", "__drill_least", "__drill_ledger", "__drill_packages", "__drill_prepare", "__drill_restore", "__drill_sessions_live",
-                "__drill_closed", "__drill_closed_shared", "__drill_may_page"}
+                "__drill_closed", "__drill_closed_shared", "__drill_may_page", "__drill_find_target"}
     assert set(fault) - optional == {"__drill_where", "__drill_break", "__drill_mend", "__drill_alerts"}
     assert ("__drill_prepare" in fault) == ("__drill_restore" in fault), "what is prepared is undone"
     assert fault["__drill_where"] in ("firewall", "loadbalancer", "mailserver", "database")

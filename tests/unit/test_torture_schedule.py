@@ -28,7 +28,7 @@ def test_every_kind_is_drawn_and_can_be_injected():
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 56, schedule.ALL_KINDS)
+        mixed = rounds(seed, 64, schedule.ALL_KINDS)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 

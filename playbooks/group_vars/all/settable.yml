@@ -19,7 +19,12 @@ __settable:
   postgresql_replication_password: databases
   postgresql_rewind_password: databases
   postgresql_superuser_password: databases
+  postsrsd_secrets: mailservers
   prober_password: all
+  rspamd_dkim_keys: all
+  valkey_admin_password: all
+  valkey_backup_password: all
+  valkey_client_password: all
   # Older inventories set it. A site that has another port for clients, or does without one, says so in mail_further_services and mail_services_off.
   haproxy_services: loadbalancers
   # Depends on the address from which other servers see a node's mail, which a firewall outside of this project may translate.

@@ -34,9 +34,11 @@ acme_mail_servers: "{{ groups['mailservers'] | sort }}"
 acme_load_balancer_count: "{{ groups['loadbalancers'] | length }}"
 
 __acme_registers:
-  - groups: "{{ ['loadbalancers'] + (['mailservers'] if __acme_service else []) }}"
+  - groups: [loadbalancers]
     enabled: "{{ __acme }}"
     alerts: [acme]
+  - groups: [loadbalancers, mailservers]
+    enabled: "{{ __acme_here }}"
     commands:
       - name: acme
         argv: [systemctl, is-active, ha-mail-acme.timer]

@@ -19,11 +19,3 @@ __dns_facts:
 __dns_site: "{{ __dns_facts | mail.ha.dns_site(groups, hostvars) }}"
 # [{name, type, value, kind, publish_last}]: names without a final dot, values in zone file syntax.
 __dns_records: "{{ __dns_site | mail.ha.dns_records }}"
-
-dns_check_site: "{{ __dns_site }}"
-
-# No health command: wrong records, or a check that is late, are no reason to hold up an upgrade.
-__dns_check_registers:
-  - groups: [mailservers]
-    enabled: "{{ __internet }}"
-    alerts: [dns_check]

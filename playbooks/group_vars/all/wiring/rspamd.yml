@@ -14,7 +14,7 @@ rspamd_sender_lists: "{{ [{'name': 'all', 'senders': postfix_senders}] + postfix
 rspamd_nameservers: "{{ mail_nameservers | default([]) }}"
 rspamd_message_size_limit: "{{ postfix_message_size_limit | default(52428800) }}"
 rspamd_directory:
-  hosts: "{{ directory_hosts | difference(__directory_remote) + __directory_remote }}"
+  hosts: "{{ directory_hosts | reject('in', __directory_remote) | list + __directory_remote }}"
   port: "{{ mail_ports.postgresql }}"
 rspamd_directory_password: "{{ directory_reader_password }}"
 rspamd_valkey_ports: {read: "{{ mail_ports.valkey_read }}", write: "{{ mail_ports.valkey_write }}"}
