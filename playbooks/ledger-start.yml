@@ -25,6 +25,31 @@
         fail_msg: "{{ __ledger_refusals | join(' ') }}"
         quiet: true
 
+    - name: Check that it will not use up the sending limits of the accounts
+      ansible.builtin.assert:
+        that: __ledger_limited | length == 0 or __ledger_limits | select('lt', __ledger_hourly) | list | length == 0
+        fail_msg: >-
+          The ledger would submit {{ __ledger_hourly | int }} messages an hour from each account, expected at most the
+          sending limit of {{ __ledger_limits | min | default(0) }}; their owners could not send any more. Add
+          {{ __ledger_limited[:5] | join(', ') }}{{ ' and the others' if __ledger_limited[5:] else '' }} to
+          rspamd_unlimited_accounts and run mail.ha.site, or choose test accounts with ledger_accounts.
+        quiet: true
+      vars:
+        __ledger_server: "{{ hostvars[groups['mailservers'][0]] }}"
+        __ledger_limits: >-
+          {{ [__ledger_server.rspamd_recipients_per_hour | default(200),
+              __ledger_server.rspamd_recipients_per_day | default(1000)] | map('int') | select | list }}
+        __ledger_unlimited: "{{ __ledger_server.rspamd_unlimited_accounts | default([]) | mail.ha.canonical }}"
+        __ledger_all: "{{ [__ledger_accounts] | flatten }}"
+        __ledger_limited: >-
+          {{ __ledger_all | zip(__ledger_all | map('split', '@') | map('last')) | rejectattr(0, 'in', __ledger_unlimited)
+             | rejectattr(1, 'in', __ledger_unlimited) | map('first') | list }}
+        # Every second message is submitted.
+        __ledger_hourly: >-
+          {{ ({'rate': 20} | combine(ledger_settings | default({}), ledger_overrides | default({}))).rate | float
+             * 1800 / __ledger_all | length }}
+      when: __internet
+
 - name: 2. Start the ledger
   hosts: "{{ ledger_from | default('outside') }}"
   gather_facts: false

@@ -7,6 +7,20 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+# Role certificates would refuse too, but only for the mail servers, and after they have lost their resolver.
+- name: Check that no TLSA record announces a key that this run would remove
+  hosts: mailservers
+  gather_facts: false
+  any_errors_fatal: true
+  ignore_unreachable: true
+  tags: [certificates]
+  tasks:
+    - name: Check the TLSA records
+      ansible.builtin.include_role:
+        name: certificates
+        tasks_from: check_tlsa
+      when: not __acme_service
+
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups:firewalls
   strategy: ansible.builtin.linear
@@ -72,15 +86,6 @@
         record: true
         path: "{{ __release_path | default(omit) }}"
       tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
-
-    # Role certificates would refuse only after the next task, and leave outbound mail without a resolver.
-    - name: Check the TLSA records before Internet mail is turned off
-      ansible.builtin.include_role:
-        name: certificates
-        tasks_from: check_tlsa
-        apply: {tags: [certificates]}
-      when: __is_mailserver and not __internet
-      tags: [certificates]
 
     # rspamd and the TLS policy table still ask 127.0.0.1. Where role resolver does not take over, Unbound goes last.
     - name: Remove Unbound where it is no longer wanted

@@ -11,7 +11,8 @@ DAEMONS = "rspamd|unbound|postsrsd|valkey-.*|tls-policy|sender-lookup"
 
 def test_off_and_on():
     with pytest.raises(AssertionError, match="Found a TLSA record of the old key"):
-        playbook("site", "--tags=resolver,certificates", "--limit=localhost,mail1", mail_internet=False)
+        playbook("site", mail_internet=False)
+    on("lb1", "systemctl", "is-active", "ha-mail-web")
     on("mail1", "/usr/local/lib/ha-mail/check-unbound")
     try:
         with internet.records(("_25._tcp.mail.ha.test", "TLSA", [])):

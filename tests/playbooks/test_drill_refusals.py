@@ -151,6 +151,15 @@ def test_accounts_that_take_no_mail_are_no_mailboxes_of_the_ledger(site, setting
     assert run.returncode == 2 and not site.touched.exists()
 
 
+def test_the_ledger_does_not_use_up_sending_limits(site):
+    limited = {"mail_internet": True, "rspamd_recipients_per_hour": 200}
+    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(limited))
+    assert "expected at most the sending limit of 200" in words(run) and not site.touched.exists(), run.stdout
+    exempt = limited | {"rspamd_unlimited_accounts": ["Alpha.test", "beta.test"]}
+    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(exempt))
+    assert site.touched.exists(), run.stdout
+
+
 def test_a_second_drill(site):
     owner = {
         "user": "anna",

@@ -20,6 +20,7 @@ base_sysctls:
   fs.inotify.max_user_instances: 65536
   # the kernel would share the processors among sessions first, so among services, whatever their Nice= says (sched(7))
   kernel.sched_autogroup_enabled: 0
-base_rolled_packages: [postfix, dovecot, postgresql, patroni, etcd, haproxy, keepalived, glusterfs, rspamd, valkey]
+base_rolled_packages: [postfix, dovecot, postgresql, patroni, etcd, haproxy, keepalived, glusterfs, rspamd, valkey,
+                       unbound, dns-root-data, postsrsd]
 base_admin_user: mailadmin
 base_admin_keys: []

@@ -64,6 +64,12 @@
     security: "{{ upgrade_security }}"
   register: __upgrade_found
 
+- name: Read which packages were replaced
+  ansible.builtin.command: cat /etc/ha-mail/upgrade-unfinished
+  register: __upgrade_replaced_now
+  changed_when: false
+  failed_when: false
+
 - name: Reboot the node
   ansible.builtin.reboot:
     reboot_timeout: "{{ upgrade_reboot_timeout }}"
@@ -87,13 +93,21 @@
       {{ __upgrade_services_after.ansible_facts.services.values() | selectattr('state', 'equalto', 'running') | map(attribute='name')
          | map('regex_replace', '[.]service$', '') | list }}
     __upgrade_gone: "{{ __upgrade_ran | difference(__upgrade_runs) }}"
+    # These read a package's data once, so no process shows that it is outdated.
+    __upgrade_readers: {dns-root-data: unbound.service, ca-certificates: ha-mail-tls-policy.service}
+    __upgrade_stale: >-
+      {{ __upgrade_replaced_now.stdout_lines | map('split', '=') | map('first') | select('in', __upgrade_readers)
+         | map('extract', __upgrade_readers) | select('in', __upgrade_services_before.ansible_facts.services.values()
+           | selectattr('state', 'equalto', 'running') | map(attribute='name') | list) | list }}
   block:
     - name: Restart the services that run files that were replaced
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         state: restarted
         daemon_reload: true
-      loop: "{{ (['glusterd.service', 'mail-store.service'] | select('in', __upgrade_found.restart) | list + __upgrade_found.restart) | unique }}"
+      loop: >-
+        {{ (['glusterd.service', 'mail-store.service'] | select('in', __upgrade_found.restart) | list
+            + __upgrade_found.restart + __upgrade_stale) | unique }}
       when: __upgrade_rebooted is skipped
       register: __upgrade_restarted
       # Of those that ran it is said below that they do not run again, and what to do.
