@@ -87,7 +87,7 @@ class Resolver:
             self._timeouts += 1
             return 'timeout'
         except dns.resolver.NoNameservers as error:
-            return ', '.join(sorted({str(reason) for _, _, _, reason, _ in error.kwargs['errors']}))
+            return ', '.join(sorted({str(attempt[3]) for attempt in error.kwargs['errors']}))
         except (dns.exception.DNSException, OSError) as error:
             return str(error)
         self._has_answered = True

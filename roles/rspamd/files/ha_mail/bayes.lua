@@ -4,10 +4,10 @@ local lua_stat = require 'lua_stat'
 local message = require 'ha_mail.message'
 
 -- A certain verdict is enough for Junk, also where the block lists are off or know nothing.
-rspamd_config:set_metric_symbol { name = 'BAYES_SPAM', score = 10, group = 'statistics', priority = 1 }
+rspamd_config:set_metric_symbol { name = 'BAYES_SPAM', score = 12, group = 'statistics', priority = 1 }
 rspamd_config:set_metric_symbol { name = 'BAYES_HAM', score = -5, group = 'statistics', priority = 1 }
 
--- rspamd counts pairs of neighbouring tokens, so each of these counts three times.
+-- rspamd counts pairs of neighbouring tokens, so each of these counts three times. It ignores them in very short mail.
 local REPETITIONS = 4
 
 local function sender_tokens(task)
