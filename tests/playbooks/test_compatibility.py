@@ -154,11 +154,12 @@ def fixture_with_old_wiring(checkouts, evaluate):
     ],
 )
 def test_roles_render_their_templates_from_old_inputs(with_old_wiring, role, host, expected):
-    # Templates that are rendered in a loop need its item.
+    # Templates that are rendered in a loop need its item, and old inputs never turn on those of Internet mail.
     templates = [
         str(path)
         for path in (ROOT / "roles" / role / "templates").glob("*.j2")
         if "item" not in path.read_text(encoding="utf-8").replace("items", "")
+        and path.name not in ("web.cfg.j2", "main-internet.cf.j2", "master-internet.cf.j2")
     ]
     text = "\n".join(with_old_wiring(role, host, f"query('template', *{templates})"))
     assert [part for part in expected if part not in text] == []

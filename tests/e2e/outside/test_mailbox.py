@@ -4,6 +4,7 @@ import base64
 import concurrent.futures
 import imaplib
 import pathlib
+import poplib
 import re
 import ssl
 import time
@@ -29,7 +30,9 @@ def test_wrong_password_is_refused_and_delayed_by_imap(site):
     client.shutdown()
 
 
-def test_pop3_retrieves(site):
+def test_pop3_retrieves(site, monkeypatch):
+    # Other tests leave messages with long lines in this mailbox.
+    monkeypatch.setattr(poplib, "_MAXLINE", 1_000_000)
     message = make_message("anna@alpha.test", "dave@beta.test")
     with site.submission("anna@alpha.test") as client:
         client.send_message(message)
