@@ -5,6 +5,7 @@ Runs on the control host of a healthy lab (LAB) with monitoring.
 
 import json
 import re
+import time
 from pathlib import Path
 
 import pytest
@@ -81,6 +82,21 @@ def test_the_rules_use_only_metrics_and_labels_that_exist(monitor):
     required = set(requirements(monitor)) - EMAIL_ONLY
     assert ("ha_mail_check_ok", "check", "postfix_queue") in required
     wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)))
+
+
+def test_metrics_that_appear_only_after_an_event_reach_the_other_monitor():
+    """A monitor drops most metrics of the other one. These values raise no alert."""
+    samples = {
+        "ha_mail_sending_limit_reached_timestamp_seconds": 0,
+        "ha_mail_virus_signatures_timestamp_seconds": int(time.time()),
+    }
+    text = "".join(f'{name}{{account="test"}} {value}\n' for name, value in samples.items())
+    path = "/run/ha-mail-metrics/test.prom"
+    on("mail3", "sh", "-c", 'printf %s "$1" > "$2"', "sh", text, path)
+    try:
+        wait_for(lambda: all(query("ops1", f'{name}{{account="test"}}') for name in samples), 60, lambda: text)
+    finally:
+        on("mail3", "rm", path)
 
 
 def test_no_rule_has_failed_on_real_series():

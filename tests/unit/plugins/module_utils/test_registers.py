@@ -83,7 +83,8 @@ def test_drift_compares_those_for_whom_something_is_registered():
         ('nodes', "__x_registers: found 'nodes', expected an entry with groups; say which nodes it is about."),
         (
             {'groups': ['nodes'], 'drifts': {}},
-            "__x_registers: found the key 'drifts', expected only groups, enabled, checks, commands, drift, scrape and alerts; rename it to 'drift', or remove it.",
+            "__x_registers: found the key 'drifts', expected only groups, enabled, checks, commands, drift, scrape and alerts; "
+            "rename it to 'drift', or remove it.",
         ),
         (
             {'groups': ['nodes'], 'checks': {'haproxy': {'sockt': ''}}},
