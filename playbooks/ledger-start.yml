@@ -30,15 +30,16 @@
         that: __ledger_limited | length == 0 or __ledger_limits | select('lt', __ledger_hourly) | list | length == 0
         fail_msg: >-
           The ledger would submit {{ __ledger_hourly | int }} messages an hour from each account, expected at most the
-          sending limit of {{ __ledger_limits | min | default(0) }}; their owners could not send any more. Add
+          sending limit of {{ __ledger_limits | min | default(0) | int }} an hour; their owners could not send. Add
           {{ __ledger_limited[:5] | join(', ') }}{{ ' and the others' if __ledger_limited[5:] else '' }} to
           rspamd_unlimited_accounts and run mail.ha.site, or choose test accounts with ledger_accounts.
         quiet: true
       vars:
         __ledger_server: "{{ hostvars[groups['mailservers'][0]] }}"
+        # Both as hourly rates, because the ledger runs until it is stopped.
         __ledger_limits: >-
-          {{ [__ledger_server.rspamd_recipients_per_hour | default(200),
-              __ledger_server.rspamd_recipients_per_day | default(1000)] | map('int') | select | list }}
+          {{ [__ledger_server.rspamd_recipients_per_hour | default(200) | int,
+              __ledger_server.rspamd_recipients_per_day | default(1000) | int / 24] | select | list }}
         __ledger_unlimited: "{{ __ledger_server.rspamd_unlimited_accounts | default([]) | mail.ha.canonical }}"
         __ledger_all: "{{ [__ledger_accounts] | flatten }}"
         __ledger_limited: >-

@@ -226,6 +226,18 @@ def test_the_sending_limit_counts_recipients_on_all_nodes_and_names_the_account(
             Mail().send(first, USER)
 
 
+def test_frozen_scanners_are_replaced_and_let_nothing_through():
+    node, scanners = MAILSERVERS[0], "'^rspamd: normal'"
+    with changed(node, f"pkill -STOP -f {scanners}", f"pkill -CONT -f {scanners}"):
+        frozen, began = set(on(node, "sh", "-c", f"pgrep -f {scanners}").split()), time.monotonic()
+        assert submit(compose(USER, new_mark()), USER, TARGET, node=node).startswith("451")
+        while frozen & set(on(node, "pgrep", "-f", "^rspamd: ").split()):
+            assert time.monotonic() - began < 90
+            time.sleep(1)
+        print(f"replaced after {time.monotonic() - began:.0f} s")
+        assert signatures(node) == [("beta.test", "dkim1", "pass")]
+
+
 def test_an_error_in_the_policy_defers_mail():
     node, broken = MAILSERVERS[0], 's/^local function judge(.*/& assert(state.source == "check")/'
     with edited(node, "/etc/ha-mail/rspamd/ha_mail/verdict.lua", broken):

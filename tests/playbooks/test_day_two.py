@@ -51,6 +51,11 @@ def fixture_site(tmp_path_factory):
         ),
         ("rebuild-node", {}, "node: found '', expected one of"),
         (
+            "rebuild-node",
+            {"node": "mail1", "mail_secrets_dir": "/nonexistent"},
+            "There is no '/nonexistent/acme/service-1.key', expected a secret that an earlier run has made;",
+        ),
+        (
             "remove-node",
             {"node": "mail9"},
             "node: found 'mail9', expected one or more of lb1, lb2, mail1, mail2, mail3, ops1;",

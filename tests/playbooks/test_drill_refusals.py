@@ -155,6 +155,9 @@ def test_the_ledger_does_not_use_up_sending_limits(site):
     limited = {"mail_internet": True, "rspamd_recipients_per_hour": 200}
     run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(limited))
     assert "expected at most the sending limit of 200" in words(run) and not site.touched.exists(), run.stdout
+    daily = {"mail_internet": True, "rspamd_recipients_per_hour": 0, "rspamd_recipients_per_day": 2400}
+    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(daily))
+    assert "sending limit of 100 an hour" in words(run) and not site.touched.exists(), run.stdout
     exempt = limited | {"rspamd_unlimited_accounts": ["Alpha.test", "beta.test"]}
     run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(exempt))
     assert site.touched.exists(), run.stdout

@@ -17,7 +17,9 @@ STORED = {
     "seat5": ["mail1", "mail3"],
     "seat6": ["mail1", "mail2"],
 }
-PLAN, BEGIN, FINISH = plays_of("site.yml", "Check that the mailbox", "Begin the conv", "Finish the conv")
+TLSA, PLAN, BEGIN, FINISH = plays_of(
+    "site.yml", "Check that no TLSA", "Check that the mailbox", "Begin the conv", "Finish the conv"
+)
 FIRST = {
     "hosts": "mailservers",
     "gather_facts": False,
@@ -69,7 +71,7 @@ def stored(site, node):
 
 
 def test_a_site_keeps_its_placement_in_another_order_and_with_a_node_down(site):
-    code, output = site.play(SITE, NODES[::-1], down=("mail3",))
+    code, output = site.play([TLSA, *SITE], NODES[::-1], "-e", "mail_service_name=mail.test", down=("mail3",))
     assert code == 4, output
     assert configured(site, "mail1") == configured(site, "mail2") == stored(site, "mail1")["seats"] == STORED
     assert site.read("mail1/calls") == site.read("systemctl.calls") == ""
