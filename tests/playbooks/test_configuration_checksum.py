@@ -6,6 +6,7 @@ import sys
 
 import pytest
 import yaml
+from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from replicated_site import ROOT, plays_of
 from test_check_inventory import Site
 
@@ -13,8 +14,12 @@ START, FINISH = plays_of("site.yml", "Compare the configuration", "8.")
 SECRETS = (
     "ca/ca.key ca/ca.crt directory_reader directory_writer login_guard dovecot_backup postgresql_superuser "
     "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key "
-    "monitoring prober"
+    "monitoring prober srs/0 srs/1 srs/2 valkey_admin valkey_client valkey_backup"
 )
+KEYS = {
+    **{f"acme/{name}.key": secret_files.new_private_key() for name in ("account", "service-1", "service-2")},
+    **{f"dkim/{name}": secret_files.new_rsa_key() for name in ("dkim1", "dkim2")},
+}
 
 
 class RecordingSite(Site):
@@ -23,9 +28,9 @@ class RecordingSite(Site):
         self.playbook = directory / "playbooks/test.yml"
         self.playbook.parent.mkdir()
         (directory / "playbooks/group_vars").symlink_to(ROOT / "playbooks/group_vars")
-        self.file("secrets/ca").mkdir(parents=True)
-        for name in SECRETS.split():
-            self.file(f"secrets/{name}").write_text(f"secret of {name}\n")
+        for name, content in {**{name: f"secret of {name}\n" for name in SECRETS.split()}, **KEYS}.items():
+            self.file(f"secrets/{name}").parent.mkdir(parents=True, exist_ok=True)
+            self.file(f"secrets/{name}").write_text(content)
         self.variables = {
             "mail_service_certificate_file": "{{ mail_secrets_dir }}/service.crt",
             "mail_service_certificate_key_file": "{{ mail_secrets_dir }}/service.key",
