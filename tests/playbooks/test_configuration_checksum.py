@@ -85,7 +85,7 @@ def fixture_site(configured, tmp_path):
     return with_backup_host(RecordingSite(tmp_path))
 
 
-def test_awx_accounts_and_options_of_one_run_change_nothing(site):
+def test_awx_accounts_and_options_of_one_run_change_no_mail_server(site):
     site.reverse_hosts()
     groups = yaml.safe_load(site.file("hosts.yml").read_text())["all"]["children"]
     listing = {name: {"hosts": list(group["hosts"])} for name, group in groups.items()}
@@ -103,19 +103,17 @@ def test_awx_accounts_and_options_of_one_run_change_nothing(site):
     project, site.inventory = site.inventory, site.directory / "script"
     site.inventory.write_text(f"#!/bin/sh\ncat <<'END'\n{json.dumps(listing, sort_keys=True)}\nEND\n")
     site.inventory.chmod(0o755)
-    assert (
-        site.run(
-            awx_job_id=7,
-            inventory_dir=str(project),
-            mail_secrets_make=False,
-            ansible_user="admin",
-            mail_store_renew_copy=True,
-            node="mail1",
-            configure=True,
-            haproxy_retries=3,
-        )
-        == set()
+    changed = site.run(
+        awx_job_id=7,
+        inventory_dir=str(project),
+        mail_secrets_make=False,
+        ansible_user="admin",
+        mail_store_renew_copy=True,
+        node="mail1",
+        configure=True,
+        haproxy_retries=3,
     )
+    assert changed == {"lb1 acme"}, "the new domain needs a certificate for MTA-STS and autoconfig"
 
 
 def test_a_value_a_secret_and_a_certificate_change_only_the_roles_that_use_them(site):
