@@ -108,8 +108,7 @@ def test_the_last_screen_of_a_build(site):
         f"user name {ADDRESS}",
         "(mail.ha.accounts generates it;",
         f"{site.inventory}/secrets/ca/ca.crt",
-        "mail.example.org. IN A 192.0.2.102",
-        "example.org. IN MX 10 mail.example.org.",
+        f"ansible-playbook -i {site.inventory} mail.ha.show_dns",
         f"ansible-playbook -i {site.inventory} mail.ha.accounts",
         "MONITORING status page https://192.0.2.22:9090/consoles/status.html",
         f"password cat {site.inventory}/secrets/monitoring NOBODY IS PAGED",
@@ -119,7 +118,9 @@ def test_the_last_screen_of_a_build(site):
 
     site.password_file.parent.mkdir()
     site.password_file.write_text("$ANSIBLE_VAULT;1.1;AES256\n3132\n")
-    output = site.run("show-last.yml", "-e", "mail_service_certificate_file=/public.pem mail_monitoring=false")
+    variables = {"mail_service_certificate_file": "/public.pem", "mail_monitoring": False, "mail_internet": False}
+    output = site.run("show-last.yml", "-e", json.dumps(variables))
+    assert "mail.example.org. IN A 192.0.2.102 example.org. IN MX 10 mail.example.org." in output
     assert f"password ansible-vault view {site.password_file} DNS" in output
     assert "MONITORING" not in output
 
