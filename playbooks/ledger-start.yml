@@ -30,7 +30,8 @@
         that: __ledger_limited | length == 0 or __ledger_limits | select('lt', __ledger_hourly) | list | length == 0
         fail_msg: >-
           The ledger would submit {{ __ledger_hourly | int }} messages an hour from each account, expected at most the
-          sending limit of {{ __ledger_limits | min | default(0) | int }} an hour; their owners could not send. Add
+          sending limit of {{ __ledger_limits | min | default(0) | int }} an hour (the lower of
+          rspamd_recipients_per_hour and rspamd_recipients_per_day / 24); their owners could not send. Add
           {{ __ledger_limited[:5] | join(', ') }}{{ ' and the others' if __ledger_limited[5:] else '' }} to
           rspamd_unlimited_accounts and run mail.ha.site, or choose test accounts with ledger_accounts.
         quiet: true

@@ -24,20 +24,23 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ __rebuild_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
-    # site.yml would create them again, and the node would differ from DNS and from its peers: its signatures would
-    # fail, and it would refuse the bounces of their forwards.
-    - name: Check that the secrets of Internet mail exist
-      ansible.builtin.assert:
-        that: >-
-          ([acme_account_key, valkey_admin_password] + __acme_service_keys + rspamd_dkim_keys + postsrsd_secrets)
-          | join | length > 0
-        quiet: true
-      vars:
-        mail_secrets_make: false
-      when: __internet and node in groups['mailservers'] + groups['loadbalancers']
-
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
+
+# site.yml would create them again, and the node would differ from DNS and from its peers: its signatures would fail,
+# and it would refuse the bounces of their forwards. Only the variables of this mail server are used.
+- name: Check that the secrets of Internet mail exist
+  hosts: mailservers[0]
+  gather_facts: false
+  tasks:
+    - name: Read the secrets without creating any
+      ansible.builtin.assert:
+        that: >-
+          [acme_account_key, __acme_service_keys, rspamd_dkim_keys, postsrsd_secrets, valkey_admin_password,
+           valkey_client_password, valkey_backup_password] | to_json | length > 0
+        quiet: true
+      vars: {mail_secrets_make: false, ansible_connection: local}
+      when: __internet and node in cluster_gate_nodes
 
 # Before the lock: the first attempt usually stops here, and its lease would block the next AWX job.
 - name: Check the host key of the new machine

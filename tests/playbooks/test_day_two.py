@@ -51,11 +51,6 @@ def fixture_site(tmp_path_factory):
         ),
         ("rebuild-node", {}, "node: found '', expected one of"),
         (
-            "rebuild-node",
-            {"node": "mail1", "mail_secrets_dir": "/nonexistent"},
-            "There is no '/nonexistent/acme/service-1.key', expected a secret that an earlier run has made;",
-        ),
-        (
             "remove-node",
             {"node": "mail9"},
             "node: found 'mail9', expected one or more of lb1, lb2, mail1, mail2, mail3, ops1;",
@@ -89,6 +84,21 @@ def test_it_is_refused(site, playbook, given, sentence):
     )
     assert run.returncode == 2 and sentence in words(run), run.stdout
     assert not site.touched.exists()
+
+
+def test_a_rebuild_creates_no_secret_of_internet_mail(tmp_path):
+    site = Site("lab", tmp_path)
+    site.without_firewalls()
+    secrets = tmp_path / "secrets"
+    for name in "dkim/dkim1 dkim/dkim2 srs/0 srs/1 valkey_admin valkey_client valkey_backup".split():
+        (secrets / name).parent.mkdir(parents=True, exist_ok=True)
+        (secrets / name).write_text("secret\n")
+    arguments = (ROOT / "playbooks/rebuild-node.yml", "-e", f"node=mail1 mail_acme=false mail_secrets_dir={secrets}")
+    run = site.play(*arguments)
+    assert run.returncode == 2 and f"There is no '{secrets}/srs/2'" in words(run), run.stdout
+    assert "PLAY [Check the host key" not in run.stdout and not (secrets / "srs/2").exists()
+    (secrets / "srs/2").write_text("secret\n")
+    assert "PLAY [Check the host key" in site.play(*arguments).stdout
 
 
 def test_a_closed_window(site):

@@ -120,6 +120,6 @@ def test_a_bad_registration_is_refused_before_a_node_is_asked(run, tmp_path, pla
     assert "; rename it to 'monitors', or remove it." in output
     assert "__webmail_registers: found the check 'certificate', expected only " in output
     assert (
-        "__webmail_registers: found the key 'driftt', expected only groups, checks, commands, drift, scrape and alerts; rename it to 'drift', or remove it."
-        in output
+        "__webmail_registers: found the key 'driftt', expected only groups, enabled, checks, commands, drift, scrape "
+        "and alerts; rename it to 'drift', or remove it." in output
     )
