@@ -6,9 +6,10 @@ import sys
 
 import pytest
 import yaml
-from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from replicated_site import ROOT, plays_of
 from test_check_inventory import Site
+
+from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 
 START, FINISH = plays_of("site.yml", "Compare the configuration", "8.")
 SECRETS = (

@@ -90,7 +90,7 @@ def test_a_rebuild_creates_no_secret_of_internet_mail(tmp_path):
     site = Site("lab", tmp_path)
     site.without_firewalls()
     secrets = tmp_path / "secrets"
-    for name in "dkim/dkim1 dkim/dkim2 srs/0 srs/1 valkey_admin valkey_client valkey_backup".split():
+    for name in ("dkim/dkim1", "dkim/dkim2", "srs/0", "srs/1", "valkey_admin", "valkey_client", "valkey_backup"):
         (secrets / name).parent.mkdir(parents=True, exist_ok=True)
         (secrets / name).write_text("secret\n")
     arguments = (ROOT / "playbooks/rebuild-node.yml", "-e", f"node=mail1 mail_acme=false mail_secrets_dir={secrets}")
