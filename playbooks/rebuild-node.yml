@@ -27,8 +27,8 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
-# site.yml would create them again, and the node would differ from DNS and from its peers: its signatures would fail,
-# and it would refuse the bounces of their forwards. Only the variables of this mail server are used.
+# site.yml would replace a missing secret with a new one. The node's DKIM signatures would then fail, and it would
+# refuse the bounces of other nodes' forwards. The play needs a mail server's variables, but does not connect to it.
 - name: Check that the secrets of Internet mail exist
   hosts: mailservers[0]
   gather_facts: false
