@@ -88,7 +88,7 @@ areas:
   floating_address: [node/bin/floating-address, 'node/ha_mail_floating_address/*',
                      tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
-  postgresql: ['node/bin/patroni-*', 'plugins/*/patroni*']
+  postgresql: ['node/bin/patroni-*', 'node/ha_mail_leader_fence/*', 'plugins/*/patroni*']
   dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
             'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',
@@ -342,6 +342,10 @@ parts:
     lab: cluster
   drill-firewall: {run: FAULTS=firewall-killed lab/enter tests/drills, covers: [firewall_pair, drill, ledger], lab: cluster}
   drill-dovecot: {run: FAULTS=dovecot-frozen lab/enter tests/drills, covers: [dovecot, mail_store, drill, ledger], lab: cluster}
+  leader-fence:
+    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_leader_fence.py
+    covers: [postgresql, tests/e2e/test_leader_fence.py]
+    lab: cluster
   drill-postgresql:
     run: FAULTS=postgresql-leader-killed lab/enter tests/drills
     covers: [postgresql, etcd, directory, drill, ledger]
@@ -516,6 +520,10 @@ parts:
       lab/enter python -m tests.torture --seed 3 --minutes 1
       --faults "$(echo {rspamd,senders,valkey,unbound,postsrsd}-{killed,frozen})"
     covers: [rspamd, valkey, unbound, postsrsd]
+    lab: cluster
+  torture-leader:
+    run: lab/enter python -m tests.torture --seed 4 --minutes 1 --faults "leader-isolated leader-patroni-frozen"
+    covers: [postgresql]
     lab: cluster
   torture-restore:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore

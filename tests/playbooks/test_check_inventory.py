@@ -261,7 +261,7 @@ def test_objectives_and_a_timer_set_by_hand(site):
     (site.inventory / "group_vars/loadbalancers").mkdir()
     site.file("group_vars/loadbalancers/keepalived.yml").write_text("keepalived_advert_interval: 3\n", encoding="utf-8")
     with site.file("group_vars/all/site.yml").open("a", encoding="utf-8") as file:
-        file.write("mail_objectives: {rto: {directory_write: 10}, rpo: {site: 60}}\n")
+        file.write("mail_objectives: {rto: {directory_write: 5}, rpo: {site: 60}}\n")
     run = site.check()
     assert run.returncode == 2
     text = words(run)
@@ -270,7 +270,7 @@ def test_objectives_and_a_timer_set_by_hand(site):
         "keepalived_advert_interval: set for lb-a1 and lb-a2 in " in text
         and "keepalived.yml:1, expected no value, because it is derived" in text
     )
-    assert "mail_objectives.rto.directory_write: 10 s asked, but " in text
+    assert "mail_objectives.rto.directory_write: 5 s asked, but " in text
     assert "mail_objectives.rpo.site: 60 s asked, but " in text
 
 
@@ -288,10 +288,10 @@ def test_show_objectives(site):
     assert shown.returncode == 0, shown.stdout
     assert json.loads(shown.stdout)["timers"]["mail_store_gluster_ping_timeout"] == 7
     refused = site.play(
-        ROOT / "playbooks/show-objectives.yml", "-e", '{"mail_objectives": {"rto": {"directory_write": 10}}}'
+        ROOT / "playbooks/show-objectives.yml", "-e", '{"mail_objectives": {"rto": {"directory_write": 5}}}'
     )
     assert refused.returncode == 2
-    assert "mail_objectives.rto.directory_write: 10 s asked, but postgresql-leader-cut takes 28.5 s" in words(refused)
+    assert "mail_objectives.rto.directory_write: 5 s asked, but postgresql-leader-cut takes 8.5 s" in words(refused)
     assert site.play(ROOT / "playbooks/show-objectives.yml", "-e", "show_objectives_format=xml").returncode == 2
     assert not site.touched.exists()
 

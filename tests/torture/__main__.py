@@ -34,7 +34,11 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     """Do a run; returns its directory."""
     directory = ROOT / ".cache/torture" / f"{time.strftime('%Y%m%d-%H%M%S', time.gmtime())}-seed{arguments.seed}"
     lab = Lab(directory)
-    features = {"monitoring": ("prometheus", schedule.MONITORING_KINDS), "rspamd": ("rspamd", schedule.INTERNET_KINDS)}
+    features = {
+        "monitoring": ("prometheus", schedule.MONITORING_KINDS),
+        "rspamd": ("rspamd", schedule.INTERNET_KINDS),
+        "fast failover of the database": ("ha-mail-patroni-fence", schedule.LEADER_KINDS),
+    }
     for feature, (unit, kinds) in features.items():
         if not lab.having(unit):
             if named := " ".join(sorted(set(arguments.faults.split()) & set(kinds))):

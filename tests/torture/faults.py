@@ -11,7 +11,7 @@ from . import disks, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
-from .schedule import ALL_UNITS, DAEMON_KINDS, INTERNET_KINDS, OBSERVER_KINDS, Fault
+from .schedule import ALL_UNITS, DAEMON_KINDS, INTERNET_KINDS, LEADER_KINDS, OBSERVER_KINDS, Fault
 
 PLAYBOOK_SECONDS = 600
 REMEDY_SECONDS = 240
@@ -171,6 +171,31 @@ class DatabaseLag(PacketFilter):
 
     def inject(self) -> None:
         self.drop(self.replica, f"tcp sport {self.port}")
+
+
+class LeaderLost(PacketFilter):
+    """The database leader is isolated, or its Patroni is frozen, until another member leads."""
+
+    def prepare(self) -> None:
+        self.leader = database_leader(self.lab)
+        self.leader.run("/usr/local/lib/ha-mail/patroni-fence", "rearm")
+        self.details["text"] = self.leader.name
+
+    def inject(self) -> None:
+        if self.fault.kind == "leader-isolated":
+            self.drop(self.leader, "", ("ingress", "egress"))
+        else:
+            self.leader.run("systemctl", "kill", "--signal=STOP", "--kill-whom=main", "patroni")
+
+    def heal(self) -> None:
+        others = [node for node in self.lab.having("patroni") if node is not self.leader]
+        wait_until(
+            lambda: any(sql(node, "SELECT pg_is_in_recovery()", False) == "f" for node in others),
+            RESTART_SECONDS,
+            "another database leads",
+        )
+        self.leader.run("systemctl", "kill", "--signal=CONT", "patroni")
+        super().heal()
 
 
 class Frozen(Injector):
@@ -393,6 +418,7 @@ INJECTORS: dict[str, type[Injector]] = {
     "link-cut": LinkCut,
     "node-isolated": Isolated,
     "database-lag": DatabaseLag,
+    **dict.fromkeys(LEADER_KINDS, LeaderLost),
     "node-frozen": Frozen,
     "power-cut": PowerCut,
     "power-cut-all": PowerCut,

@@ -47,7 +47,9 @@ OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how 
 # Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
 REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained")
 MONITORING_KINDS = (*OBSERVER_KINDS, *REMEDY_KINDS)
-ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS)
+# These hit whichever node leads the database, one at a time, and last until another one does.
+LEADER_KINDS = ("leader-isolated", "leader-patroni-frozen")
+ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS, *LEADER_KINDS)
 # A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
 ORDINARY_ROUNDS = 5
 
@@ -109,9 +111,10 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
 
     `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
+    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS)
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
-        for group, count in ((KINDS, ORDINARY_ROUNDS), (INTERNET_KINDS, 1), (OBSERVER_KINDS, 1), (REMEDY_KINDS, 1))
+        for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))
         if (chosen := [kind for kind in kinds if kind in group])
     ]
     for deck, count in itertools.cycle(decks):
@@ -127,7 +130,7 @@ def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) ->
         deck.remove(kind)
         candidates = nodes[kind.rpartition("-")[0] if kind in DAEMON_KINDS + MONITORING_KINDS else "dovecot"]
         everywhere = kind in ("power-cut-all", "database-lag", "account-moved", "account-renamed", "new-owner")
-        return Fault(kind, "" if everywhere else rng.choice(candidates), rng.randrange(1 << 30))
+        return Fault(kind, "" if everywhere or kind in LEADER_KINDS else rng.choice(candidates), rng.randrange(1 << 30))
 
     while kinds:
         if not deck:
@@ -137,10 +140,9 @@ def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) ->
                 if kind in STORE_KINDS and set(kinds) >= set(DAEMON_KINDS):
                     deck.insert(rng.randrange(len(deck)), kind)
         faults = [deal(deck[0])]
+        exclusive = (DESTRUCTIVE, PLAYBOOKS, REMEDY_KINDS, LEADER_KINDS)
         partners = [
-            kind
-            for kind in deck
-            if not any({kind, faults[0].kind} <= set(group) for group in (DESTRUCTIVE, PLAYBOOKS, REMEDY_KINDS, [kind]))
+            kind for kind in deck if not any({kind, faults[0].kind} <= set(group) for group in (*exclusive, [kind]))
         ]
         if partners and rng.random() < 0.65:
             faults.append(deal(partners[0]))

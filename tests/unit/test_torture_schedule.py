@@ -22,13 +22,13 @@ def test_the_seed_decides():
 def test_every_kind_is_drawn_and_can_be_injected():
     drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
     assert drawn == set(schedule.KINDS)
-    drawn = {step.fault.kind for steps in rounds(1, 84, schedule.ALL_KINDS) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 95, schedule.ALL_KINDS) for step in steps}
     assert drawn == set(schedule.ALL_KINDS) == set(faults.INJECTORS)
 
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 64, schedule.ALL_KINDS)
+        mixed = rounds(seed, 72, schedule.ALL_KINDS)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 

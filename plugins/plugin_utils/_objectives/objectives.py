@@ -26,7 +26,6 @@ RPO = {'queue': 'returns_with_machine', 'mailbox': 0, 'directory': 0, 'site': 'r
 # Kinds that a word may stand for. Whether backups keep what is asked for `site` is checked by backup_promises.py.
 _WORDS = ('queue', 'site')
 LONGEST_S = 7 * 86400  # more is no objective, and a typing error of a unit
-PEOPLE_MS = 300_000  # what people need at the least to see that a site is lost and to decide
 # Missing adverts until a backup takes over: as many as the objectives leave time for. A busy node is late with some, a virtual machine that is moved
 # stands still for as long. Three are RFC 9568's; two make a loaded host lose its addresses for nothing. Measured, an advert each 0.2 s: with three of
 # them each pause of 0.5 s moved addresses, with six no pause of 0.9 s did.
@@ -212,11 +211,11 @@ def _timers_for(rto, factor, adverts):
         'ttl': _scale(20_000, write, 20_000, 30_000, 1000),
         'loop_wait': _scale(1000, write, 1000, 10_000, 1000),
         'retry_timeout': _scale(3000, write, 3000, 10_000, 1000),
-        'start_timeout': _scale(10_000, write, 1000, 60_000, 1000),
+        'start_timeout': _scale(5000, write, 3000, 60_000, 1000),
+        'fence_timeout': _scale(3000, write, 3000, 10_000, 1000),
         # Resolvers ignore a TTL that is too small; a third leaves two to people.
         'dns_ttl': _scale(300_000, factor['site'], 30_000, 3_600_000, 1000),
     })
-    plan['people'] = max(PEOPLE_MS, _ms(rto['site']) - plan['dns_ttl'])
     return plan
 
 
@@ -247,6 +246,7 @@ def _timers(plan, rpo):
         'postgresql_patroni_loop_wait': plan['loop_wait'] // 1000,
         'postgresql_patroni_retry_timeout': plan['retry_timeout'] // 1000,
         'postgresql_patroni_primary_start_timeout': plan['start_timeout'] // 1000,
+        'postgresql_fence_timeout': plan['fence_timeout'] // 1000,
         # Whatever the directory's RPO: without a synchronous replica nothing bounds the loss, so there is no looser setting to derive.
         # One replica keeps three nodes writable with one lost; not strict, for a promise is about one failure.
         'postgresql_patroni_synchronous_mode': 'quorum',

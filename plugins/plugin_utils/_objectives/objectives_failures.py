@@ -133,15 +133,13 @@ def _probe_refused(plan):
 
 
 def _leader_silent(plan):
-    """The leader's lock ends. etcd's leader may be lost with it: the new one gives every lease its whole time anew."""
+    """The replicas fence the leader and free its key. If etcd lost its leader too, it elects another one meanwhile."""
     return [
-        ('etcd elects a leader and extends leases, 3 x etcd_election_timeout', 3 * plan['etcd_election'],
-         'etcd: an election within two timeouts, leases extended by one'),
-        ('postgresql_patroni_ttl', plan['ttl'], 'Patroni: the lock outlives its last renewal; no less than 20 s'),
-        ('etcd ends a lease', 500, 'etcd looks at leases twice a second'),
+        ('postgresql_fence_timeout', plan['fence_timeout'], 'the leader answers no replica; no less than 3 s'),
+        ('the replicas fence and vote', 1500, 'patroni-fence: one request to etcd may time out after 1 s'),
         ('postgresql_patroni_loop_wait', plan['loop_wait'], 'Patroni: next look at the cluster'),
-        ('Patroni asks the dead member', 2000, 'Patroni: timeout of a request to a member'),
         _PROMOTE,
+        ('postgresql_patroni_loop_wait', plan['loop_wait'], 'Patroni: a replica follows the new leader'),
     ]
 
 
@@ -178,13 +176,6 @@ def _nothing(_plan):
     return []
 
 
-def _site_moves(plan):
-    return [
-        ('people decide and act', plan['people'], 'what the objective leaves them, 5 minutes at the least'),
-        ('dns_ttl', plan['dns_ttl'], 'RFC 1035: resolvers keep the old addresses for so long'),
-    ]
-
-
 def _clients(budget, *chains):
     """The same for all services that clients use."""
     return {service: (budget, chains) for service in ('smtp', 'submission', 'imap')}
@@ -193,7 +184,7 @@ def _clients(budget, *chains):
 _NODE_LOST = {
     'smtp': (1000, (_balancer_redispatch,)),
     'submission': (1000, (_balancer_redispatch,)),
-    'directory_write': (30_000, (_leader_silent,)),
+    'directory_write': (10_000, (_leader_silent,)),
 }
 _NOTHING_LOST = {service: (0, (_nothing,)) for service in ('smtp', 'submission', 'imap', 'directory_write')}
 _READS_GO_ON = {service: (0, (_nothing,)) for service in ('smtp', 'submission', 'imap')}
@@ -222,7 +213,7 @@ FAULTS = {
         'smtp': (3000, (_balancer_hangs,)),
         'submission': (3000, (_balancer_hangs,)),
         'imap': (5000, (_balancer_hangs, _vrrp_silence, _store_stalls_on_frozen)),
-        'directory_write': (30_000, (_leader_silent,)),
+        'directory_write': (10_000, (_leader_silent,)),
     },
     'mailserver-packet-loss': {
         'smtp': (3000, (_packets_lost,)),
@@ -256,7 +247,7 @@ FAULTS = {
         'imap': (5000, None),
         'directory_write': (30_000, None),
     },
-    'site-lost': {'site': (900_000, (_site_moves,))},
+    'site-lost': {'site': (900_000, None)},
 }
 
 # What only a store that all mailservers share has.
@@ -294,4 +285,5 @@ REPORTED = {
     # Until another mailserver has answered again.
     ('two-of-three-cut', 'smtp'): ('no mail is accepted without a copy until one of the two is back', 10.0),
     ('two-of-three-cut', 'submission'): ('no mail is accepted without a copy until one of the two is back', 10.0),
+    ('site-lost', 'site'): ('not covered without a second site; the site has to return, or be restored from backups', 0.0),
 }

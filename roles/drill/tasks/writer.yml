@@ -33,6 +33,15 @@
   register: __drill_stopped
   failed_when: __drill_stopped is failed and 'Could not find' not in __drill_stopped.msg
 
+# Each run stands for a single failure. The program is missing on nodes of an older release.
+- name: Allow a fast failover of the database soon after that of the last run
+  ansible.builtin.command:
+    cmd: /usr/local/lib/ha-mail/patroni-fence rearm
+    removes: /etc/patroni/ha-mail-fence.json
+  delegate_to: "{{ __drill_writer }}"
+  register: __drill_rearm
+  changed_when: __drill_rearm.stdout == 'rearmed'
+
 - name: Start the writer
   ansible.builtin.command:
     argv: >-

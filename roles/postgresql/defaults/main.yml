@@ -6,6 +6,7 @@ postgresql_patroni_scope: ha-mail
 postgresql_patroni_failsafe_mode: true
 postgresql_patroni_member_slots_ttl: 604800
 postgresql_patroni_watchdog_mode: 'off'
+postgresql_fence_timeout: 3
 postgresql_database: mail
 postgresql_socket_users: [root, postfix, dovecot, vmail, ha-mail-replicator]
 postgresql_socket_role: mail_reader

@@ -72,7 +72,8 @@ argument_specs:
         type: int
         required: true
         description: >-
-          Seconds for which the leader's lock stays valid after its last renewal. This is most of the time that a failover takes. 20 is
+          Seconds for which the leader's lock stays valid after its last renewal. A failover takes this long if
+          the replicas cannot fence the leader. A leader whose disk or Patroni hangs gives up after half of it. 20 is
           the minimum that Patroni accepts.
       postgresql_patroni_loop_wait:
         type: int
@@ -89,7 +90,7 @@ argument_specs:
         required: true
         description: >-
           Seconds that a crashed leader has to recover and stay leader. A small database recovers in one or two. If it takes
-          longer, there is a failover, which has to fit into the 30 s allowed for account changes.
+          longer, there is a failover.
       postgresql_patroni_synchronous_mode:
         type: str
         required: true
@@ -125,6 +126,12 @@ argument_specs:
         description: >-
           Use of /dev/watchdog, which resets a machine whose Patroni hangs. Off, because quorum replication already prevents that two
           leaders both acknowledge commits, and because a container must never reset its host.
+      postgresql_fence_timeout:
+        type: int
+        default: 3
+        description: >-
+          Seconds without an answer from the leader's PostgreSQL and Patroni until a replica fences it. With less, a
+          busy leader would be replaced. It follows from `mail_objectives`.
       postgresql_database:
         type: str
         default: mail

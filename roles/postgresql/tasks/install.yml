@@ -21,7 +21,7 @@
   ansible.builtin.import_role:
     name: node_library
   vars:
-    __node_library_programs: [patroni-maintenance, patroni-renew]
+    __node_library_programs: [patroni-fence, patroni-maintenance, patroni-renew]
 
 - name: Install the units that tell Patroni about maintenance and reinitialise a member
   ansible.builtin.copy:
@@ -55,11 +55,11 @@
 
 - name: Install the packages
   ansible.builtin.apt:
-    name: "{{ postgresql_packages }}"
+    name: "{{ postgresql_packages + __postgresql_fence_packages }}"
     state: present
     install_recommends: false
     update_cache: true
     cache_valid_time: 86400
     policy_rc_d: 101
-  when: postgresql_packages is not subset(ansible_facts['packages'] | default({}))
+  when: (postgresql_packages + __postgresql_fence_packages) is not subset(ansible_facts['packages'] | default({}))
   register: __postgresql_install

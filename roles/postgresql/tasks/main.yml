@@ -17,6 +17,9 @@
 - name: Configure this node
   ansible.builtin.import_tasks: configure.yml
 
+- name: Set up the fast failover
+  ansible.builtin.import_tasks: fence.yml
+
 - name: Apply changes of this node's configuration
   ansible.builtin.meta: flush_handlers
 

@@ -30,6 +30,20 @@ __postgresql_cluster_settings:
     use_slots: true
     parameters: "{{ __postgresql_base_parameters | combine(postgresql_parameters) }}"
 
+__postgresql_fence_packages: [nftables, procps]
+__postgresql_fence_settings:
+  name: "{{ __postgresql_self.name }}"
+  members: "{{ postgresql_members }}"
+  scope: "{{ postgresql_patroni_scope }}"
+  etcd_hosts: "{{ postgresql_etcd_hosts }}"
+  postgresql_port: "{{ postgresql_port | int }}"
+  patroni_port: "{{ postgresql_patroni_port | int }}"
+  data_dir: "{{ __postgresql_data_dir }}"
+  tls_dir: "{{ __postgresql_tls_dir }}"
+  fence_seconds: "{{ postgresql_fence_timeout | float }}"
+  # Before the lease expires, so that no election takes place while this leader still commits.
+  resign_seconds: "{{ postgresql_patroni_ttl | int / 2 }}"
+
 __postgresql_slots: >-
   {{ postgresql_backup_hosts | map(attribute='name') | map('regex_replace', '[^a-z0-9]', '_') | map('regex_replace', '^', 'backup_') | list }}
 
@@ -51,6 +65,8 @@ __postgresql_base_parameters:
   # Notice within seconds a peer that froze or lost its power.
   wal_sender_timeout: 10s
   wal_receiver_timeout: 10s
+  # Commits of a new leader wait for a replica, which would otherwise reconnect up to 5 s after a failed attempt.
+  wal_retrieve_retry_interval: 1s
   tcp_keepalives_idle: 5
   tcp_keepalives_interval: 2
   tcp_keepalives_count: 3

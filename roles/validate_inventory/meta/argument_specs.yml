@@ -647,11 +647,12 @@ argument_specs:
                   that time when a node is lost.
               directory_write:
                 type: float
-                description: Seconds until accounts can be changed. 30 by default; Patroni needs 20 of them to be sure that a leader is gone.
+                description: Seconds until accounts can be changed. 30 by default, and at least 8.5.
               site:
                 type: float
                 description: >-
-                  Seconds until another site has taken over, including the operator's decision. 900 by default.
+                  Seconds until another site has taken over; 900 by default. Without a second site this is not covered,
+                  and only sets the TTL of DNS records.
           rpo:
             type: dict
             description: Acknowledged changes that may be lost when a machine or, for C(site), all of them are lost.

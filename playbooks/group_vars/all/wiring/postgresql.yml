@@ -12,6 +12,7 @@ postgresql_patroni_primary_start_timeout: "{{ __objectives.timers.postgresql_pat
 postgresql_patroni_synchronous_mode: "{{ __objectives.timers.postgresql_patroni_synchronous_mode }}"
 postgresql_patroni_synchronous_node_count: "{{ __objectives.timers.postgresql_patroni_synchronous_node_count }}"
 postgresql_patroni_synchronous_mode_strict: "{{ __objectives.timers.postgresql_patroni_synchronous_mode_strict }}"
+postgresql_fence_timeout: "{{ __objectives.timers.postgresql_fence_timeout }}"
 # Secrets are generated once, on the control node, one file for each. Variables of the same names in the inventory override them.
 postgresql_superuser_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/postgresql_superuser') }}"
 postgresql_replication_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/postgresql_replication') }}"
@@ -25,6 +26,13 @@ __postgresql_registers:
   - groups: [databases]
     scrape: [{job: patroni, url: "{{ cluster_gate_patroni_url }}/metrics"}]
     alerts: [postgresql]
+    commands:
+      - name: fast failover of the database
+        # Without the unit, the node was set up by an older release.
+        argv: [sh, -c, "if [ -e /etc/systemd/system/ha-mail-patroni-fence.service ]; \
+               then exec cat /run/ha-mail-patroni-fence/status; fi; echo healthy"]
+        expected: healthy
+        remedy: See "journalctl -u ha-mail-patroni-fence", or run mail.ha.site with --tags postgresql.
     checks:
       patroni: {url: "{{ cluster_gate_patroni_url }}", members: "{{ cluster_gate_members }}"}
     drift: {subjects: [postgresql], packages: [postgresql*, patroni*]}

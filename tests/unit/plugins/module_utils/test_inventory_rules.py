@@ -233,9 +233,9 @@ ERRORS = [
      "mail_objectives.rto: unknown key 'directory_wirte', expected only smtp and directory_write; rename it to 'directory_write', or remove it."),
     ('objective that is no number', change('values.mail_objectives', {'rto': {'smtp': 'soon'}}),
      "mail_objectives.rto.smtp: found 'soon', expected a number; write a number."),
-    ('objective that cannot be met', change('values.mail_objectives', {'rto': {'directory_write': 10}}),
-     'mail_objectives.rto.directory_write: 10 s asked, but postgresql-leader-cut takes 28.5 s with the tightest timers, of which '
-     'postgresql_patroni_ttl alone is 20 s (Patroni: the lock outlives its last renewal; no less than 20 s), expected 28.5 s or more; ask for that much.'),
+    ('objective that cannot be met', change('values.mail_objectives', {'rto': {'directory_write': 5}}),
+     'mail_objectives.rto.directory_write: 5 s asked, but postgresql-leader-cut takes 8.5 s with the tightest timers, of which '
+     'postgresql_fence_timeout alone is 3 s (the leader answers no replica; no less than 3 s), expected 8.5 s or more; ask for that much.'),
     ('copies with nobody to keep them', both(change('values.mail_objectives', {'rpo': {'queue': '0'}}), regroup(mailservers=['mail1', 'mail2'])),
      'mail_objectives.rpo.queue: 0 s asked, but with two mailservers no mail is accepted while one of them is down, expected three mailservers, or a number '
      'of seconds; add one, or write how much mail may be without a copy, such as 3600.'),

@@ -46,7 +46,7 @@ def test_defaults_give_the_timers_that_were_measured():
         'haproxy_connect_timeout': '400ms', 'haproxy_agent_interval': '1s',
         'dovecot_health_memory': 0.4, 'etcd_heartbeat_interval': 100, 'etcd_election_timeout': 1000,
         'postgresql_patroni_ttl': 20, 'postgresql_patroni_loop_wait': 1, 'postgresql_patroni_retry_timeout': 3,
-        'postgresql_patroni_primary_start_timeout': 10, 'postgresql_patroni_synchronous_mode': 'quorum',
+        'postgresql_patroni_primary_start_timeout': 5, 'postgresql_fence_timeout': 3, 'postgresql_patroni_synchronous_mode': 'quorum',
         'postgresql_patroni_synchronous_node_count': 1, 'postgresql_patroni_synchronous_mode_strict': False,
         'mail_store_probe_deadline': 4, 'mail_store_gluster_ping_timeout': 3, 'replicator_sync_timeout': 2, 'dns_ttl': 300}
 
@@ -80,7 +80,7 @@ def test_sums_by_hand():
     assert row(derived, 'firewall-cut', 'smtp')['worst'] == 1.3  # 0.8 + 0.2 + 0.2 + 0.1
     assert row(derived, 'postfix-frozen', 'smtp')['worst'] == 2.4  # 0.5 + 0.1 + 2 x 0.9
     assert row(derived, 'mailserver-cut', 'imap')['worst'] == 3.5  # the store; the seats take 1.5 meanwhile
-    assert row(derived, 'postgresql-leader-cut', 'directory_write')['worst'] == 28.5  # 3 + 20 + 0.5 + 1 + 2 + 2
+    assert row(derived, 'postgresql-leader-cut', 'directory_write')['worst'] == 8.5  # 3 + 1.5 + 1 + 2 + 1
 
 
 @pytest.mark.parametrize('smtp, adverts', [(30, 6), (3, 6), (1.5, 6), (1.3, 5), (1.2, 4), (1.1, 3), (1, 3)])
@@ -119,13 +119,24 @@ def test_where_each_mailbox_lies_on_two_mailservers_nobody_waits_for_a_store():
 def test_what_is_not_met_says_why_and_how_long_at_most():
     for item in derive({})['failures']:
         assert (item['verdict'] == 'met') == (item['note'] == '') == (item['grace'] is None)
-        assert item['grace'] is None or item['grace'] > 0
+        assert item['grace'] is None or item['grace'] > 0 or item['fault'] == 'site-lost'
     assert row(derive({}), 'mailserver-paused', 'imap')['grace'] == 11.0
     assert row(derive({'rto': {'imap': 40}}), 'mailserver-paused', 'imap')['grace'] is None, 'met, so the budget counts'
     assert {(fault, service) for fault, services in FAULTS.items() for service, (_budget, chains) in services.items() if chains is None} <= set(REPORTED)
 
 
-@pytest.mark.parametrize('service', SERVICES)
+@pytest.mark.parametrize('seconds', [100, 900, 86400])
+def test_a_lost_site_is_not_covered_whatever_is_asked(seconds):
+    lost = row(derive({'rto': {'site': seconds}}), 'site-lost', 'site')
+    assert (lost['verdict'], lost['worst']) == ('open', None) and lost['note'].startswith('not covered')
+
+
+def test_the_default_timers_bring_directory_writes_back_within_ten_seconds():
+    assert max(item['worst'] or 0 for item in derive({})['failures'] if item['service'] == 'directory_write') <= 10
+    assert refusals({'rto': {'directory_write': 10}}) == []
+
+
+@pytest.mark.parametrize('service', [service for service in SERVICES if service != 'site'])
 def test_objectives_are_met_or_refused(service):
     results = [(RTO[service] * scale, tried({service: RTO[service] * scale})) for scale in SCALES]
     assert any(derived is None for _rto, derived in results) and any(derived for _rto, derived in results)
@@ -134,7 +145,7 @@ def test_objectives_are_met_or_refused(service):
             assert item['worst'] is None or (item['fault'], item['service']) in REPORTED or item['worst'] <= round(item['objective'], 3)
 
 
-@pytest.mark.parametrize('service', SERVICES)
+@pytest.mark.parametrize('service', [service for service in SERVICES if service != 'site'])
 def test_the_refusal_names_what_would_be_enough(service):
     found, = refusals({'rto': {service: 0.2}})
     enough = float(found['expected'].split(' ', maxsplit=1)[0])
@@ -163,6 +174,8 @@ def test_timers_respect_the_limits_of_their_products(scale):
     assert timers['firewall_pair_silent_after'] < 1000 * timers['firewall_pair_advert_interval'] * timers['firewall_pair_down_after_adverts']
     assert timers['postgresql_patroni_ttl'] >= 20 and timers['postgresql_patroni_loop_wait'] >= 1 and timers['postgresql_patroni_retry_timeout'] >= 3
     assert timers['postgresql_patroni_loop_wait'] + 2 * timers['postgresql_patroni_retry_timeout'] <= timers['postgresql_patroni_ttl']
+    # A leader resigns after half of the ttl, which has to be before its lease expires.
+    assert 3 + timers['postgresql_patroni_loop_wait'] < timers['postgresql_patroni_ttl'] / 2
     assert timers['mail_store_gluster_ping_timeout'] + 0.5 < timers['mail_store_probe_deadline'] < timers['keepalived_mail_store_timeout']
     assert isinstance(timers['mail_store_gluster_ping_timeout'], int)
     # On an overloaded machine dovecot-health answers after one and a half of these, before balancers and keepalived give up.
@@ -172,10 +185,9 @@ def test_timers_respect_the_limits_of_their_products(scale):
 
 
 @pytest.mark.parametrize('objectives,sentence', [
-    ({'rto': {'directory_write': 10}},
-     'mail_objectives.rto.directory_write: 10 s asked, but postgresql-leader-cut takes 28.5 s with the tightest timers, of which '
-     'postgresql_patroni_ttl alone is 20 s (Patroni: the lock outlives its last renewal; no less than 20 s), expected 28.5 s or more; ask for that much.'),
-    ({'rto': {'site': 100}}, 'mail_objectives.rto.site: 100 s asked, but site-lost takes 330 s with the tightest timers, of which people'),
+    ({'rto': {'directory_write': 5}},
+     'mail_objectives.rto.directory_write: 5 s asked, but postgresql-leader-cut takes 8.5 s with the tightest timers, of which '
+     'postgresql_fence_timeout alone is 3 s (the leader answers no replica; no less than 3 s), expected 8.5 s or more; ask for that much.'),
     ({'rpo': {'mailbox': -1}}, "mail_objectives.rpo.mailbox: found '-1', expected seconds, 0 or more, 604800 at most"),
     ({'rpo': {'queue': 'never'}}, "mail_objectives.rpo.queue: found 'never', expected 'returns_with_machine' or seconds, 0 or more"),
     ({'rto': {'smtp': 0}}, "mail_objectives.rto.smtp: found '0', expected seconds, more than 0"),
@@ -193,7 +205,7 @@ def test_refused(objectives, sentence):
 
 
 def test_predict():
-    assert predict()['mailserver-cut'] == {'smtp': 0.4, 'submission': 0.4, 'imap': 3.5, 'directory_write': 28.5}
+    assert predict()['mailserver-cut'] == {'smtp': 0.4, 'submission': 0.4, 'imap': 3.5, 'directory_write': 8.5}
     assert predict(fault='two-of-three-cut')['imap'] is None
     assert predict(fault='loadbalancer-cut', service='smtp') == 1.5
     assert predict(fault='postfix-frozen', service='imap') == 0.0
