@@ -62,6 +62,24 @@ def postgresql_answers(member: Member, port: int, timeout: float) -> bool:
     return True
 
 
+def is_refused(member: Member, port: int, timeout: float) -> bool:
+    """Whether the member's kernel says that nothing listens on a port."""
+    try:
+        socket.create_connection((member.address, port), timeout).close()
+    except OSError as error:
+        return isinstance(error, ConnectionRefusedError)
+    return False
+
+
+def is_shutting_down(data_dir: str) -> bool:
+    """By line 8 of the postmaster's lock file (PostgreSQL's pidfile.h)."""
+    try:
+        with open(f"{data_dir}/postmaster.pid", "rb") as file:
+            return [line.strip() for line in file][7:8] == [b"stopping"]
+    except OSError:
+        return False
+
+
 def patroni_answers(member: Member, port: int, path: str, timeout: float) -> bool:
     """Whether the REST API gives any answer. An expired certificate is no hang, so none is verified."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -65,8 +65,11 @@ class Daemon:
     def _probe_leader_patroni(self) -> None:
         # A Patroni that answers is restarting its PostgreSQL, and fails over itself if that takes too long.
         if (member := self._config.members.get(self._voter.target)) and self._leader.seconds > 2 * PROBE_SECONDS:
+            # Only /patroni runs a query, and so shows a frozen server. With a stopped one it retries for up to 2 s.
+            is_stopped = probes.is_refused(member, self._config.postgresql_port, PROBE_SECONDS)
+            path = "/liveness" if is_stopped else "/patroni"
             self._leader.record(
-                probes.patroni_answers(member, self._config.patroni_port, "/patroni", self._config.fence_seconds)
+                probes.patroni_answers(member, self._config.patroni_port, path, self._config.fence_seconds)
             )
 
     def _probe_own_patroni(self) -> None:
@@ -80,6 +83,8 @@ class Daemon:
         if self._resignation.is_watching:
             probes.write_to_disk(self._config.data_dir)
             self._disk.record(True)
+            # When Patroni is stopped, it closes its API first and keeps the lock until the last checkpoint is written.
+            self._patroni.record(probes.is_shutting_down(self._config.data_dir))
 
     def _report(self, status: str) -> None:
         if status != self._status:

@@ -5,10 +5,11 @@ withdrawal of the vote.
 """
 
 import dataclasses
+import math
 from collections.abc import Callable
 
 from ha_mail import log
-from ha_mail_leader_fence.cluster import COOLDOWN, LEADER, Cluster, View
+from ha_mail_leader_fence.cluster import COOLDOWN, LEADER, VOTES, Cluster, View
 from ha_mail_leader_fence.packet_filter import PacketFilter
 from ha_mail_leader_fence.probes import Silence
 from ha_mail_leader_fence.settings import Settings
@@ -19,6 +20,8 @@ OVERLAP_SECONDS = 2
 LEASE_MARGIN_SECONDS = 3
 # The kernel lifts the fence this long after the lease has expired, which leaves time for an election.
 ELECTION_SECONDS = 35
+# etcd renews all leases when it regains its quorum, so a vote that exists may still be too old to count.
+AGE_MARGIN_SECONDS = 10
 
 
 @dataclasses.dataclass
@@ -48,6 +51,9 @@ class Voter:
         self._fence_seconds = self._lease_seconds + ELECTION_SECONDS
         self._term = self._reported_term = 0
         self._fence: _Fence | None = None
+        # The revision of each member's vote, and a time at which that did not exist yet.
+        self._votes: dict[str, tuple[int, float]] = {}
+        self._stepped_at = -math.inf
         self.target = ""
 
     @property
@@ -57,6 +63,7 @@ class Voter:
 
     def step(self, view: View) -> None:
         """Act on a view that was read after the previous step had ended."""
+        self._date_votes(view)
         if view.key(LEADER).revision != self._term:
             self._term = view.key(LEADER).revision
             self.target = view.leader if view.leader in self._settings.members.keys() - {self._settings.name} else ""
@@ -65,8 +72,23 @@ class Voter:
             self._count_votes(view, self._fence, self._fence.lease)
         elif self._fence:
             self._lift_if_safe(view, self._fence)
-        elif self.target and view.can_fail_over and self._silence.seconds >= self._settings.fence_seconds:
+        elif self.target and view.can_fail_over and self._is_leader_silent():
             self._fence_and_vote(view)
+
+    def _is_leader_silent(self) -> bool:
+        # Until the first answer, the whole cluster may be booting.
+        return self._silence.answers > 0 and self._silence.seconds >= self._settings.fence_seconds
+
+    def _date_votes(self, view: View) -> None:
+        for name in self._settings.members:
+            revision = view.key(VOTES + name).revision
+            if name not in self._votes or self._votes[name][0] != revision:
+                self._votes[name] = (revision, self._stepped_at)
+        self._stepped_at = self._clock()
+
+    def _are_votes_fresh(self, view: View) -> bool:
+        oldest = self._clock() - self._lease_seconds - AGE_MARGIN_SECONDS
+        return all(name in self._votes and self._votes[name][1] > oldest for name in view.standbys)
 
     def _fence_and_vote(self, view: View) -> None:
         if view.key(COOLDOWN).revision:
@@ -86,7 +108,9 @@ class Voter:
         if self._term != fence.term or not view.can_fail_over or self._clock() - fence.since > self._vote_seconds:
             self._cluster.withdraw(lease)
             fence.lease = None
-        elif view.is_unanimous and self._cluster.depose(view):
+        elif view.key(VOTES + self._settings.name).value != str(fence.term):
+            self._cluster.vote(self._settings.name, fence.term, lease)
+        elif view.is_unanimous and self._are_votes_fresh(view) and self._cluster.depose(view):
             log.warning(f"deposed {fence.leader} with the votes of {', '.join(view.standbys)}")
 
     def _lift_if_safe(self, view: View, fence: _Fence) -> None:

@@ -84,6 +84,7 @@ class Replica:
         self.etcd, self.name, self.fenced_until, self.fails = etcd, name, 0.0, False
         self.cluster = Cluster(etcd, "test")
         self.restart()
+        self.silence.record(True)
 
     def restart(self):
         self.silence = probes.Silence(lambda: self.etcd.now)
@@ -179,6 +180,34 @@ def test_no_vote_without_a_fence(etcd, replicas):
     replicas[0].fails = True
     run(etcd, replicas, 20)
     assert "leader" in etcd.keys
+
+
+def test_a_leader_that_was_never_heard_may_still_be_booting(etcd, replicas):
+    for replica in replicas:
+        replica.restart()
+    run(etcd, replicas, 20)
+    assert "leader" in etcd.keys
+
+
+def test_a_failed_vote_is_repeated_at_once(etcd, replicas):
+    failures = [EtcdError("timeout")]
+
+    def around(path, apply):
+        if path == "kv/put" and failures:
+            raise failures.pop()
+        return apply()
+
+    etcd.around = around
+    run(etcd, replicas, 4)
+    assert not failures and "leader" not in etcd.keys
+
+
+def test_a_vote_that_outlived_its_fence_during_an_outage_of_etcd_does_not_count(etcd, replicas):
+    run(etcd, replicas, 4, hearing=replicas[1:])
+    etcd.now += 50
+    etcd.leases = dict.fromkeys(etcd.leases, etcd.now + 8)
+    run(etcd, replicas[1:], 4)
+    assert {"ha-mail/votes/b", "ha-mail/votes/c", "leader"} <= etcd.keys.keys() and not replicas[0].is_fenced
 
 
 def test_the_cooldown_can_be_ended(etcd, replicas):

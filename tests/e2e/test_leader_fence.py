@@ -126,10 +126,12 @@ def fail_over(nodes, fault, armed=True):
     with writers(nodes) as confirmed:
         with fault(leader, replicas):
             wait_until(lambda: sum(node is not leader for _, node, _ in confirmed) > 40, 90, "commits at a new leader")
+            # A frozen leader may report a commit after the thaw that a replica had confirmed before the freeze.
+            during_fault = list(confirmed)
         new_leader = wait_for_cluster(nodes)[0]
     stored = set(sql(new_leader, "SELECT id FROM fence_test").split())
     assert [row for _, _, row in confirmed if row not in stored] == []
-    last = max(moment for moment, node, _ in confirmed if node is leader)
+    last = max(moment for moment, node, _ in during_fault if node is leader)
     first = min(moment for moment, node, _ in confirmed if node is not leader)
     assert first > last, "the former leader confirmed a commit after the new one"
     print(f"\n{fault.__name__}: no commit for {first - last:.1f} s; all {len(confirmed)} confirmed rows are there")
@@ -225,12 +227,12 @@ def on_an_image(node):
 @pytest.mark.parametrize("fault", [killed, cut, frozen] * RUNS + [wrongly_suspected], ids=lambda fault: fault.__name__)
 def test_a_silent_leader_is_replaced(nodes, fault):
     seconds, log = fail_over(nodes, fault)
-    assert "deposed" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
 
 
 def test_a_leader_whose_patroni_hangs_gives_up(nodes):
     seconds, log = fail_over(nodes, patroni_frozen)
-    assert "deposed" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
 
 
 def test_a_second_loss_soon_after_waits_for_the_lease(nodes):
@@ -250,7 +252,7 @@ def test_a_leader_whose_disk_hangs_gives_up(nodes):
         wait_for_cluster(nodes)
         leader.run("patronictl", "switchover", "--force", "--candidate", candidate.name)
         seconds, log = fail_over(nodes, disk_hung)
-    assert "deposed" in log and seconds < RESIGN_SECONDS + AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < RESIGN_SECONDS + AIM_SECONDS + ALLOWANCE_SECONDS, log
 
 
 def test_one_replica_alone_deposes_no_leader(nodes):
@@ -260,6 +262,25 @@ def test_one_replica_alone_deposes_no_leader(nodes):
     with writers(nodes) as confirmed, dropping(replica, chain(replica, "ingress", "tcp sport { 5432, 8008 }")):
         wait_until(lambda: "it is still the leader" in fence_log([replica], since), 30, "the vote is withdrawn")
     assert {node for _, node, _ in confirmed} == {leader} == {wait_for_cluster(nodes)[0]}
+
+
+def test_a_restart_and_a_slow_shutdown_are_no_failures(nodes):
+    leader, replica, _ = wait_for_cluster(nodes)
+    rearm(leader)
+    since = int(time.time())
+    leader.run("patronictl", "restart", "--force", "ha-mail", leader.name)
+    assert wait_for_cluster(nodes)[0] is leader
+    checkpointer = leader.run("pgrep", "--full", "^postgres: .*checkpointer").strip()
+    leader.run("kill", "-STOP", checkpointer)
+    try:
+        leader.run("systemctl", "stop", "--no-block", "patroni")
+        time.sleep(RESIGN_SECONDS + 4)
+    finally:
+        leader.run("kill", "-CONT", checkpointer, check=False)
+        leader.run("systemctl", "stop", "patroni")
+        leader.run("systemctl", "start", "patroni")
+    log = fence_log([leader, replica], since)
+    assert "fenced" not in log and "giving up" not in log
 
 
 def test_nothing_is_fenced_while_patroni_is_paused(nodes):

@@ -73,8 +73,8 @@ argument_specs:
         required: true
         description: >-
           Seconds for which the leader's lock stays valid after its last renewal. A failover takes this long if
-          the replicas cannot fence the leader. A leader whose disk or Patroni hangs gives up after half of it. 20 is
-          the minimum that Patroni accepts.
+          the replicas cannot fence the leader. A leader whose disk hangs or whose Patroni does not answer gives up
+          after half of it. 20 is the minimum that Patroni accepts.
       postgresql_patroni_loop_wait:
         type: int
         required: true
