@@ -10,6 +10,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives imp
 
 ROOT = Path(__file__).resolve().parents[2]
 TIMERS = sorted(set(derive()["timers"]) - {"dns_ttl"})  # the TTL is for people who write the zone
+LATER_TIMERS = ["postgresql_fence_timeout", "replicator_sync_timeout"]
 
 
 def load(path):
@@ -21,11 +22,12 @@ def test_wiring_takes_each_from_the_objectives():
     assert {name: wiring.get(name) for name in TIMERS} == {name: f"{{{{ __objectives.timers.{name} }}}}" for name in TIMERS}
 
 
-def test_a_timer_that_an_earlier_version_did_not_require_has_the_default_of_the_objectives():
-    assert load(ROOT / "roles/replicator/defaults/main.yml")["replicator_sync_timeout"] == derive()["timers"]["replicator_sync_timeout"]
+@pytest.mark.parametrize("name", LATER_TIMERS)
+def test_a_timer_that_an_earlier_version_did_not_require_has_the_default_of_the_objectives(name):
+    assert load(ROOT / "roles" / name.split("_")[0] / "defaults/main.yml")[name] == derive()["timers"][name]
 
 
-@pytest.mark.parametrize("name", sorted(set(TIMERS) - {"replicator_sync_timeout"}))
+@pytest.mark.parametrize("name", sorted(set(TIMERS) - set(LATER_TIMERS)))
 def test_the_role_has_no_value_of_its_own(name):
     role = next(path for path in (ROOT / "roles").iterdir() if name.startswith(f"{path.name}_"))
     assert load(role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"][name].get("required") is True
