@@ -210,6 +210,14 @@ def test_a_vote_that_outlived_its_fence_during_an_outage_of_etcd_does_not_count(
     assert {"ha-mail/votes/b", "ha-mail/votes/c", "leader"} <= etcd.keys.keys() and not replicas[0].is_fenced
 
 
+@pytest.mark.parametrize("key", ["leader", "sync", "config", "ha-mail/votes/c", "ha-mail/cooldown"])
+def test_a_change_after_the_read_stops_the_deposal(etcd, key):
+    cluster = Cluster(etcd, "test")
+    view = cluster.read()
+    etcd.put(key, "changed")
+    assert not cluster.depose(view) and "leader" in etcd.keys
+
+
 def test_the_cooldown_can_be_ended(etcd, replicas):
     run(etcd, replicas, 4)
     assert [replicas[0].cluster.rearm(), replicas[0].cluster.rearm()] == [True, False]
