@@ -233,8 +233,9 @@ def damaged(command, again):
     ids=["flipped bytes", "a missing piece of the log", "a wrong key", "half a mailbox"],
 )
 def test_a_damaged_backup_is_no_proof(command, again, sentence):
-    # This makes her mailbox the largest.
-    put(ANNA, "Test/Large", "one", "two", lines=1_000_000 if "anna" in command else 1)
+    # This makes her mailbox the largest, whatever other parts have left in the lab: two messages, 6 bytes a line.
+    largest = int(on("ops1", "sh", "-c", f"du -sb {KEPT}/present/mail/*/* | sort -n | tail -1").split()[0])
+    put(ANNA, "Test/Large", "one", "two", lines=max(1_000_000, largest // 10) if "anna" in command else 1)
     on("ops1", *PROGRAM, "run")
     # An idle directory needs days to fill a piece of its log.
     for _piece in range(3):
