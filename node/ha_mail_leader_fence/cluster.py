@@ -19,6 +19,7 @@ class Key:
 
     value: str = ""
     revision: int = 0
+    lease: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -89,7 +90,7 @@ class Cluster:
         return View(
             {
                 decode(item["key"]).removeprefix(self._prefix): Key(
-                    decode(item.get("value", "")), int(item["mod_revision"])
+                    decode(item.get("value", "")), int(item["mod_revision"]), item.get("lease", "")
                 )
                 for item in answer.get("kvs", [])
             }
@@ -103,8 +104,8 @@ class Cluster:
         """Declare that the member has fenced the leader whose key has the revision `term`."""
         self._client.request("kv/put", {"key": self._key(VOTES + name), "value": encode(str(term)), "lease": lease})
 
-    def withdraw(self, lease: str) -> None:
-        """Remove a vote. Unlike a deletion of its key, this also stops a vote that is still on its way."""
+    def revoke(self, lease: str) -> None:
+        """End a lease and delete its keys. Unlike a deletion, this also stops a write that is still on its way."""
         self._client.request("lease/revoke", {"ID": lease}, tolerate_not_found=True)
 
     def depose(self, view: View) -> bool:

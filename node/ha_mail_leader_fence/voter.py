@@ -27,6 +27,7 @@ AGE_MARGIN_SECONDS = 10
 @dataclasses.dataclass
 class _Fence:
     leader: str
+    leader_lease: str
     term: int
     timeline: int
     since: float
@@ -100,13 +101,17 @@ class Voter:
         since = self._clock()
         self._packet_filter.fence(self._settings.members[view.leader].address, self._fence_seconds)
         timeline = max(view.timeline(name) for name in self._settings.members)
-        self._fence = _Fence(view.leader, self._term, timeline, since, lease)
+        self._fence = _Fence(view.leader, view.key(LEADER).lease, self._term, timeline, since, lease)
         log.warning(f"fenced the leader {view.leader}, which has not answered for {self._silence.seconds:.1f} s")
         self._cluster.vote(self._settings.name, self._term, lease)
 
     def _count_votes(self, view: View, fence: _Fence, lease: str) -> None:
         if self._term != fence.term or not view.can_fail_over or self._clock() - fence.since > self._vote_seconds:
-            self._cluster.withdraw(lease)
+            if view.key(COOLDOWN).value == fence.leader and fence.leader_lease not in {"", view.key(LEADER).lease}:
+                # Patroni trusts its cached copy of the key for as long as it can renew this lease. After a partition
+                # it would promote its PostgreSQL again, onto a timeline that no rewind repairs.
+                self._cluster.revoke(fence.leader_lease)
+            self._cluster.revoke(lease)
             fence.lease = None
         elif view.key(VOTES + self._settings.name).value != str(fence.term):
             self._cluster.vote(self._settings.name, fence.term, lease)

@@ -30,7 +30,8 @@ class Etcd:
     def __init__(self):
         self.now, self.revision, self.keys, self.leases = 0.0, 0, {}, {}
         self.around, self.on_deposal = lambda _path, apply: apply(), lambda: None
-        self.put("leader", "a")
+        self.leases["of a"] = 1000
+        self.put("leader", "a", "of a")
         self.put("sync", {"leader": "a", "sync_standby": "b,c", "quorum": 1})
         self.put("config", {"synchronous_mode": "quorum"})
         for name in MEMBERS:
@@ -52,8 +53,13 @@ class Etcd:
         if path == "kv/range":
             return {
                 "kvs": [
-                    {"key": encode(PREFIX + name), "value": encode(value), "mod_revision": str(revision)}
-                    for name, (value, revision, _) in self.keys.items()
+                    {
+                        "key": encode(PREFIX + name),
+                        "value": encode(value),
+                        "mod_revision": str(revision),
+                        "lease": lease or "",
+                    }
+                    for name, (value, revision, lease) in self.keys.items()
                 ]
             }
         if path == "lease/grant":
@@ -216,6 +222,13 @@ def test_a_change_after_the_read_stops_the_deposal(etcd, key):
     view = cluster.read()
     etcd.put(key, "changed")
     assert not cluster.depose(view) and "leader" in etcd.keys
+
+
+def test_only_a_deposed_leader_loses_its_lease(etcd, replicas):
+    run(etcd, replicas, 30, hearing=replicas[1:])
+    assert etcd.leases["of a"] > etcd.now
+    run(etcd, replicas, 8)
+    assert etcd.leases["of a"] <= etcd.now
 
 
 def test_the_cooldown_can_be_ended(etcd, replicas):

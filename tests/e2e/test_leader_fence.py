@@ -230,6 +230,24 @@ def test_a_silent_leader_is_replaced(nodes, fault):
     assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
 
 
+def test_a_deposed_leader_that_returns_within_its_lease_does_not_promote_itself(nodes):
+    @contextlib.contextmanager
+    def cut_until_demoted(leader, replicas):
+        since = int(time.time())
+        with cut(leader, replicas):
+            yield
+            assert f"members/{leader.name}" not in etcd_keys(replicas[0]), "its lease was not revoked"
+            wait_until(lambda: "demoted self" in patroni_log(leader, since), 30, "the leader demotes itself")
+        wait_for_cluster(nodes)
+        assert "promoted self" not in patroni_log(leader, since)
+
+    fail_over(nodes, cut_until_demoted)
+
+
+def patroni_log(node, since):
+    return node.run("journalctl", "--unit=patroni", f"--since=@{since}", "--output=cat")
+
+
 def test_a_leader_whose_patroni_hangs_gives_up(nodes):
     seconds, log = fail_over(nodes, patroni_frozen)
     assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
