@@ -11,6 +11,8 @@ COOLDOWN_SECONDS = 600
 LEADER, SYNC, CONFIG, MEMBERS = "leader", "sync", "config", "members/"
 # Below Patroni's prefix, so that one request reads everything. Patroni ignores keys that it does not know.
 VOTES, COOLDOWN = "ha-mail/votes/", "ha-mail/cooldown"
+# The value of the leader's key between the deposal and the end of its lease. No host can have this name.
+DEPOSED = "(deposed)"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,6 +60,7 @@ class View:
         config = self._document(CONFIG)
         return bool(
             self.standbys
+            and self.key(LEADER).lease
             and config.get("synchronous_mode")
             and not config.get("pause")
             and not config.get("standby_cluster")
@@ -109,7 +112,11 @@ class Cluster:
         self._client.request("lease/revoke", {"ID": lease}, tolerate_not_found=True)
 
     def depose(self, view: View) -> bool:
-        """Delete the leader's key, unless something that the decision depends on has changed since `view`."""
+        """Take the leader's name out of its key, unless something that the decision depends on has changed.
+
+        The key stays until the caller revokes its lease. If it were deleted, the leader could go on renewing the lease
+        and trust a cached key: after a partition, Patroni then promotes its PostgreSQL a second time.
+        """
         revisions = {name: view.key(name).revision for name in (LEADER, SYNC, CONFIG)}
         revisions |= {VOTES + name: view.key(VOTES + name).revision for name in view.standbys} | {COOLDOWN: 0}
         lease = self.grant(COOLDOWN_SECONDS)
@@ -119,7 +126,7 @@ class Cluster:
                 for name, revision in revisions.items()
             ],
             "success": [
-                {"request_delete_range": {"key": self._key(LEADER)}},
+                {"request_put": {"key": self._key(LEADER), "value": encode(DEPOSED), "lease": view.key(LEADER).lease}},
                 # A living leader may be about to drop its fenced standbys and confirm commits alone. It must first
                 # record that in this key, on condition of the revision that it has read, which is now outdated.
                 {"request_put": {"key": self._key(SYNC), "value": encode(view.key(SYNC).value)}},

@@ -9,7 +9,7 @@ import math
 from collections.abc import Callable
 
 from ha_mail import log
-from ha_mail_leader_fence.cluster import COOLDOWN, LEADER, VOTES, Cluster, View
+from ha_mail_leader_fence.cluster import COOLDOWN, DEPOSED, LEADER, VOTES, Cluster, View
 from ha_mail_leader_fence.packet_filter import PacketFilter
 from ha_mail_leader_fence.probes import Silence
 from ha_mail_leader_fence.settings import Settings
@@ -27,7 +27,6 @@ AGE_MARGIN_SECONDS = 10
 @dataclasses.dataclass
 class _Fence:
     leader: str
-    leader_lease: str
     term: int
     timeline: int
     since: float
@@ -65,6 +64,9 @@ class Voter:
     def step(self, view: View) -> None:
         """Act on a view that was read after the previous step had ended."""
         self._date_votes(view)
+        if view.leader == DEPOSED:
+            # Any member finishes a deposal, because the one that began it may have failed.
+            self._cluster.revoke(view.key(LEADER).lease)
         if view.key(LEADER).revision != self._term:
             self._term = view.key(LEADER).revision
             self.target = view.leader if view.leader in self._settings.members.keys() - {self._settings.name} else ""
@@ -101,22 +103,19 @@ class Voter:
         since = self._clock()
         self._packet_filter.fence(self._settings.members[view.leader].address, self._fence_seconds)
         timeline = max(view.timeline(name) for name in self._settings.members)
-        self._fence = _Fence(view.leader, view.key(LEADER).lease, self._term, timeline, since, lease)
+        self._fence = _Fence(view.leader, self._term, timeline, since, lease)
         log.warning(f"fenced the leader {view.leader}, which has not answered for {self._silence.seconds:.1f} s")
         self._cluster.vote(self._settings.name, self._term, lease)
 
     def _count_votes(self, view: View, fence: _Fence, lease: str) -> None:
         if self._term != fence.term or not view.can_fail_over or self._clock() - fence.since > self._vote_seconds:
-            if view.key(COOLDOWN).value == fence.leader and fence.leader_lease not in {"", view.key(LEADER).lease}:
-                # Patroni trusts its cached copy of the key for as long as it can renew this lease. After a partition
-                # it would promote its PostgreSQL again, onto a timeline that no rewind repairs.
-                self._cluster.revoke(fence.leader_lease)
             self._cluster.revoke(lease)
             fence.lease = None
         elif view.key(VOTES + self._settings.name).value != str(fence.term):
             self._cluster.vote(self._settings.name, fence.term, lease)
         elif view.is_unanimous and self._are_votes_fresh(view) and self._cluster.depose(view):
             log.warning(f"deposed {fence.leader} with the votes of {', '.join(view.standbys)}")
+            self._cluster.revoke(view.key(LEADER).lease)
 
     def _lift_if_safe(self, view: View, fence: _Fence) -> None:
         # Another leader is not enough: until this member follows it, it would still confirm the old one's commits.

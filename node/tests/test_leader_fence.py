@@ -67,6 +67,7 @@ class Etcd:
             return {"ID": str(len(self.leases))}
         if path == "lease/revoke":
             self.leases[body["ID"]] = self.now
+            self.expire()
         elif path == "kv/put":
             self.put(name, decode(body["value"]), body.get("lease"))
         elif path == "kv/deleterange":
@@ -77,8 +78,7 @@ class Etcd:
         ):
             self.on_deposal()
             for operation in body["success"]:
-                ((kind, request),) = operation.items()
-                self.apply("kv/put" if kind == "request_put" else "kv/deleterange", request)
+                self.apply("kv/put", operation["request_put"])
             return {"succeeded": True}
         return {}
 
@@ -134,7 +134,7 @@ def fixture_replicas(etcd):
 def test_both_standbys_depose_a_silent_leader_and_outdate_its_view_of_the_standbys(etcd, replicas):
     sync = etcd.keys["sync"]
     run(etcd, replicas, 3)
-    assert "leader" in etcd.keys and not any(replica.is_fenced for replica in replicas)
+    assert etcd.keys["leader"][0] != "(deposed)" and not any(replica.is_fenced for replica in replicas)
     run(etcd, replicas, 0.5)
     assert "leader" not in etcd.keys
     assert etcd.keys["sync"][0] == sync[0] and etcd.keys["sync"][1] > sync[1]
@@ -155,7 +155,7 @@ def test_a_lone_vote_is_withdrawn(etcd, replicas):
     run(etcd, replicas, 5, hearing=replicas[1:])
     assert replicas[0].is_fenced
     run(etcd, replicas, 4, hearing=replicas[1:])
-    assert "leader" in etcd.keys and not replicas[0].is_fenced and "ha-mail/votes/b" not in etcd.keys
+    assert etcd.keys["leader"][0] == "a" and not replicas[0].is_fenced and "ha-mail/votes/b" not in etcd.keys
 
 
 @pytest.mark.parametrize("delay", [1, 3, 5, 7, 9])
@@ -177,22 +177,22 @@ NO_FAILOVER = [
 
 @pytest.mark.parametrize(("key", "value"), [*NO_FAILOVER, ("ha-mail/cooldown", "c"), ("leader", "unknown")])
 def test_nothing_is_fenced(etcd, replicas, key, value):
-    etcd.put(key, value)
+    etcd.put(key, value, "of a")
     run(etcd, replicas, 5)
-    assert "leader" in etcd.keys and not any(replica.is_fenced for replica in replicas)
+    assert etcd.keys["leader"][0] != "(deposed)" and not any(replica.is_fenced for replica in replicas)
 
 
 def test_no_vote_without_a_fence(etcd, replicas):
     replicas[0].fails = True
     run(etcd, replicas, 20)
-    assert "leader" in etcd.keys
+    assert etcd.keys["leader"][0] == "a"
 
 
 def test_a_leader_that_was_never_heard_may_still_be_booting(etcd, replicas):
     for replica in replicas:
         replica.restart()
     run(etcd, replicas, 20)
-    assert "leader" in etcd.keys
+    assert etcd.keys["leader"][0] == "a"
 
 
 def test_a_failed_vote_is_repeated_at_once(etcd, replicas):
@@ -221,7 +221,7 @@ def test_a_change_after_the_read_stops_the_deposal(etcd, key):
     cluster = Cluster(etcd, "test")
     view = cluster.read()
     etcd.put(key, "changed")
-    assert not cluster.depose(view) and "leader" in etcd.keys
+    assert not cluster.depose(view) and cluster.read().leader != "(deposed)"
 
 
 def test_only_a_deposed_leader_loses_its_lease(etcd, replicas):
@@ -229,6 +229,13 @@ def test_only_a_deposed_leader_loses_its_lease(etcd, replicas):
     assert etcd.leases["of a"] > etcd.now
     run(etcd, replicas, 8)
     assert etcd.leases["of a"] <= etcd.now
+
+
+def test_any_member_finishes_a_deposal(etcd):
+    cluster = Cluster(etcd, "test")
+    assert cluster.depose(cluster.read()) and cluster.read().leader == "(deposed)"
+    Replica(etcd, "a").step()
+    assert "leader" not in etcd.keys and etcd.leases["of a"] <= etcd.now
 
 
 def test_the_cooldown_can_be_ended(etcd, replicas):
