@@ -99,7 +99,8 @@ def test_the_address_that_was_worst_counts():
     assert 'directory_write' not in found
 
 
-@pytest.mark.parametrize('fault, seconds', [('haproxy-killed', 15), ('mailserver-cut', 15), ('mailserver-paused', 16), ('two-of-three-cut', 41), ('packet-loss', 15)])
+@pytest.mark.parametrize('fault, seconds', [('haproxy-killed', 15), ('mailserver-cut', 15), ('mailserver-paused', 16),
+                                            ('two-of-three-cut', 41), ('packet-loss', 15)])
 def test_a_fault_lasts_until_its_worst_case_is_over(fault, seconds):
     assert drill.hold(FAILURES, fault) == seconds
 
