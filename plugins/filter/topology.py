@@ -16,6 +16,7 @@ class FilterModule:
             "cluster_nodes": topology.cluster_nodes,
             "near": topology.near,
             "members_of_seats": topology.members_of_seats,
+            "named_addresses": topology.named_addresses,
             "seat_holders": topology.seat_holders,
             "seat_pairs": seat_pairs.seat_pairs,
             "vip_holders": topology.vip_holders,

@@ -35,6 +35,16 @@ mail_cluster_ports:
   replicator_backups: 24249
   # between mailservers: copies of what each has in its queue
   queue_journal: 24248
+  # with two sites: the site agents, and their status on the node itself
+  site_agent: 24250
+  site_status: 10104
+  # at the seats: deliveries and quota lookups of the other site, in a tunnel; the first of its ports on the node itself
+  site_lmtp: 24251
+  site_quota: 24252
+  site_tunnel: 24300
+  # the etcd that both sites share with a witness
+  witness_client: 2479
+  witness_peer: 2480
   # databases
   postgresql: 5432
   patroni: 8008
@@ -78,7 +88,8 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 # one source.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
   + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
-  + (__flows_of_internet_mail if __internet else []) }}"
+  + (__flows_of_internet_mail if __internet else []) + (__flows_of_sites if __two_sites else [])
+  + (__flows_of_the_witness if __witnessed else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
@@ -107,6 +118,24 @@ __flows_of_internet_mail:
   - {name: valkey, from: [mailservers, databases], to: [mailservers, databases],
      ports: ["{{ mail_ports.valkey }}", "{{ mail_ports.valkey_sentinel }}"]}
   - {name: backups of valkey, from: [backups], to: [mailservers], ports: ["{{ mail_ports.valkey }}"]}
+__flows_of_sites:
+  - {name: site agents, from: [mailservers, databases, monitors, backups], to: [mailservers, databases],
+     ports: ["{{ mail_ports.site_agent }}"]}
+  - {name: record of the active site, from: [mailservers], to: [databases], ports: ["{{ mail_ports.etcd_client }}"]}
+  - {name: site agents of the other site, from: "{{ __far_nodes | map(attribute='address') | list }}",
+     to: [mailservers, databases], ports: ["{{ mail_ports.site_agent }}"]}
+  - {name: databases for the other site, from: "{{ __far_nodes | map(attribute='address') | list }}",
+     to: [databases], ports: ["{{ mail_ports.etcd_client }}", "{{ mail_ports.postgresql }}"]}
+  - {name: copies from the other site, from: "{{ __far_mailservers | map(attribute='address') | list }}",
+     to: [mailservers], ports: ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.queue_journal }}"]}
+  - {name: seats for the other site, from: "{{ __far_mailservers | map(attribute='address') | list }}",
+     to: [mailservers], ports: "{{ __seat_endpoints | map(attribute='port') | reject('equalto', mail_ports.lmtp) | list
+                                   + [mail_ports.doveadm, mail_ports.site_lmtp, mail_ports.site_quota] }}"}
+__flows_of_the_witness:
+  - {name: clients of the witness, from: "{{ ['mailservers', 'databases'] + __far_nodes | map(attribute='address') | list }}",
+     to: [databases], ports: ["{{ mail_ports.witness_client }}"]}
+  - {name: members of the witness, from: "{{ __witness_members | map(attribute='address') | list }}",
+     to: [databases], ports: ["{{ mail_ports.witness_client }}", "{{ mail_ports.witness_peer }}"]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],

@@ -90,6 +90,11 @@ def members_of_seats(seats, domain):
     return [{"name": seat["name"], "address": seat["address"], "fqdn": f"{seat['name']}.{domain}"} for seat in seats]
 
 
+def named_addresses(addresses: dict[str, str], domain: str) -> list[dict[str, str]]:
+    """Describe hosts or seats of ``mail_sites`` the way roles take them: ``{name, address, fqdn}``, sorted by name."""
+    return [{"name": name, "address": addresses[name], "fqdn": f"{name}.{domain}"} for name in sorted(addresses)]
+
+
 def seats_from(first, count=12):
     """Name seats at addresses in a row, as a small site has them.
 

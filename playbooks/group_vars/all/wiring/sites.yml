@@ -1,0 +1,16 @@
+# The two sites of mail_sites, as this inventory sees them. Which one is active is state: role site_agent keeps it.
+__two_sites: "{{ mail_sites | default([], true) | length > 0 }}"
+__site: "{{ mail_sites | selectattr('name', 'in', groups) | first if __two_sites else {} }}"
+__far_site: "{{ mail_sites | rejectattr('name', 'in', groups) | first if __two_sites else {} }}"
+# As [{name, address, fqdn}], sorted by name.
+__far_mailservers: "{{ __far_site.mailservers | default({}) | mail.ha.named_addresses(mail_internal_domain) }}"
+__far_databases: "{{ __far_site.databases | default({}) | mail.ha.named_addresses(mail_internal_domain) }}"
+__far_nodes: "{{ (__far_mailservers + __far_databases) | unique }}"
+__far_seats: "{{ __far_site.seats | default({}) | mail.ha.named_addresses(mail_internal_domain) }}"
+__witnessed: "{{ __two_sites and mail_witness | default({}, true) | length > 0 }}"
+# The members of the etcd that the sites share with the witness: the first database node of each site, and the witness.
+__witness_members: >-
+  {{ mail_sites | sort(attribute='name') | map(attribute='databases')
+     | map('mail.ha.named_addresses', mail_internal_domain) | map('first') | list
+     + {mail_witness.name: mail_witness.address} | mail.ha.named_addresses(mail_internal_domain)
+     if __witnessed else [] }}
