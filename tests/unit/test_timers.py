@@ -9,7 +9,8 @@ import yaml
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives import RPO, RTO, derive
 
 ROOT = Path(__file__).resolve().parents[2]
-TIMERS = sorted(set(derive()["timers"]) - {"dns_ttl"})  # the TTL is for people who write the zone
+# The TTL is for people who write the zone, and several roles share the timers of the second site.
+TIMERS = sorted(name for name in derive()["timers"] if name != "dns_ttl" and not name.startswith("site_"))
 LATER_TIMERS = ["postgresql_fence_timeout", "replicator_sync_timeout"]
 
 

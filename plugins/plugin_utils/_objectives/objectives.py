@@ -15,6 +15,7 @@ from __future__ import annotations
 from fractions import Fraction
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import finding
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import second_site
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives_failures import FAULTS, REPORTED, faults
 
 # Seconds. The longest time that the failures of one service are allowed.
@@ -23,7 +24,7 @@ RTO = {'smtp': 3, 'submission': 3, 'imap': 5, 'directory_write': 30, 'site': 900
 # Seconds of acknowledged changes that may be lost; a word is what is true without a promise.
 RPO = {'queue': 'returns_with_machine', 'mailbox': 0, 'directory': 0, 'site': 'returns_with_site'}
 
-# Kinds that a word may stand for. Whether backups keep what is asked for `site` is checked by backup_promises.py.
+# Kinds that a word may stand for. What is asked for `site` is checked by second_site.py, or else by backup_promises.py.
 _WORDS = ('queue', 'site')
 LONGEST_S = 7 * 86400  # more is no objective, and a typing error of a unit
 # Missing adverts until a backup takes over: as many as the objectives leave time for. A busy node is late with some, a virtual machine that is moved
@@ -45,7 +46,7 @@ def derive(objectives=None, shared=True):
     :returns: dict with
 
         - ``objectives``: the complete objectives
-        - ``timers``: ``{role variable: value}``, in the unit of that variable; ``dns_ttl`` in seconds
+        - ``timers``: ``{role variable: value}``, in the unit of that variable; ``dns_ttl`` in seconds, and those of ``second_site.timers``
         - ``failures``: list of ``{fault, service, worst, objective, allowed, verdict, terms, note, grace}``. ``worst`` is in seconds, or
           None where nothing ends the failure by itself; ``objective`` is the RTO of the service, ``allowed`` the budget of this
           fault in proportion to it, and at least ``worst`` where that meets the objective; ``terms`` are ``{name, seconds, source}`` and add
@@ -60,7 +61,8 @@ def derive(objectives=None, shared=True):
         raise ObjectivesError('\n'.join(item['message'] for item in found))
     wanted = complete(objectives)
     plan = _plan(wanted['rto'])
-    return {'objectives': wanted, 'timers': _timers(plan, wanted['rpo']), 'failures': _failures(plan, wanted, shared)}
+    timers = {**_timers(plan, wanted['rpo']), **second_site.timers(wanted)}
+    return {'objectives': wanted, 'timers': timers, 'failures': _failures(plan, wanted, shared)}
 
 
 def predict(objectives=None, fault=None, service=None):

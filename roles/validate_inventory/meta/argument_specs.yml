@@ -471,6 +471,101 @@ argument_specs:
             description: >-
               Mail servers that keep an additional replica of its mailboxes, with the strategy replicated. A holder in
               this list is ignored.
+      mail_sites:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          The two sites of a service with a second site, the same in both inventories. The inventory's own site is the
+          entry whose name is one of its groups. The order only sets the MX preference (10, 20). Needs the replicated
+          store and the queue journal. None by default.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the site's group in its inventory, as in site_a.
+          inventory:
+            type: raw
+            description: >-
+              Absolute path of the site's inventory on the control node, or a list of such paths. Only playbooks that
+              work on both sites need it, such as mail.ha.add_site.
+          mailservers:
+            type: dict
+            required: true
+            description: The site's mail servers, host name to mail_address.
+          databases:
+            type: dict
+            required: true
+            description: The site's database nodes, host name to mail_address.
+          seats:
+            type: dict
+            required: true
+            description: The site's seats, name to address. Both sites have the same names.
+          client_addresses:
+            type: list
+            elements: str
+            required: true
+            description: Addresses that mail_service_name points to while this site is active.
+          mx_name:
+            type: str
+            description: Name of the site in MX records, as in mx-a.example.org. Required with mail_internet.
+          outgoing_addresses:
+            type: list
+            elements: str
+            description: >-
+              Public addresses from which the site's mail leaves, for the SPF records. By default its client_addresses.
+          fence_command:
+            type: str
+            no_log: true
+            description: >-
+              Shell command on the control node that powers off all machines of the site. It must exit with 0 only when
+              all of them are off. Without it and without a witness, an operator confirms that a lost site is off.
+      mail_first_site:
+        type: str
+        description: >-
+          With mail_sites, the site that creates an empty directory when neither site is installed yet. Give it with -e
+          for that run. Any other new site becomes the passive one.
+      mail_witness:
+        type: dict
+        description: >-
+          A machine in a third place, with which the passive site of mail_sites takes over automatically. Its host is
+          in the group C(witnesses) of one or both inventories, in no site, and has no other role. None by default.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the host.
+          address:
+            type: str
+            required: true
+            description: Its mail_address, which both sites reach. It need not be in mail_networks.
+      mail_site_dns:
+        type: dict
+        no_log: true
+        description: >-
+          How the active site of mail_sites points mail_service_name to its client_addresses: either by dynamic updates
+          (RFC 2136) with server, zone, key_name and key_secret, or by a command. By default an operator does it.
+        options:
+          server: {type: str, description: Address of the zone's primary name server. It should be in neither site.}
+          port: {type: int, default: 53, description: Its port.}
+          zone: {type: str, description: The zone that contains mail_service_name.}
+          key_name: {type: str, description: Name of the TSIG key.}
+          key_algorithm:
+            type: str
+            choices: [hmac-sha1, hmac-sha224, hmac-sha256, hmac-sha384, hmac-sha512]
+            default: hmac-sha256
+            description: Algorithm of the key.
+          key_secret: {type: str, no_log: true, description: "The key in Base64, encrypted with ansible-vault."}
+          ttl: {type: int, default: 60, description: TTL of the address records in seconds.}
+          command:
+            type: str
+            description: >-
+              Shell command that runs as root on a database node of the new active site, with SITE, NAME and ADDRESSES
+              in its environment.
+      mail_site_bandwidth_mbit:
+        type: int
+        default: 0
+        description: Limit in Mbit/s for filling the other site of mail_sites and for catching up; 0 for none.
       mail_nameservers:
         type: list
         elements: str
@@ -651,8 +746,8 @@ argument_specs:
               site:
                 type: float
                 description: >-
-                  Seconds until another site has taken over; 900 by default. Without a second site this is not covered,
-                  and only sets the TTL of DNS records.
+                  Seconds until clients are served by the other site; 900 by default. Only mail_sites with mail_witness
+                  and mail_site_dns can guarantee it. It also sets the TTL of DNS records.
           rpo:
             type: dict
             description: Acknowledged changes that may be lost when a machine or, for C(site), all of them are lost.
@@ -673,8 +768,10 @@ argument_specs:
               site:
                 type: str
                 description: >-
-                  All changes, when a site is lost. C(returns_with_site), the default, promises nothing. A number of seconds is refused unless backups are
-                  made twice as often, and copied elsewhere (O(mail_backups.places)).
+                  All changes, when a site is lost. C(returns_with_site), the default, promises nothing. With mail_sites
+                  a number of seconds limits how far the other site may be behind, and C(0) accepts no mail without a
+                  copy there. With one site a number is refused unless backups are made twice as often, and copied
+                  elsewhere (O(mail_backups.places)).
       mail_allow_single_points:
         type: bool
         default: false

@@ -48,7 +48,8 @@ def test_defaults_give_the_timers_that_were_measured():
         'postgresql_patroni_ttl': 20, 'postgresql_patroni_loop_wait': 1, 'postgresql_patroni_retry_timeout': 3,
         'postgresql_patroni_primary_start_timeout': 5, 'postgresql_fence_timeout': 3, 'postgresql_patroni_synchronous_mode': 'quorum',
         'postgresql_patroni_synchronous_node_count': 1, 'postgresql_patroni_synchronous_mode_strict': False,
-        'mail_store_probe_deadline': 4, 'mail_store_gluster_ping_timeout': 3, 'replicator_sync_timeout': 2, 'dns_ttl': 300}
+        'mail_store_probe_deadline': 4, 'mail_store_gluster_ping_timeout': 3, 'replicator_sync_timeout': 2, 'dns_ttl': 300,
+        'site_gate_seconds': 20, 'site_takeover_seconds': 30, 'site_max_lag_seconds': 60, 'site_copy_required': False}
 
 
 @pytest.mark.parametrize('imap, mailbox, seconds', [(5, 0, 2), (10, '0', 4), (600, 0, 10), (5, 0.5, 0), (5, 60, 0)])
