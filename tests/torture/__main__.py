@@ -2,15 +2,18 @@
 
 import argparse
 import fcntl
+import os
 import pathlib
 import signal
 import sys
 import time
+from collections.abc import Sequence
 
-from . import report, schedule, verdict
+from . import cleanup, report, schedule, verdict
 from .lab import ROOT, Lab, LabError
 from .results import Results
 from .run import Run
+from .sites import Sites
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -24,10 +27,34 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--recovery-seconds", type=float, default=240, help="timeout of each wait for the cluster")
     parser.add_argument("--judge", type=pathlib.Path, metavar="DIRECTORY", help="only print the verdict of a saved run")
     arguments = parser.parse_args()
-    arguments.kinds = [] if arguments.faults == "none" else arguments.faults.split() or list(schedule.ALL_KINDS)
+    usual = [kind for kind in schedule.ALL_KINDS if kind not in schedule.ON_REQUEST]
+    arguments.kinds = [] if arguments.faults == "none" else arguments.faults.split() or usual
     if unknown := sorted(set(arguments.kinds) - set(schedule.ALL_KINDS)):
         parser.error(f"FAULTS: found {' '.join(unknown)}, expected none, or some of: {' '.join(schedule.ALL_KINDS)}")
     return arguments
+
+
+def leave_out(arguments: argparse.Namespace, kinds: Sequence[str], found: str, expected: str = "it") -> None:
+    """Drop the kinds that this lab cannot play, and refuse if they were named."""
+    if named := " ".join(sorted(set(arguments.faults.split()) & set(kinds))):
+        raise LabError(f"{found}, expected {expected} for {named}; name other FAULTS")
+    arguments.kinds = [kind for kind in arguments.kinds if kind not in kinds]
+
+
+def find_sites(lab: Lab, arguments: argparse.Namespace) -> Sites:
+    """The lab's two sites. Their agents say whether there is a witness, so faults of a killed run are healed first."""
+    sites = Sites(lab)
+    if len(sites.statuses()) < len(sites.nodes):
+        cleanup.heal_everything(lab)
+    if sites.witnessed:
+        # A takeover may or may not follow power-cut-all; site-powered-off waits for it.
+        leave_out(arguments, ("both-sites-written", "power-cut-all"), f"lab {lab.name!r} has a witness", "none")
+    else:
+        leave_out(arguments, ("witness-lost",), f"lab {lab.name!r} has no witness")
+    # The playbooks of a run need the inventory with which the lab was built.
+    os.environ["WITNESS"] = str(int(sites.witnessed))
+    os.environ.pop("LAB_SITE", None)
+    return sites
 
 
 def execute(arguments: argparse.Namespace) -> pathlib.Path:
@@ -41,23 +68,29 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     }
     for feature, (unit, kinds) in features.items():
         if not lab.having(unit):
-            if named := " ".join(sorted(set(arguments.faults.split()) & set(kinds))):
-                raise LabError(f"lab {lab.name!r} has no {feature}, expected it for {named}; name other FAULTS")
-            arguments.kinds = [kind for kind in arguments.kinds if kind not in kinds]
+            leave_out(arguments, kinds, f"lab {lab.name!r} has no {feature}")
+    if not lab.two_sites:
+        leave_out(arguments, schedule.SITE_KINDS, f"lab {lab.name!r} has no second site")
+    elif arguments.restore:
+        raise LabError(f"lab {lab.name!r} has two sites, expected one for RESTORE=1; use another lab")
     # The lock is a file of the lab itself, so it holds across checkouts and is removed with the lab.
     with open(f"/proc/{lab.outside.pid}/root/run/torture.lock", "w", encoding="utf-8") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise LabError(f"another run is using lab {lab.name!r}; wait for it to end") from None
+        sites = find_sites(lab, arguments) if lab.two_sites else None
         directory.mkdir(parents=True)
         faults = f' FAULTS="{arguments.faults}"' if arguments.faults else ""
         faults += " RESTORE=1" * arguments.restore
-        (directory / "command").write_text(f"make torture SEED={arguments.seed} MINUTES={arguments.minutes:g}{faults}")
+        command = "LAYOUT=two-sites " * lab.two_sites + "make torture"
+        (directory / "command").write_text(f"{command} SEED={arguments.seed} MINUTES={arguments.minutes:g}{faults}")
         print(f"Seed {arguments.seed}; histories and logs are in {directory}", flush=True)
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, signal.default_int_handler)
-        run = Run(lab, arguments.seed, arguments.kinds, arguments.recovery_seconds, arguments.restore)
+        run = Run(
+            lab, arguments.seed, arguments.kinds, arguments.recovery_seconds, restore=arguments.restore, sites=sites
+        )
         run.execute(arguments.minutes * 60, each_kind=bool(arguments.faults), keep_disks=arguments.keep_disks)
     return directory
 

@@ -9,6 +9,7 @@ import secrets
 import signal
 import subprocess
 import time
+from collections.abc import Sequence
 
 from .exceptions import Record
 from .lab import NODE_ENVIRONMENT, Lab, LabError, Node, wait_until
@@ -88,7 +89,8 @@ def queued(node: Node, suffix: str = f".{PARENT_DOMAIN}") -> list[Record]:
 class Accounts:
     """Accounts in a domain of their own, spread over all pairs of mailservers."""
 
-    def __init__(self, lab: Lab, seed: int) -> None:
+    def __init__(self, lab: Lab, seed: int, addresses: Sequence[str] = ()) -> None:
+        """:param addresses: for clients, of both sites; a single site's are those of its name"""
         self.lab, self.seed, self.domain = lab, seed, f"run{int(time.time())}.{PARENT_DOMAIN}"
         seats = random.Random(seed).sample(sorted(lab.seats), len(lab.seats))
         spread = list({tuple(lab.seats[seat]): seat for seat in seats}.values())
@@ -96,17 +98,21 @@ class Accounts:
             Account(f"user{number}", f"user{number}@{self.domain}", spread[number % len(spread)])
             for number in range(1, USERS + 1)
         ]
+        # In another domain, so that no fault chooses its files and the verdict does not read them.
+        self.probe = Account("probe", f"probe@probe-{self.domain}", spread[0])
         mailserver = lab.mailservers[0]
         name = mailserver.run("doveconf", "-h", "hostname").strip()
-        vips = sorted({line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()})
+        vips = sorted(
+            addresses or {line.split()[0] for line in lab.outside.run("getent", "ahostsv4", name).splitlines()}
+        )
         interface = mailserver.run("ip", "-4", "-brief", "address", "show", "eth0").split()[2]
         network = ipaddress.ip_interface(interface).network.supernet(new_prefix=16)
         if not all(ipaddress.ip_address(vip) in network for vip in vips):
-            raise LabError(f"{name} resolves to {vips} on `outside`, expected addresses in the lab's network {network}")
+            raise LabError(f"clients would reach {name} at {vips}, expected addresses in the lab's network {network}")
         # The lab's ACME root is a local addition to the system's trust store.
         local_roots = ("/usr/local/share/ca-certificates", "/etc/ha-mail/tls/ca.crt")
         roots = mailserver.run("find", *local_roots, "-name", "*.crt", "-exec", "cat", "{}", "+")
-        self.service = {"name": name, "vips": vips, "ca": roots}
+        self.service = {"name": name, "vips": vips, "ca": roots, "two_sites": lab.two_sites}
 
     @property
     def current(self) -> list[Account]:
@@ -115,12 +121,12 @@ class Accounts:
 
     def create(self) -> None:
         """Write the accounts into the directory, and wait until all mailservers know them."""
-        rows = ", ".join(
-            f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in self.all
-        )
+        new = self.all + [self.probe] * self.lab.two_sites
+        domains = ", ".join(sorted({f"('{account.address.split('@')[1]}')" for account in new}))
+        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in new)
         sql(
             database_leader(self.lab),
-            f"INSERT INTO mail.domains (name) VALUES ('{self.domain}'); "
+            f"INSERT INTO mail.domains (name) VALUES {domains}; "
             f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}",
         )
         for account in self.all:
@@ -137,29 +143,34 @@ class Accounts:
             "accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[entry]
         )
 
-    def settings(self, account: Account) -> str:
+    def settings(self, account: Account, **others: object) -> str:
         """The line that tells a program on `outside` how to log in."""
         return (
             json.dumps(
                 self.service
                 | {"owner": account.owner, "address": account.address, "password": account.password, "seed": self.seed}
+                | others
             )
             + "\n"
         )
 
     def start_user(self, account: Account) -> None:
         """Let the user work; the history goes to a file of the run."""
+        self.start(account, "user", f"history-{account.owner}.jsonl")
+
+    def start(self, account: Account, program: str, file_name: str, **settings: object) -> None:
+        """Start a program on `outside` that works with an account until `stop_user`."""
         outside = self.lab.outside
-        with open(self.lab.output / f"history-{account.owner}.jsonl", "a", encoding="utf-8") as history:
+        with open(self.lab.output / file_name, "a", encoding="utf-8") as history:
             account.process = subprocess.Popen(
-                [*outside.enter(), *outside.program("user")],
+                [*outside.enter(), *outside.program(program)],
                 stdin=subprocess.PIPE,
                 text=True,
                 stdout=history,
                 start_new_session=True,
                 env=NODE_ENVIRONMENT,
             )
-        self.tell(account, self.settings(account))
+        self.tell(account, self.settings(account, **settings))
 
     @staticmethod
     def tell(account: Account, line: str) -> None:

@@ -1,6 +1,8 @@
 """Connections to the service through a VIP, with the certificate verified. Runs on the node `outside`."""
 
 import base64
+import contextlib
+import copy
 import imaplib
 import poplib
 import random
@@ -8,11 +10,17 @@ import re
 import smtplib
 import socket
 import ssl
-from typing import Any
+import time
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from . import messages
 
 TIMEOUT_SECONDS = 15
+# With two sites: how long a client waits for a login before it tries the next address, and then avoids this one.
+LOGIN_SECONDS, AVOID_SECONDS = 5, 10
+
+Session = TypeVar("Session", smtplib.SMTP, "Pop3", "Imap", "Sieve")
 
 
 class Refused(Exception):
@@ -43,16 +51,41 @@ def expand(uid_set: str) -> list[int]:
 
 
 class Account:
-    """Opens logged-in connections. `settings` has vips, name, ca, address and password."""
+    """Opens logged-in connections. `settings` has vips, name, ca, address, password, and optionally two_sites."""
 
     def __init__(self, settings: dict[str, Any]) -> None:
         self.vips, self.name = settings["vips"], settings["name"]
         self.address, self.password = settings["address"], settings["password"]
         self.context = ssl.create_default_context(cadata=settings["ca"])
+        self.two_sites, self.timeout_seconds = settings.get("two_sites", False), TIMEOUT_SECONDS
+        self.avoided_until = dict.fromkeys(self.vips, 0.0)
+
+    def open(self, log_in: Callable[["Account"], Session]) -> Session:
+        """A session. With two sites, one of which may be closed or dead, it is at the first address that gives one."""
+        if not self.two_sites:
+            return log_in(self)
+        now = time.monotonic()
+        *others, last = sorted(random.sample(self.vips, len(self.vips)), key=lambda vip: self.avoided_until[vip] > now)
+        for vip in others:
+            with contextlib.suppress(*ERRORS):
+                return self._open_at(vip, log_in)
+        return self._open_at(last, log_in)
+
+    def _open_at(self, vip: str, log_in: Callable[["Account"], Session]) -> Session:
+        pinned = copy.copy(self)
+        pinned.vips, pinned.timeout_seconds = [vip], LOGIN_SECONDS
+        try:
+            session = log_in(pinned)
+        except ERRORS:
+            self.avoided_until[vip] = time.monotonic() + AVOID_SECONDS
+            raise
+        if session.sock:
+            session.sock.settimeout(self.timeout_seconds)
+        return session
 
     def connect(self, port: int, tls: bool = True) -> socket.socket:
         """A connection to any VIP."""
-        plain = socket.create_connection((random.choice(self.vips), port), TIMEOUT_SECONDS)
+        plain = socket.create_connection((random.choice(self.vips), port), self.timeout_seconds)
         return self.context.wrap_socket(plain, server_hostname=self.name) if tls else plain
 
     def smtp(self, submission: bool) -> smtplib.SMTP:
@@ -136,12 +169,12 @@ class Sieve:
 
     def __init__(self, account: Account) -> None:
         credentials = base64.b64encode(f"\0{account.address}\0{account.password}".encode()).decode()
-        self.socket = account.connect(4190, tls=False)
-        self.file = self.socket.makefile("rb")
+        self.sock = account.connect(4190, tls=False)
+        self.file = self.sock.makefile("rb")
         self.answer()
         self.command("STARTTLS")
-        self.socket = account.context.wrap_socket(self.socket, server_hostname=account.name)
-        self.file = self.socket.makefile("rb")
+        self.sock = account.context.wrap_socket(self.sock, server_hostname=account.name)
+        self.file = self.sock.makefile("rb")
         self.answer()
         self.command(f'AUTHENTICATE "PLAIN" "{credentials}"')
 
@@ -159,7 +192,7 @@ class Sieve:
 
     def command(self, line: str) -> list[str]:
         """Send a command and return its answer."""
-        self.socket.sendall(line.encode() + b"\r\n")
+        self.sock.sendall(line.encode() + b"\r\n")
         return self.answer()
 
     def scripts(self) -> dict[str, bool]:
@@ -169,4 +202,4 @@ class Sieve:
     def close(self) -> None:
         """Drop the connection."""
         self.file.close()
-        self.socket.close()
+        self.sock.close()

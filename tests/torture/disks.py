@@ -94,10 +94,19 @@ def roll_back(node: Node, label: int) -> None:
 
 def replace_mail_disk(node: Node) -> None:
     """Give a node that is off an empty mail disk."""
-    new = image(node, "mail").with_suffix(".new.img")
-    run("truncate", f"--reference={image(node, 'mail')}", str(new))
-    run("mkfs.ext4", "-qF", "-m", "0", "-J", "size=16", "-E", "lazy_itable_init=1,lazy_journal_init=1", str(new))
-    new.replace(image(node, "mail"))
+    _replace(node, "mail")
+
+
+def replace_queue_disk(node: Node) -> None:
+    """Give a node that is off a queue disk with nothing but the directories that `disks.sh skeleton` has noted."""
+    _replace(node, "queue", "-d", str(node.layer / STATE / "skeleton"))
+
+
+def _replace(node: Node, disk: str, *options: str) -> None:
+    new, lazy = image(node, disk).with_suffix(".new.img"), "lazy_itable_init=1,lazy_journal_init=1"
+    run("truncate", f"--reference={image(node, disk)}", str(new))
+    run("mkfs.ext4", "-qF", "-m", "0", "-J", "size=16", "-E", lazy, *options, str(new))
+    new.replace(image(node, disk))
 
 
 def mark_mail_disk(node: Node) -> None:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Moves a mailserver's mail to one loop-mounted disk and its queue and queue journal to another, or back:
-#   disks.sh attach|detach|resume CONTAINER
+#   disks.sh attach|detach|resume|skeleton CONTAINER
 # The lines in /etc/fstab say where the current data is, so each command may be repeated after an interruption.
 set -euo pipefail
 state=/var/lib/torture
@@ -88,12 +88,26 @@ detach() {
     fi
     [ ! -e "$mail_image" ] || rm -rf $mail/lost+found
     rm -f $state/*.img $state/*.snapshot
+    rm -rf $state/skeleton
+}
+
+# The directories of the queue disk as on a machine that was just installed, with their owners and modes.
+skeleton() {
+    local directory copy
+    rm -rf $state/skeleton
+    for directory in $state/queue/{journal,postfix} "$state"/queue/postfix/*/; do
+        copy=$state/skeleton/${directory#"$state/queue/"}
+        mkdir -p "$copy"
+        chown --reference="$directory" "$copy"
+        chmod --reference="$directory" "$copy"
+    done
 }
 
 mkdir -p $state
 case $1 in
     attach) attach ;;
     detach) detach ;;
+    skeleton) skeleton ;;
     resume) ! grep -q $tag /etc/fstab || mount --all ;;
 esac
 start_services

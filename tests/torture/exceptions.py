@@ -4,7 +4,7 @@ import dataclasses
 import math
 from typing import Any
 
-from .schedule import INTERNET_KINDS, OBSERVER_KINDS
+from .schedule import INTERNET_KINDS, LINE_KINDS, OBSERVER_KINDS, SITE_POWER_KINDS
 
 Record = dict[str, Any]
 
@@ -12,7 +12,17 @@ Record = dict[str, Any]
 ASYNC_SECONDS = 2
 # "Recently deleted" is trimmed within this time after a deletion.
 TRIM_SECONDS = 10
-PLANNED = frozenset({"maintenance", "account-moved", "account-renamed", "new-owner"})
+# No write waits for the other site. The replicator counts a copy as in sync while it is behind by at most this time.
+FAR_SECONDS = 5
+# For so long TCP retransmits a command that the passive site's proxy could not pass on, although its client is gone.
+LATE_SECONDS = 120
+PLANNED = frozenset(
+    {"maintenance", "account-moved", "account-renamed", "new-owner", "site-switch", "site-switch-killed"}
+)
+# The other site begins to serve without the last changes.
+SITE_LOST = frozenset({*SITE_POWER_KINDS, "site-frozen", "both-sites-written"})
+# These excuse no refusal, no stale read and no loss.
+WITHOUT_WINDOW = frozenset({*OBSERVER_KINDS, *INTERNET_KINDS, *LINE_KINDS, "witness-lost"})
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})
 # These leave the replication alone, so they do not degrade the store.
@@ -65,23 +75,31 @@ class Window:
         return self.unplanned and not one_abrupt_fault
 
     @property
+    def site_lost(self) -> bool:
+        """Whether the other site took over without a handover."""
+        return any(fault["kind"] in SITE_LOST for fault in self.faults)
+
+    @property
     def rolled_back_seconds(self) -> float:
-        """How far before the window the copy that served may have stopped: a second fault can promote a snapshot."""
+        """How far before the window the copy that served may have stopped: a second fault can promote a snapshot, and
+        the other site's copies are always behind."""
         snapshots = [fault["snapshot"] for fault in self.faults if "snapshot" in fault and self.may_diverge]
-        return self.start - min([self.start, *snapshots])
+        return max(self.start - min([self.start, *snapshots]), FAR_SECONDS * self.site_lost)
 
 
 class Exceptions:
-    """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk or
-    snapshot) and `redundant` (time)."""
+    """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk,
+    snapshot or stopped) and `redundant` (time)."""
 
     def __init__(self, events: list[Record]) -> None:
         self.windows: list[Window] = []
+        self.line_cuts: list[Window] = []
         confirmed = 0.0
         for event in events:
             is_open = bool(self.windows) and self.windows[-1].end == math.inf
-            # Users must not notice a fault of monitoring, so it excuses nothing.
-            if event["event"] == "fault" and event["kind"] not in OBSERVER_KINDS + INTERNET_KINDS:
+            if event["event"] == "fault" and event["kind"] in LINE_KINDS:
+                self.line_cuts.append(Window(event["time"]))
+            elif event["event"] == "fault" and event["kind"] not in WITHOUT_WINDOW:
                 if not is_open:
                     degraded = event.get("degraded", False)
                     self.windows.append(Window(confirmed if degraded else event["time"], began_degraded=degraded))
@@ -90,6 +108,8 @@ class Exceptions:
                 confirmed = event["time"]
                 if is_open:
                     self.windows[-1].end = confirmed
+                for cut in self.line_cuts:
+                    cut.end = min(cut.end, confirmed)
 
     def is_calm(self, operation: Record) -> bool:
         """Whether a read has to show exactly what the model has."""
@@ -123,7 +143,7 @@ class Exceptions:
 
     def disk_destroyed(self, operation: Record) -> bool:
         """Whether the only disk that had this operation may have been destroyed: the store was degraded before."""
-        return any(
+        return self._site_destroyed(operation) or any(
             fault["kind"] in DISK_DESTROYED
             and window.was_degraded_before(position)
             and operation["owner"] in fault["owners"]
@@ -132,6 +152,19 @@ class Exceptions:
             if window.overlaps(operation)
             for position, fault in enumerate(window.faults)
         )
+
+    def _site_destroyed(self, operation: Record) -> bool:
+        """Whether this operation ran in the last seconds of a site that lost all its disks."""
+        return any(
+            Window(fault["time"], fault.get("stopped") or fault["done"]).overlaps(operation, FAR_SECONDS)
+            for window in self.windows
+            for fault in window.faults
+            if fault["kind"] == "site-destroyed"
+        )
+
+    def may_run_late(self, operation: Record) -> bool:
+        """Whether a command may have waited on a cut line, and reach the active site after later ones."""
+        return operation["outcome"] == "unknown" and any(cut.overlaps(operation) for cut in self.line_cuts)
 
     def trims_deleted_mail(self, deletion: Record) -> bool:
         """Whether a deletion may have freed space on a full mail disk, at the cost of "Recently deleted"."""

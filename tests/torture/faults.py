@@ -141,7 +141,7 @@ class LinkCut(PacketFilter):
     """Two mailservers lose each other, and reach all other nodes."""
 
     def prepare(self) -> None:
-        self.peer = self.rng.choice([node for node in self.lab.mailservers if node is not self.node])
+        self.peer = self.rng.choice([node for node in self.lab.at_home(self.lab.mailservers) if node is not self.node])
         self.mac = {
             node.name: node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
             for node in (self.node, self.peer)
@@ -165,7 +165,8 @@ class DatabaseLag(PacketFilter):
 
     def prepare(self) -> None:
         leader = database_leader(self.lab)
-        self.replica = self.rng.choice([node for node in self.lab.having("patroni") if node is not leader])
+        members = self.lab.at_home(self.lab.having("patroni"))
+        self.replica = self.rng.choice([node for node in members if node is not leader])
         self.port = int(sql(leader, "SHOW port"))
         self.details["text"] = self.replica.name
 
@@ -188,7 +189,7 @@ class LeaderLost(PacketFilter):
             self.leader.run("systemctl", "kill", "--signal=STOP", "--kill-whom=main", "patroni")
 
     def heal(self) -> None:
-        others = [node for node in self.lab.having("patroni") if node is not self.leader]
+        others = [node for node in self.lab.at_home(self.lab.having("patroni")) if node is not self.leader]
         wait_until(
             lambda: any(sql(node, "SELECT pg_is_in_recovery()", False) == "f" for node in others),
             RESTART_SECONDS,
@@ -208,20 +209,21 @@ class Frozen(Injector):
         self.node.freeze(False)
 
 
+def cut_power(lab: Lab, node: Node) -> None:
+    """Cut the power of a frozen mailserver."""
+    disks.drop_unflushed(node)
+    lab.save_log(node)
+    node.kill()
+    disks.check(node)
+
+
 class PowerCut(Injector):
     """One mailserver, or all, lose power and with it the page cache of the mail and queue disks."""
 
     def inject(self) -> None:
-        self.nodes = [self.node] if self.fault.node else self.lab.mailservers
+        self.nodes = [self.node] if self.fault.node else self.lab.at_home(self.lab.mailservers)
         in_parallel(lambda node: node.freeze(True), self.nodes)
-        in_parallel(self.cut, self.nodes)
-
-    def cut(self, node: Node) -> None:
-        """Cut the power of a frozen node."""
-        disks.drop_unflushed(node)
-        self.lab.save_log(node)
-        node.kill()
-        disks.check(node)
+        in_parallel(lambda node: cut_power(self.lab, node), self.nodes)
 
     def heal(self) -> None:
         in_parallel(Node.start, self.nodes)

@@ -8,7 +8,7 @@ import pathlib
 import subprocess
 import time
 from collections.abc import Callable, Iterable
-from typing import TypeVar
+from typing import Any, TypeVar
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
@@ -81,6 +81,10 @@ class Node:
     def interface(self) -> str:
         """The interface of the service network."""
         return "hamail0" if (self.layer / "etc/ha-mail/overlay").exists() else "dmz0"
+
+    def replicator_settings(self) -> dict[str, Any]:
+        """Of a mailserver, also while it is off."""
+        return json.loads((self.layer / "etc/ha-mail/replicator.json").read_text())
 
     def links(self) -> list[str]:
         """All interfaces that lead to other machines, except the one of the management network."""
@@ -156,6 +160,10 @@ class Node:
             wait_until(lambda: not self.failure_of("systemctl", "is-active", "basic.target"), 120, f"{self.name} boots")
 
 
+def _holders(settings: dict[str, Any]) -> set[str]:
+    return {name for holders in settings["seats"].values() for name in holders}
+
+
 class Lab:
     """The lab that LAB names."""
 
@@ -174,10 +182,17 @@ class Lab:
         ]
         if len(self.mailservers) < 2:
             raise LabError(f"lab {self.name!r} has no replicated mail store; use one made by plain `make lab`")
-        settings = json.loads((self.mailservers[0].layer / "etc/ha-mail/replicator.json").read_text())
+        self.two_sites = any((node.layer / "etc/ha-mail/site.json").exists() for node in self.mailservers)
+        # Of two sites, the larger one.
+        settings = max((node.replicator_settings() for node in self.mailservers), key=lambda one: len(_holders(one)))
+        self._holders = _holders(settings)
         self.seats: dict[str, list[str]] = settings["seats"]
         self.further: list[str] = sorted(settings["further"])
         self.began = time.time()
+
+    def at_home(self, nodes: Iterable[Node]) -> list[Node]:
+        """Those that ordinary faults may hit: of two sites only the one of `seats`, because it can lose a node."""
+        return [node for node in nodes if not self.two_sites or node.name in self._holders]
 
     def having(self, unit: str) -> list[Node]:
         """The nodes on which a service is enabled; firewalls and `outside` are no part of the experiment."""

@@ -2,10 +2,11 @@
 
 import collections
 import dataclasses
+import math
 from collections.abc import Iterable
 from typing import Any
 
-from .exceptions import Exceptions, Record, Window
+from .exceptions import LATE_SECONDS, Exceptions, Record, Window
 from .messages import RECENTLY_DELETED, STANDARD_FOLDERS
 
 Flags = tuple[str, ...]
@@ -21,6 +22,7 @@ class Instances:
     flags: set[Flags] | None = dataclasses.field(default_factory=set)
     removed: bool = False
     removed_in: Window | None = None
+    copied_in: Window | None = None
 
 
 class Model:
@@ -42,6 +44,8 @@ class Model:
         # By (kind, name), where kind is folder, subscription, script or active. None stands for absent.
         self.settings: dict[tuple[str, str], set[Any]] = collections.defaultdict(lambda: {None})
         self.changed_in: dict[tuple[str, str], Window | None] = {}
+        # By the same subjects, and by ("flags", token): until when an unanswered command may still change them.
+        self.late_until: dict[tuple[str, str], float] = {}
 
     def folder(self, name: str) -> dict[str, Instances]:
         """The messages of the folder that has, or had, this name."""
@@ -57,39 +61,46 @@ class Model:
                 self._change_message(operation, message)
         # A NO of IMAP may follow a change that was half made, so it counts like no answer.
         stored = operation["outcome"] == "ok" and not self.exceptions.disk_destroyed(operation)
-        window = self.exceptions.diverged(operation)
         if name == "subscribe":
-            contested = self._is_contested(window, ("subscription", operation["folder"]))
+            contested = self._is_contested(operation, ("subscription", operation["folder"]))
             self._set("subscription", operation["folder"], operation["value"] or None, stored and not contested)
         elif name == "sieve":
-            self._change_scripts(operation, window, stored)
+            self._change_scripts(operation, stored)
         elif name in ("create", "delete", "rename"):
-            self._change_folders(operation, window, stored)
-        elif name in ("append", "copy", "move") and window:
+            self._change_folders(operation, stored)
+        elif name in ("append", "copy", "move") and self.exceptions.diverged(operation):
             # The other copy may have deleted the folder, which then returns for this message.
             self._set("folder", operation["to"], True, certain=False)
 
-    def _is_contested(self, window: Window | None, subject: tuple[str, str]) -> bool:
-        """Note a change. Whether the subject had changed in the same window, and so perhaps on the other copy."""
+    def _is_contested(self, operation: Record, subject: tuple[str, str]) -> bool:
+        """Note a change. Whether an earlier one may win: made in the same window on the other copy, or still to run."""
+        window = self.exceptions.diverged(operation)
         earlier, self.changed_in[subject] = self.changed_in.get(subject), window
-        return window is not None and earlier is window
+        return self._may_be_overwritten(operation, subject) or (window is not None and earlier is window)
 
-    def _change_scripts(self, operation: Record, window: Window | None, stored: bool) -> None:
+    def _may_be_overwritten(self, operation: Record, subject: tuple[str, str]) -> bool:
+        """Note a change. Whether an earlier, unanswered one may run after it."""
+        until = self.late_until.get(subject, -math.inf)
+        if self.exceptions.may_run_late(operation):
+            self.late_until[subject] = operation["end"] + LATE_SECONDS
+        return bool(operation["begin"] < until)
+
+    def _change_scripts(self, operation: Record, stored: bool) -> None:
         for script, text in operation.get("scripts", {}).items():
-            self._set("script", script, text, not self._is_contested(window, ("script", script)) and stored)
+            self._set("script", script, text, not self._is_contested(operation, ("script", script)) and stored)
         # One copy may have activated a script that the other one deleted.
-        contested = self._is_contested(window, ("active", ""))
+        contested = self._is_contested(operation, ("active", ""))
         if contested:
             self._set("active", "", None, certain=False)
         if "active" in operation:
             self._set("active", "", operation["active"], stored and not contested)
 
-    def _change_folders(self, operation: Record, window: Window | None, stored: bool) -> None:
+    def _change_folders(self, operation: Record, stored: bool) -> None:
         renamed = operation.get("names", {})
         for old, new in renamed.items():
             self.first_name[new] = self.first_name.get(old, old)
         affected = {self.first_name.get(name, name) for name in renamed or [operation["folder"]]}
-        contested = {name for name in affected if self._is_contested(window, ("folder", name))}
+        contested = {name for name in affected if self._is_contested(operation, ("folder", name))}
         certain = stored and not contested
         for name, first_name in self.first_name.items():
             if first_name in contested:
@@ -121,7 +132,8 @@ class Model:
         destroyed = name != "deliver" and self.exceptions.disk_destroyed(operation)
         certain = operation["outcome"] == "ok" and not destroyed and not file_removed
         if name == "store":
-            self._store(operation, token, certain and not self.exceptions.unreplicated(operation))
+            may_be_lost = self._may_be_overwritten(operation, ("flags", token))
+            self._store(operation, token, certain and not may_be_lost and not self.exceptions.unreplicated(operation))
             return
         if name == "deliver":
             self.delivered.add(token)
@@ -132,10 +144,12 @@ class Model:
         if "to" in operation:
             # An unanswered command may run late, when the source has other flags.
             known = operation["outcome"] == "ok" or name in ("append", "deliver")
+            united = name in ("copy", "move") and self._may_be_united(operation, token)
+            certain = certain and not united
             self._add(operation["to"], token, message["flags"] if known else None, certain)
             if name != "move":
                 self.least_anywhere[token] += certain
-            elif file_removed:
+            elif file_removed or united:
                 self.least_anywhere[token] = max(0, self.least_anywhere[token] - 1)
             return
         self.least_anywhere[token] = max(0, self.least_anywhere[token] - 1)
@@ -147,6 +161,13 @@ class Model:
                 for deleted, instances in self.folder(RECENTLY_DELETED).items():
                     self.least_anywhere[deleted] = max(0, self.least_anywhere[deleted] - instances.least)
                     instances.least = 0
+
+    def _may_be_united(self, operation: Record, token: str) -> bool:
+        """Note a COPY or MOVE. Whether the other site may have put the same message into the same folder."""
+        instances = self.folder(operation["to"]).setdefault(token, Instances())
+        window = self.exceptions.diverged(operation)
+        earlier, instances.copied_in = instances.copied_in, window
+        return window is not None and window.site_lost and earlier is window
 
     def _add(self, folder: str, token: str, flags: Iterable[str] | None, certain: bool) -> None:
         instances = self.folder(folder).setdefault(token, Instances())

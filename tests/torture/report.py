@@ -47,6 +47,7 @@ def render(checks: list[Check], history: list[Record], events: list[Record], com
         lines.append("Schedule, as it ran:")
         lines += [f"    {clock(event['time'])} {event['event']} {event.get('text', '')}" for event in events]
         lines.append("Findings: " + ", ".join(f"{len(subjects)} {kind}" for kind, subjects in sorted(by_kind.items())))
+    lines += [event["text"] for event in events if event["event"] == "measured"]
     outcomes = collections.Counter(
         record["outcome"] for record in history if record["op"] not in ("read", "pop3-read", "reconnect")
     )

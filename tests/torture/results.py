@@ -5,6 +5,8 @@ import pathlib
 
 from .exceptions import Record
 
+PROBE_FILE = "probe.jsonl"
+
 
 class Results:
     """A directory with events.jsonl, history-USER.jsonl and views.json."""
@@ -26,6 +28,11 @@ class Results:
     def events(self) -> list[Record]:
         """Faults, recoveries and problems."""
         return self._records("events.jsonl")
+
+    def attempts(self) -> list[Record]:
+        """Of the probe in all site rounds. It may be writing the last line."""
+        lines = (self.directory / PROBE_FILE).read_text(encoding="utf-8").split("\n")[:-1]
+        return [json.loads(line) for line in lines]
 
     def add_event(self, event: Record) -> None:
         """Append an event."""

@@ -1,29 +1,40 @@
 """One run: set-up, rounds of faults under load, recovery, the final views, clean-up."""
 
+import collections
 import contextlib
 import itertools
 import json
 import time
 from collections.abc import Iterator, Sequence
 
-from . import cleanup, disks, report, schedule, site_restore, verdict
+from . import cleanup, disks, report, schedule, site_restore, site_rules, verdict
 from .accounts import Account, Accounts
 from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
 from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
-from .results import Results
+from .results import PROBE_FILE, Results
+from .site_faults import SITE_INJECTORS
+from .sites import Sites, wait_while
 
 WARM_UP_SECONDS = 8
 VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
+PROXY_SECONDS = 60
 
 
 class Run:
     """Writes its events, the histories and the views into the lab's output directory."""
 
     def __init__(
-        self, lab: Lab, seed: int, kinds: Sequence[str], recovery_seconds: float, restore: bool = False
+        self,
+        lab: Lab,
+        seed: int,
+        kinds: Sequence[str],
+        recovery_seconds: float,
+        *,
+        restore: bool = False,
+        sites: Sites | None = None,
     ) -> None:
-        self.restore = restore
+        self.restore, self.sites = restore, sites
         self.lab, self.seed, self.kinds, self.recovery_seconds = lab, seed, kinds, recovery_seconds
         self.results = Results(lab.output)
         self.injectors: dict[schedule.Fault, Injector] = {}
@@ -59,13 +70,19 @@ class Run:
 
     def statuses(self) -> list[Record]:
         """The seats, as each replicator that answers reports them."""
+        return [status["seats"] for status in self.replicators()]
+
+    def replicators(self) -> list[Record]:
+        """The status of each replicator that answers."""
         answers = in_parallel(
             lambda node: node.run(REPLICATOR, "status", "--json", check=False, timeout=10), self.lab.mailservers
         )
-        return [json.loads(answer)["seats"] for answer in answers if answer.startswith("{")]
+        return [json.loads(answer) for answer in answers if answer.startswith("{")]
 
     def wait_for_redundancy(self) -> None:
-        """Wait until each seat is served once and both of its copies are complete."""
+        """Wait until each seat is served once and both of its copies are complete, and those at the other site."""
+        if self.sites:
+            self.sites.wait_until_current(self.recovery_seconds)
 
         def all_served() -> bool:
             serving = [seat for seats in self.statuses() for seat, state in seats.items() if state["serving"]]
@@ -78,6 +95,9 @@ class Run:
                 self.until_success(REPLICATOR, *command)
         self.needs_scrub = False
         self.until_success(REPLICATOR, "wait", "20")
+        if self.sites:
+            # `replicator wait` leaves these out, because no node can help that the other site is unreachable.
+            wait_while(lambda: site_rules.far_backlog(self.replicators()), self.recovery_seconds)
 
     def recover(self) -> None:
         """Close the window of the faults so far."""
@@ -85,14 +105,23 @@ class Run:
             self.wait_for_redundancy()
             self.note("redundant")
 
+    def heal_everything(self) -> None:
+        """Undo all faults, and finish a switch or a rejoin that is due."""
+        cleanup.heal_everything(self.lab)
+        if self.sites:
+            with self.noting_problems():
+                self.sites.put_in_order()
+
     def set_up(self) -> None:
         """Disks, programs, accounts and users."""
-        cleanup.heal_everything(self.lab)
+        self.heal_everything()
+        if self.sites:
+            self.sites.start_sampling(lambda text: self.note("problem", text))
         if self.restore or set(self.kinds) & set(schedule.NEED_DISKS):
             in_parallel(lambda node: disks.script(node, "attach"), self.lab.mailservers)
         in_parallel(Node.install_programs, [self.lab.outside, *self.lab.mailservers])
         self.wait_for_redundancy()
-        self.accounts = Accounts(self.lab, self.seed)
+        self.accounts = Accounts(self.lab, self.seed, self.sites.addresses if self.sites else ())
         self.accounts.create()
         self.note(
             "redundant",
@@ -145,22 +174,59 @@ class Run:
                 self.injectors[step.fault].heal()
                 self.note("healed", f"{step.fault} {self.injectors.pop(step.fault).details.get('text', '')}")
 
-    def torture(self, seconds: float, each_kind: bool) -> None:
-        """Play rounds for this long; with `each_kind`, also until each kind has been played."""
-        deadline, due = time.monotonic() + seconds, set(self.kinds if each_kind else ())
-        nodes = {daemon: [node.name for node in self.lab.having(unit)] for daemon, unit in schedule.ALL_UNITS.items()}
-        time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
-        for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
-            new = {step.fault for step in steps + upcoming} - set(self.injectors)
-            for fault in new:
-                self.injectors[fault] = INJECTORS[fault.kind](fault, self.lab, self.accounts)
-                self.injectors[fault].prepare_early()
-            # A snapshot holds up writes, which may have degraded the store.
-            if any(fault.kind == "rollback" for fault in new):
-                self.recover()
+    def play_ordinary_round(self, steps: list[schedule.Step], upcoming: list[schedule.Step]) -> None:
+        """One round of node faults, and the recovery."""
+        if self.sites and self.sites.active() is not self.sites.home:
+            self.play_site_round(self.sites, next(schedule.deal_site_rounds(self.seed, ["site-switch"])))
+        new = {step.fault for step in steps + upcoming if step.fault.kind in INJECTORS} - set(self.injectors)
+        for fault in new:
+            self.injectors[fault] = INJECTORS[fault.kind](fault, self.lab, self.accounts)
+            self.injectors[fault].prepare_early()
+        # A snapshot holds up writes, which may have degraded the store.
+        if any(fault.kind == "rollback" for fault in new):
+            self.recover()
+        self.play(steps)
+        self.recover()
+
+    def play_site_round(self, sites: Sites, steps: list[schedule.Step]) -> None:
+        """One site fault and the recovery, while a probe measures what clients get at each site."""
+        fault, began = steps[0].fault, time.time()
+        injector = self.injectors[fault] = SITE_INJECTORS[fault.kind](fault, self.lab, self.accounts, sites)
+        self.accounts.start(self.accounts.probe, "probe", PROBE_FILE, plan=injector.probe_plan())
+        try:
             self.play(steps)
             self.recover()
-            due -= {step.fault.kind for step in steps}
+            recovered = time.time()
+            with self.noting_problems():
+                wait_while(
+                    lambda: site_rules.unreachable(self.results.attempts(), list(sites.by_name), recovered),
+                    PROXY_SECONDS,
+                )
+        finally:
+            Accounts.stop_user(self.accounts.probe)
+        attempts = [attempt for attempt in self.results.attempts() if attempt["begin"] >= began]
+        closed = site_rules.closed_seconds(attempts)
+        title = f"{fault} ({injector.old.name} was active)"
+        parts = [f"mailboxes closed for {closed:.1f} s"]
+        parts += [f"{name} {seconds:.1f} s" for name, seconds in injector.durations.items()]
+        self.note("measured", f"{title}: {', '.join(parts)}", closed_seconds=closed, durations=injector.durations)
+        for problem in injector.judge(attempts):
+            self.note("problem", f"{title}: {problem}")
+
+    def torture(self, seconds: float, each_kind: bool) -> None:
+        """Play rounds for this long; with `each_kind`, also until each kind has been played as often as it is named."""
+        deadline, due = time.monotonic() + seconds, collections.Counter(self.kinds if each_kind else ())
+        nodes = {
+            daemon: [node.name for node in self.lab.at_home(self.lab.having(unit))]
+            for daemon, unit in schedule.ALL_UNITS.items()
+        }
+        time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
+        for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
+            if self.sites and steps[0].fault.kind in SITE_INJECTORS:
+                self.play_site_round(self.sites, steps)
+            else:
+                self.play_ordinary_round(steps, upcoming)
+            due -= collections.Counter(step.fault.kind for step in steps if step.action == "inject")
             if time.monotonic() > deadline and not due:
                 break
 
@@ -173,11 +239,8 @@ class Run:
             except LabError as error:
                 return {"error": str(error).strip().splitlines()[-1]}
 
-        holders = [
-            self.lab.nodes[name]
-            for name in dict.fromkeys(self.lab.seats[account.seat] + self.lab.further)
-            if name in self.lab.nodes
-        ]
+        names = self.sites.holders(account.seat) if self.sites else self.lab.seats[account.seat] + self.lab.further
+        holders = [self.lab.nodes[name] for name in dict.fromkeys(names) if name in self.lab.nodes]
         # Files first: Dovecot may rebuild an index that it finds damaged, and so hide the damage.
         files = {
             f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}")
@@ -185,8 +248,15 @@ class Run:
         }
         if account.removed:
             return files
+        clients = {"client": self.accounts.settings(account)}
+        if self.sites:
+            first, second = sorted(self.sites.by_name.values(), key=lambda site: "active" not in site.modes())
+            clients = {
+                "client": self.accounts.settings(account, vips=first.addresses),
+                f"client at {second.name}": self.accounts.settings(account, vips=second.addresses),
+            }
         return {
-            "client": read(self.lab.outside, "read_client", stdin=self.accounts.settings(account)),
+            **{name: read(self.lab.outside, "read_client", stdin=settings) for name, settings in clients.items()},
             **files,
             **{f"index on {node.name}": read(node, "read_copy", "index", account.address) for node in holders},
         }
@@ -238,7 +308,10 @@ class Run:
             with self.noting_problems():
                 in_parallel(Accounts.stop_user, self.accounts.all)
         with self.noting_problems():
-            cleanup.heal_everything(self.lab)
+            self.heal_everything()
+            if self.sites:
+                with self.noting_problems():
+                    self.sites.return_home()
             in_parallel(self.lab.save_log, self.lab.mailservers)
             cleanup.remove_accounts(self.lab)
         with self.noting_problems():
@@ -264,10 +337,12 @@ class Run:
                     self.note("problem", str(error))
                     for injector in self.injectors.values():
                         injector.abort()
-                    cleanup.heal_everything(self.lab)
+                    self.heal_everything()
                 self.settle_and_read()
                 if self.restore:
                     self.restore_site()
         finally:
             self.note("cleaning", "up")
             self.clean_up(keep_disks)
+            if self.sites:
+                self.sites.stop_sampling()

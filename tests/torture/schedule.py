@@ -22,7 +22,9 @@ NODE_DOWN = ("node-frozen", "power-cut", "power-cut-all", "empty-disk", "rollbac
 # A round has at most one of each of these two groups: two destructive faults could destroy every copy of old mail.
 DESTRUCTIVE = ("empty-disk", "rollback", "files-removed")
 PLAYBOOKS = ("maintenance", "account-moved", "account-renamed", "new-owner")
-NEED_DISKS = ("power-cut", "power-cut-all", "empty-disk", "rollback", "disk-full")
+SITE_POWER_KINDS = ("site-powered-off", "site-destroyed", "site-back-without-line")
+LINE_KINDS = ("site-line-cut", "site-line-cut-long")
+NEED_DISKS = ("power-cut", "power-cut-all", "empty-disk", "rollback", "disk-full", *SITE_POWER_KINDS)
 STORE_KINDS = ("link-cut", "node-isolated", *NODE_DOWN, "files-removed", "disk-full")
 KINDS = (*DAEMON_KINDS, *STORE_KINDS, "database-lag", *PLAYBOOKS)
 
@@ -49,9 +51,23 @@ REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained
 MONITORING_KINDS = (*OBSERVER_KINDS, *REMEDY_KINDS)
 # These hit whichever node leads the database, one at a time, and last until another one does.
 LEADER_KINDS = ("leader-isolated", "leader-patroni-frozen")
-ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS, *LEADER_KINDS)
+# These hit whichever of two sites is active, each in a round of its own.
+SITE_KINDS = (
+    "site-switch",
+    "site-switch-killed",
+    *SITE_POWER_KINDS,
+    "site-frozen",
+    *LINE_KINDS,
+    "witness-lost",
+    "both-sites-written",
+)
+ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS, *LEADER_KINDS, *SITE_KINDS)
+# Too long for a run that has not named them.
+ON_REQUEST = ("site-line-cut-long",)
 # A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
 ORDINARY_ROUNDS = 5
+# Most site rounds change the active site, so the second one hits the other site.
+SITE_ROUNDS = 2
 
 
 @dataclasses.dataclass(frozen=True)
@@ -117,8 +133,19 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
         for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))
         if (chosen := [kind for kind in kinds if kind in group])
     ]
+    if chosen := [kind for kind in kinds if kind in SITE_KINDS]:
+        decks.insert(0, (deal_site_rounds(seed, chosen), SITE_ROUNDS))
     for deck, count in itertools.cycle(decks):
         yield from itertools.islice(deck, count)
+
+
+def deal_site_rounds(seed: int, kinds: Sequence[str]) -> Iterator[list[Step]]:
+    """One fault a round. It lasts for as long as its injector needs, so no pause precedes its healing."""
+    rng = random.Random(seed)
+    while True:
+        for kind in rng.sample(kinds, len(kinds)):
+            fault = Fault(kind, "", rng.randrange(1 << 30))
+            yield [Step(round(rng.uniform(8, 12), 1), "inject", fault), Step(0, "heal", fault)]
 
 
 def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:

@@ -25,6 +25,8 @@ MEAN_PAUSE_SECONDS = 0.5
 MEAN_DELIVERY_PAUSE_SECONDS = 2.5
 MAX_OWN_FOLDERS = 6
 CROWDED_FOLDER = 60
+# With two sites. Otherwise all sessions would gather at the site that failed least, and none would use a proxy.
+RECONNECT_SHARE = 0.05
 RENAMED_INBOX = "INBOX before its rename"
 FLAGS = ("\\Seen", "\\Answered", "\\Flagged", "\\Draft", "$Forwarded", "$label1", "project-x")
 SCRIPT_NAMES = ("main", "two words", "-dash", "ferien-ü", "old.lock")
@@ -212,7 +214,7 @@ class User:
 
     def pop3(self, _imap: Imap) -> None:
         """Fetch some messages by POP3 and delete one. TOP is used because RETR would set \\Seen."""
-        with contextlib.closing(Pop3(self.account)) as pop3:
+        with contextlib.closing(self.account.open(Pop3)) as pop3:
             listing = [line.decode().split() for line in pop3.uidl()[1]]
             chosen = self.rng.sample(listing, min(3, len(listing)))
             with self.operation("pop3-read", folder="INBOX") as record:
@@ -227,7 +229,7 @@ class User:
 
     def sieve(self, _imap: Imap) -> None:
         """Store, activate, rename or delete a Sieve script."""
-        with contextlib.closing(Sieve(self.account)) as sieve:
+        with contextlib.closing(self.account.open(Sieve)) as sieve:
             scripts, name, choice = sieve.scripts(), self.rng.choice(SCRIPT_NAMES), self.rng.random()
             unused = [other for other in SCRIPT_NAMES if other not in scripts]
             changes: Record
@@ -250,7 +252,7 @@ class User:
     def send(self, submission: bool) -> None:
         """Send a message to this user. A failed one is never repeated, so a duplicate is the service's doing."""
         address, token = self.account.address, self.new_token()
-        with contextlib.closing(self.account.smtp(submission)) as smtp:
+        with contextlib.closing(self.account.open(lambda account: account.smtp(submission))) as smtp:
             sender = address if submission else "sender@foreign.test"
             if smtp.mail(sender)[0] != 250 or smtp.rcpt(address)[0] != 250:
                 raise Refused("sender or recipient")
@@ -288,9 +290,11 @@ class User:
         }
         while not self.stopping.wait(self.rng.uniform(0, 2 * MEAN_PAUSE_SECONDS)):
             number = self.rng.randrange(IMAP_SESSIONS)
+            if self.account.two_sites and self.rng.random() < RECONNECT_SHARE:
+                self.drop_session(number)
             try:
                 if number not in self.sessions:
-                    self.sessions[number] = Imap(self.account)
+                    self.sessions[number] = self.account.open(Imap)
                 self.rng.choices(list(weights), list(weights.values()))[0](self.sessions[number])
             except ERRORS as error:
                 now = time.time()
@@ -304,10 +308,14 @@ class User:
                         "error": repr(error)[:200],
                     }
                 )
-                if number in self.sessions:
-                    self.selected.pop(self.sessions[number], None)
-                    with contextlib.suppress(OSError):
-                        self.sessions.pop(number).shutdown()
+                self.drop_session(number)
+
+    def drop_session(self, number: int) -> None:
+        """Close an IMAP session, if it is open."""
+        if number in self.sessions:
+            self.selected.pop(self.sessions[number], None)
+            with contextlib.suppress(OSError):
+                self.sessions.pop(number).shutdown()
 
     def follow_input(self) -> None:
         """Take new addresses from standard input, and stop at its end."""

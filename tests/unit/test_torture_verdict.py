@@ -283,3 +283,89 @@ def test_a_run_without_views_fails():
 def test_only_a_deletion_on_a_full_mail_disk_may_trim_recently_deleted(disk, deleted_at, inbox, expected):
     history = [op("append", 1, M, N, "anna-3", to="INBOX"), EXPUNGED, op("expunge", deleted_at, N, folder="INBOX")]
     assert kinds(history, view({"INBOX": inbox, DELETED: [N]}), window("disk-full", disk=disk)) == expected
+
+
+SITE_LOST = ["site-powered-off", "site-back-without-line", "site-frozen", "both-sites-written"]
+HARMLESS = ["site-switch", "site-switch-killed", "site-line-cut", "site-line-cut-long", "witness-lost"]
+
+
+@pytest.mark.parametrize("fault", HARMLESS)
+@pytest.mark.parametrize("at", [99.5, 105])
+def test_a_planned_switch_or_a_cut_link_excuses_no_loss(fault, at):
+    history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"]), op("read", at + 1, folder="INBOX")]
+    assert kinds(history, view({"INBOX": [M]}), window(fault)) == {"flags", "lost"}
+
+
+@pytest.mark.parametrize("fault", HARMLESS)
+def test_a_cut_link_excuses_no_refusal(fault):
+    history = [STORED, op("create", 105, folder="a", outcome="refused")]
+    assert kinds(history, view({"INBOX": [M]}), window(fault)) == (set() if "switch" in fault else {"refused"})
+
+
+@pytest.mark.parametrize("fault", SITE_LOST)
+@pytest.mark.parametrize("at", [99, 105])
+def test_a_site_that_keeps_its_disks_loses_no_message(fault, at):
+    assert kinds([STORED, op("append", at, N, to="INBOX")], view({"INBOX": [M]}), window(fault)) == {"lost"}
+
+
+@pytest.mark.parametrize(("at", "expected"), [(94, set()), (92, {"flags"})])
+def test_the_other_site_may_lack_the_flags_of_the_last_seconds(at, expected):
+    history = [STORED, op("store", at, M, folder="INBOX", flags=["\\Seen"])]
+    assert kinds(history, view({"INBOX": [M]}), window("site-powered-off")) == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "at", "inbox", "expected"),
+    [
+        ("append", 96, [M], set()),
+        ("append", 94, [M], {"lost"}),
+        ("append", 100.5, [M], {"lost"}),
+        ("deliver", 99.9, [M], {"lost"}),
+        ("deliver", 99.9, [M, N, N], {"doubled"}),
+    ],
+)
+def test_a_destroyed_site_takes_only_its_last_imap_changes_with_it(name, at, inbox, expected):
+    events = window("site-destroyed")
+    events[1]["stopped"] = 100.2
+    assert kinds([STORED, op(name, at, N, to="INBOX")], view({"INBOX": inbox}), events) == expected
+
+
+@pytest.mark.parametrize(("folders", "expected"), [({"INBOX": [M]}, set()), ({"Sent": [M]}, set()), ({}, {"lost"})])
+def test_a_delivery_survives_a_move_that_was_destroyed(folders, expected):
+    history = [op("deliver", 97, M, to="INBOX"), op("move", 99, M, folder="INBOX", to="Sent")]
+    assert kinds(history, view(folders), window("site-destroyed")) == expected
+
+
+@pytest.mark.parametrize("first", ["copy", "move"])
+def test_the_same_move_at_both_sites_may_leave_one_message(first):
+    history = [STORED, op(first, 105, M, folder="INBOX", to="Sent"), op("move", 110, M, folder="INBOX", to="Sent")]
+    assert kinds(history, view({"Sent": [M]}), window("both-sites-written")) == set()
+    assert kinds(history, view({"Sent": [M, M]}), window("both-sites-written")) == set()
+    assert kinds(history, view({}), window("both-sites-written")) == {"lost"}
+    assert kinds(history, view({"Sent": [M]}), window("link-cut", "power-cut")) == {"lost"}
+
+
+@pytest.mark.parametrize(
+    ("fault", "outcome", "at", "expected"),
+    [
+        ("site-line-cut", "unknown", 130, set()),
+        ("site-line-cut", "unknown", 230, {"flags", "subscription"}),
+        ("site-line-cut", "ok", 130, {"flags", "subscription"}),
+        ("witness-lost", "unknown", 130, {"flags", "subscription"}),
+    ],
+)
+def test_only_a_command_on_a_cut_line_may_run_after_a_later_one(fault, outcome, at, expected):
+    history = [
+        STORED,
+        op("store", 100, M, folder="INBOX", flags=[], outcome=outcome),
+        op("subscribe", 100, folder="a", value=False, outcome=outcome),
+        op("store", at, M, folder="INBOX", flags=["\\Seen"]),
+        op("subscribe", at, folder="a", value=True),
+    ]
+    assert kinds(history, view({"INBOX": [M]}), window(fault)) == expected
+
+
+def test_a_passed_run_prints_what_the_site_rounds_measured():
+    events = [{"event": "measured", "time": 1, "text": "site-switch: mailboxes closed for 4.0 s"}]
+    checks = verdict.judge([STORED], {"anna": {"client": view({"INBOX": [M]})}}, events)
+    assert "mailboxes closed for 4.0 s" in report.render(checks, [STORED], events, "make torture")
