@@ -15,6 +15,7 @@ def packages():
         names.update(defaults.get(f"{path.parent.parent.name}_packages") or [])
     lab = yaml.safe_load((ROOT / "lab/vars.yml").read_text())
     names.update(lab["lab_outside_packages"] + lab["lab_internet_packages"] + lab["lab_test_packages"])
+    names.update(lab["lab_site_dns_packages"])
     return sorted(names)
 
 

@@ -10,6 +10,9 @@ lab_processors: /run/ha-mail-lab/processors
 lab_processors_group: "{{ lab_processors }}/ha-mail-{{ lab_name }}"
 lab_shares: "{{ (lab_processors ~ '/cpu.shares') is exists and lookup('ansible.builtin.env', 'SHARES', default='1') != '0' }}"
 lab_podman: "{{ playbook_dir }}/../lab/podman"
+# The layout two-sites: the name server on `outside`, and the distance between the sites.
+lab_site_dns_packages: [knot, knot-dnsutils]
+lab_site_round_trip_ms: 30
 # On `outside`, with mail_internet.
 lab_internet_packages: [knot, knot-dnsutils, unbound, pebble, python3-aiosmtpd, python3-authres, python3-dkim,
                         python3-dnspython, python3-idna, python3-nacl, python3-spf]

@@ -1,6 +1,7 @@
 # Starts the lab: image, networks and containers of the nodes, then the host `outside`, which plays the Internet around them.
 #   LAB=name      which lab (each has its own containers and address ranges); by default "lab"
 #   -e lab_only=mail1,mail2   only these nodes
+# In the layout two-sites it starts the hosts of one inventory; lab/make-lab runs it with both.
 - name: 1. Containers and networks of the lab
   hosts: localhost
   tags: [containers] # lab/snapshot needs no more
@@ -31,6 +32,12 @@
       ansible.builtin.include_tasks: ../lab/tasks/{{ 'stock' if lab_stock is defined else 'router' }}.yml
       when:
         - lab_stock is defined or lab_drops_vrrp | default(false)
+        - inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
+
+    - name: Set up the link between two sites
+      ansible.builtin.include_tasks: ../lab/tasks/site-delay.yml
+      when:
+        - __lab_sites is defined and lab_forwards | default(false)
         - inventory_hostname in (lab_only | default(groups['all'] | join(','))).split(',')
 
     - name: Trust the lab's public CA

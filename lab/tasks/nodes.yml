@@ -113,7 +113,7 @@
 - name: Give each node its share of the processors
   ansible.builtin.shell: |
     mkdir -p {{ __lab_wanted | map('regex_replace', '^', lab_processors_group ~ '/') | join(' ') }}
-    echo {{ 1024 * groups['all'] | length }} >{{ lab_processors_group }}/cpu.shares
+    echo {{ 1024 * __lab_size | default(groups['all'] | length) }} >{{ lab_processors_group }}/cpu.shares
   changed_when: false
   when: lab_shares
 

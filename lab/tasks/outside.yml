@@ -1,7 +1,9 @@
 # `outside` is where every client, probe and foreign mail server of the lab runs.
 - name: Install the tools of the outside
   ansible.builtin.apt:
-    name: "{{ lab_outside_packages + (lab_internet_packages if __internet else []) }}"
+    name: >-
+      {{ lab_outside_packages + (lab_internet_packages if __internet else [])
+         + (lab_site_dns_packages if __lab_sites is defined else []) }}
     install_recommends: false
     policy_rc_d: 101
 
@@ -46,6 +48,10 @@
       rm /var/lib/lab-internet/installed
     removes: /var/lib/lab-internet/installed
   when: not __internet
+
+- name: Set up the name server that two sites update
+  ansible.builtin.include_tasks: site-dns.yml
+  when: __lab_sites is defined
 
 - name: Use the lab's name server on this host as well
   ansible.builtin.copy:
