@@ -31,10 +31,13 @@ all:
         db-a3: {ansible_host: 198.51.100.33, mail_address: 203.0.113.33, mail_address6: "2001:db8:a:1::33", mail_rack: r3}
         ops-a1: {ansible_host: 198.51.100.41, mail_address: 203.0.113.41, mail_address6: "2001:db8:a:1::41", mail_rack: r3}
 
-    # The second site is for disaster recovery. It is not part of this cluster: seats and VIPs move by VRRP, within one
-    # network, and three databases in one place keep their quorum by themselves. It therefore gets an inventory of its
-    # own, a copy of this one, with hosts in site_b, addresses and secrets of its own. Listing its hosts here is refused
-    # by check-inventory.yml as soon as they are in a group whose addresses move.
+    # A second site is a cluster of its own, because seats and VIPs move by VRRP within one network. It gets its own
+    # inventory, with other host names and addresses in site_b; one machine is enough. Both inventories share their
+    # secrets and accounts, and describe both sites in mail_sites (group_vars/all/site.yml).
+    # Its optional witness is in a third place. It is in no site and has no other role:
+    # witnesses:
+    #   hosts:
+    #     witness1: {ansible_host: 192.0.2.209, mail_address: 192.0.2.209}
 
     # What a host does. A small site puts mailservers and databases on the same three machines: list them in both groups.
     # The pair before the mail cluster. Leave the group out where the site's firewall is somebody else's.

@@ -105,17 +105,17 @@ class Renewal:
         return defect
 
     def _names(self) -> list[str]:
-        names, optional = self.certificate.names, self.certificate.optional_name
+        names, optional = self.certificate.names, self.certificate.optional_names
         if self.settings.check_dns and (missing := [name for name in names if not resolves(name)]):
             raise Problem(
                 f"DNS has no address for {', '.join(missing)}, expected that of the service. Publish the records of "
                 "mail.ha.show_dns; the order then follows automatically."
             )
-        # Every second attempt leaves the node's own name out, so that a wrong record for it cannot stop a renewal.
+        # Every second attempt omits the optional names, so that a wrong record or a lost site cannot stop a renewal.
         left_out = self.schedule.failures % 2 and self.schedule.has_quota(time.time(), self.certificate.node_count)
-        if optional and not left_out and (not self.settings.check_dns or resolves(optional)):
-            return [*names, optional]
-        return names
+        if left_out:
+            return names
+        return [*names, *(name for name in optional if not self.settings.check_dns or resolves(name))]
 
     def _order(self, orders: threading.Semaphore, *, usable: bool, force: bool) -> None:
         names, now, node_count = self._names(), time.time(), self.certificate.node_count

@@ -18,7 +18,7 @@ class Certificate:
 
     name: str  # SERVICE or a domain
     names: list[str]
-    optional_name: str
+    optional_names: list[str]
     node_count: int  # nodes that order these names with the same account
     key: Path
     installed: Path
@@ -38,6 +38,7 @@ class Settings:
     mail_server_count: int
     load_balancer_count: int
     check_dns: bool = True
+    optional_names: list[str] = dataclasses.field(default_factory=list)
     omitted_names: list[str] = dataclasses.field(default_factory=list)
     tls: str = "/etc/ha-mail/tls"
     state: str = "/var/lib/ha-mail-acme"
@@ -48,7 +49,7 @@ class Settings:
         return Certificate(
             name=SERVICE,
             names=self.service_names,
-            optional_name=self.node_name,
+            optional_names=[name for name in (self.node_name, *self.optional_names) if name],
             node_count=self.mail_server_count,
             key=Path(self.tls, "acme.key"),
             installed=Path(self.tls, "service.crt"),
@@ -62,7 +63,7 @@ class Settings:
         return Certificate(
             name=domain,
             names=[name for name in names if not any(fnmatchcase(name, pattern) for pattern in self.omitted_names)],
-            optional_name="",
+            optional_names=[],
             node_count=self.load_balancer_count,
             key=Path(self.state, "web", domain, "key.pem"),
             installed=Path(self.tls, "web", f"{domain}.pem"),

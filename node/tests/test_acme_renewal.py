@@ -103,6 +103,14 @@ def test_a_failure_backs_off_and_the_next_order_leaves_out_the_node_name(node):
     assert node.run(retry=True).is_public() and node.orders == [[NAME, NODE_NAME], [NAME]]
 
 
+def test_the_name_of_a_lost_site_does_not_stop_a_renewal(node):
+    node.settings = dataclasses.replace(node.settings, optional_names=["mx-b.example.test", "missing.example.test"])
+    node.result = Problem("mx-b.example.test does not answer.")
+    assert node.run().error
+    node.result = {}
+    assert node.run(retry=True).is_public() and node.orders == [[NAME, NODE_NAME, "mx-b.example.test"], [NAME]]
+
+
 def test_missing_dns_and_an_unreachable_ca_cost_no_attempt(node):
     assert "DNS has no address" in node.run("missing.test").error and not node.orders
     node.result = uacme.Unreachable("down")

@@ -28,6 +28,7 @@ def dns_records(description: Any, domain: str = '') -> list[dict[str, Any]]:
             'value': record.value,
             'kind': record.kind,
             'publish_last': record.kind in records.PUBLISH_LAST,
+            **({'ttl': record.ttl} if record.ttl else {}),
         }
         for record in records.within(records.Site(**plain(description)), domain)
     ]

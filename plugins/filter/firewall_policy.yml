@@ -9,7 +9,7 @@ DOCUMENTATION:
   positional: site, groups, hostvars
   options:
     _input:
-      description: Flows of the service, with C(name), C(from), C(to), C(ports), C(protocol), C(at) and C(limit).
+      description: Flows of the service, with C(name), C(from), C(to), C(ports), C(protocol), C(at), C(limit) and C(words).
       type: list
       elements: dict
       required: true

@@ -29,7 +29,7 @@ RETURN:
   _value:
     description:
       - C(objectives), the complete objectives.
-      - C(timers), values by role variable, in the unit of that variable, and C(dns_ttl) in seconds.
+      - C(timers), values by role variable, in the unit of that variable, C(dns_ttl) in seconds, and the C(site_*) timers of a second site.
       - C(failures), a list of C(fault), C(service), C(worst) (seconds, null where nothing ends it), C(objective), C(allowed) (seconds),
         C(verdict) (C(met), C(exceeded), C(open)), C(terms) (C(name), C(seconds), C(source)), C(note) and C(grace) (seconds that what
         is not met may take beyond its worst case, or beyond the failure itself where nothing ends it; null where it is met).

@@ -10,7 +10,7 @@ DOCUMENTATION:
     - Where load balancers are mail servers too, the loss of either is the loss of both.
   notes:
     - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
-  positional: groups, public_addresses, internet
+  positional: groups, public_addresses, internet, other_site
   options:
     _input:
       description: What the filter P(mail.ha.objectives#filter) returns.
@@ -28,6 +28,11 @@ DOCUMENTATION:
       description: Whether the site has the daemons of Internet mail.
       type: bool
       default: true
+    other_site:
+      description: >-
+        With a second site, whether it has a witness (C(witnessed)), and the TTL with which the active site publishes
+        its addresses (C(ttl); null where an operator does that).
+      type: dict
 
 EXAMPLES: |
   - name: Show the objectives of a site

@@ -83,13 +83,12 @@ mail_cluster_ports:
 mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | default([])) | combine(mail_cluster_ports) }}"
 
 # host_firewall opens exactly this on each host, and the firewall pair between its zones.
-# from/to: inventory groups, or `any` (the Internet), `admin` (mail_admin_networks). `protocol` is tcp by default. Two keys are only for the
-# firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and `limit` limits new connections of
-# one source.
+# from/to: inventory groups, or `any` (the Internet), `admin` (mail_admin_networks). `protocol` is tcp by default. Addresses in `to` and three keys
+# are only for the firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and with
+# `at: elsewhere` the hosts are not behind the pair; `limit` limits new connections of one source; `words` replace addresses in its report.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
   + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
-  + (__flows_of_internet_mail if __internet else []) + (__flows_of_sites if __two_sites else [])
-  + (__flows_of_the_witness if __witnessed else []) }}"
+  + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
@@ -118,24 +117,60 @@ __flows_of_internet_mail:
   - {name: valkey, from: [mailservers, databases], to: [mailservers, databases],
      ports: ["{{ mail_ports.valkey }}", "{{ mail_ports.valkey_sentinel }}"]}
   - {name: backups of valkey, from: [backups], to: [mailservers], ports: ["{{ mail_ports.valkey }}"]}
+__flows_of_two_sites: >-
+  {{ __flows_of_sites + (__flows_of_the_witness if __witnessed else [])
+     + (__flows_of_dns_updates if (mail_site_dns | default({}, true)).get('server') else []) }}
+__flows_far_nodes: "{{ __far_nodes | map(attribute='address') | list }}"
+__flows_far_mailservers: "{{ __far_mailservers | map(attribute='address') | list }}"
+__flows_database_ports: ["{{ mail_ports.etcd_client }}", "{{ mail_ports.postgresql }}"]
+__flows_copy_ports: ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.queue_journal }}"]
+__flows_seat_ports: >-
+  {{ __seat_endpoints | map(attribute='port') | reject('equalto', mail_ports.lmtp) | list
+     + [mail_ports.doveadm, mail_ports.site_lmtp, mail_ports.site_quota] }}
+# Either site may be the active one, so each flow between them exists in both directions.
 __flows_of_sites:
   - {name: site agents, from: [mailservers, databases, monitors, backups], to: [mailservers, databases],
      ports: ["{{ mail_ports.site_agent }}"]}
   - {name: record of the active site, from: [mailservers], to: [databases], ports: ["{{ mail_ports.etcd_client }}"]}
-  - {name: site agents of the other site, from: "{{ __far_nodes | map(attribute='address') | list }}",
-     to: [mailservers, databases], ports: ["{{ mail_ports.site_agent }}"]}
-  - {name: databases for the other site, from: "{{ __far_nodes | map(attribute='address') | list }}",
-     to: [databases], ports: ["{{ mail_ports.etcd_client }}", "{{ mail_ports.postgresql }}"]}
-  - {name: copies from the other site, from: "{{ __far_mailservers | map(attribute='address') | list }}",
-     to: [mailservers], ports: ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.queue_journal }}"]}
-  - {name: seats for the other site, from: "{{ __far_mailservers | map(attribute='address') | list }}",
-     to: [mailservers], ports: "{{ __seat_endpoints | map(attribute='port') | reject('equalto', mail_ports.lmtp) | list
-                                   + [mail_ports.doveadm, mail_ports.site_lmtp, mail_ports.site_quota] }}"}
+  - {name: site agents for the other site, from: "{{ __flows_far_nodes }}", to: [mailservers, databases],
+     ports: ["{{ mail_ports.site_agent }}"], words: {from: the other site}}
+  - {name: site agents of the other site, from: [mailservers, databases], to: "{{ __flows_far_nodes }}",
+     ports: ["{{ mail_ports.site_agent }}"], words: {to: the other site}}
+  - {name: databases for the other site, from: "{{ __flows_far_nodes }}", to: [databases],
+     ports: "{{ __flows_database_ports }}", words: {from: the other site}}
+  - {name: databases of the other site, from: [mailservers, databases],
+     to: "{{ __far_databases | map(attribute='address') | list }}",
+     ports: "{{ __flows_database_ports }}", words: {to: the other site's databases}}
+  - {name: copies from the other site, from: "{{ __flows_far_mailservers }}", to: [mailservers],
+     ports: "{{ __flows_copy_ports }}", words: {from: the other site's mailservers}}
+  - {name: copies to the other site, from: [mailservers], to: "{{ __flows_far_mailservers }}",
+     ports: "{{ __flows_copy_ports }}", words: {to: the other site's mailservers}}
+  - {name: seats for the other site, from: "{{ __flows_far_mailservers }}",
+     to: "{{ ['mailservers'] + mail_seats | map(attribute='address') | list }}",
+     ports: "{{ __flows_seat_ports }}", words: {from: the other site's mailservers, to: "mailservers, seats"}}
+  - {name: seats of the other site, from: [mailservers],
+     to: "{{ __flows_far_mailservers + __far_seats | map(attribute='address') | list }}",
+     ports: "{{ __flows_seat_ports }}", words: {to: "the other site's mailservers, seats"}}
+__flows_witness_members: "{{ __witness_members | map(attribute='address') | list }}"
+__flows_witness_others: "{{ __witness_members | rejectattr('name', 'in', __site.databases) | map(attribute='address') | list }}"
 __flows_of_the_witness:
-  - {name: clients of the witness, from: "{{ ['mailservers', 'databases'] + __far_nodes | map(attribute='address') | list }}",
-     to: [databases], ports: ["{{ mail_ports.witness_client }}"]}
-  - {name: members of the witness, from: "{{ __witness_members | map(attribute='address') | list }}",
-     to: [databases], ports: ["{{ mail_ports.witness_client }}", "{{ mail_ports.witness_peer }}"]}
+  - {name: clients of the witness, from: "{{ ['mailservers', 'databases'] + __flows_far_nodes }}", to: [databases],
+     ports: ["{{ mail_ports.witness_client }}"], words: {from: the other site}}
+  - {name: members of the witness, from: "{{ __flows_witness_members }}", to: [databases],
+     ports: ["{{ mail_ports.witness_client }}", "{{ mail_ports.witness_peer }}"]}
+  - {name: requests to the witness, from: [mailservers, databases], to: "{{ __flows_witness_others }}",
+     ports: ["{{ mail_ports.witness_client }}"]}
+  - {name: peers of the witness, from: [databases], to: "{{ __flows_witness_others }}", ports: ["{{ mail_ports.witness_peer }}"]}
+  # Only from mail_sites, and sorted: both inventories may configure the witness, and must not undo each other's rules.
+  - {name: witness for both sites, to: [witnesses], at: elsewhere, ports: ["{{ mail_ports.witness_client }}"],
+     from: "{{ (__site.mailservers.values() | list + __site.databases.values() | list + __flows_far_nodes) | unique | sort }}"}
+  - {name: witness for its peers, from: "{{ __flows_witness_members }}", to: [witnesses], at: elsewhere,
+     ports: ["{{ mail_ports.witness_peer }}"]}
+__flows_of_dns_updates:
+  - {name: dns updates, from: [databases], to: ["{{ mail_site_dns.server }}"], protocol: udp,
+     ports: ["{{ mail_site_dns.port | default(53, true) }}"]}
+  - {name: dns updates over tcp, from: [databases], to: ["{{ mail_site_dns.server }}"],
+     ports: ["{{ mail_site_dns.port | default(53, true) }}"]}
 __flows_of_the_cluster:
   - {name: mail behind the balancers, from: [loadbalancers], to: [mailservers], ports: "{{ __services | map(attribute='proxied_port') | list }}"}
   - {name: health checks, from: [loadbalancers, monitors], to: [mailservers],

@@ -10,6 +10,9 @@ from collections.abc import Iterator
 from ansible_collections.mail.ha.plugins.module_utils._dns.comparison import Comparison, Difference
 from ansible_collections.mail.ha.plugins.module_utils._dns.records import ancestors
 
+# Some resolvers raise a short TTL, so one up to this many seconds is no proof that the zone has it.
+RAISED_TTL = 300
+
 
 def _addresses_of(comparison: Comparison, name: str) -> set[str]:
     answers = [comparison.resolver.lookup(name, record_type) for record_type in ('A', 'AAAA')]
@@ -29,7 +32,13 @@ def address(comparison: Comparison) -> Iterator[Difference]:
     if alias_of == site.service:
         return  # wrong addresses are reported once, for the service
     found, expected = _addresses_of(comparison, name), set(site.hosts.get(name, site.hosts[site.service]))
+    either = ''
+    if site.sites and (name == site.service or name not in site.hosts):
+        # Either site serves clients, the passive one through the active one.
+        expected = max((set(entry['addresses']) for entry in site.sites), key=lambda own: len(own & found))
+        either = ', so that it has the addresses of one site'
     if found == expected:
+        yield from _long_ttl(comparison)
         return
     if alias_of:
         yield Difference(f'a CNAME to {alias_of}', 'replace it with what is expected')
@@ -38,18 +47,34 @@ def address(comparison: Comparison) -> Iterator[Difference]:
     else:
         steps = [f'add {value}' for value in sorted(expected - found)]
         steps += [f'remove {value}' for value in sorted(found - expected)]
-        yield Difference(', '.join(sorted(found)), ', '.join(steps))
+        yield Difference(', '.join(sorted(found)), ', '.join(steps) + either)
+
+
+def _long_ttl(comparison: Comparison) -> Iterator[Difference]:
+    """A cached answer shows only what is left of its TTL, so a single check may miss a long one."""
+    record = comparison.record
+    found = max(comparison.resolver.lookup(record.name, record_type).ttl for record_type in ('A', 'AAAA'))
+    if record.ttl and found > record.ttl:
+        yield Difference(
+            f'a TTL of {found} s or more, for which clients would stay with a lost site',
+            f'set the TTL to {record.ttl}',
+            is_note=found <= RAISED_TTL,
+        )
 
 
 def target(comparison: Comparison) -> Iterator[Difference]:
     """MX and SRV. Priorities and weights do not matter."""
     ignored = 1 if comparison.record.type == 'MX' else 2
     values = comparison.answer.values
-    others = [value for value in values if value.split()[ignored:] != comparison.record.data.split()[ignored:]]
+    expected = {tuple(record.data.split()[ignored:]): record.data for record in comparison.expected}
+    found = {value: tuple(value.split()[ignored:]) for value in values}
+    others = [value for value in values if found[value] not in expected]
+    steps = [f'add {data}' for key, data in expected.items() if key not in found.values()]
+    steps += [f'remove {" and ".join(others)}'] if others else []
     if not values:
         yield comparison.missing()
-    elif others:
-        fix = comparison.replacement if len(others) == len(values) else f'remove {" and ".join(others)}'
+    elif steps:
+        fix = comparison.replacement if len(others) == len(values) else ', '.join(steps)
         yield Difference(' and '.join(values), fix)
 
 

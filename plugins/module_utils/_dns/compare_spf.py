@@ -27,10 +27,11 @@ def spf(comparison: Comparison) -> Iterator[Difference]:
     if len(texts) > 1:
         yield Difference(f'{len(texts)} SPF records, which makes all invalid: {found}', f'replace them with {repaired}')
         return
-    results = {address: comparison.resolver.spf(record.name, address) for address in (UNLISTED_ADDRESS, *site.outgoing)}
+    outgoing = site.spf_addresses
+    results = {address: comparison.resolver.spf(record.name, address) for address in (UNLISTED_ADDRESS, *outgoing)}
     errors = [explanation for result, explanation in results.values() if result.endswith('error')]
     terms = {_plain(term) for term in texts[0].split()}
-    unlisted = [address for address in site.outgoing if results[address][0] != 'pass']
+    unlisted = [address for address in outgoing if results[address][0] != 'pass']
     unlisted += [term for term in site.spf_senders if _plain(term) not in terms and term in record.data.split()]
     if errors and 'Too many DNS lookups' in errors[0]:
         yield Difference(
@@ -44,7 +45,7 @@ def spf(comparison: Comparison) -> Iterator[Difference]:
     elif unlisted:
         fix = f'correct the SPF record of {site.service}' if repaired == found else f'replace it with {repaired}'
         yield Difference(f'{found}, which does not pass {", ".join(unlisted)}', fix)
-    elif record.name == site.service and (unused := _unused_networks(terms - set(site.spf_senders), site.outgoing)):
+    elif record.name == site.service and (unused := _unused_networks(terms - set(site.spf_senders), outgoing)):
         yield Difference(f'also {listed(unused)}', 'remove it if none of your mail leaves from there', is_note=True)
 
 

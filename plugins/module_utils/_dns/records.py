@@ -9,6 +9,7 @@ import ipaddress
 import urllib.parse
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory.spelling import domain_name
 
@@ -26,7 +27,7 @@ class Site:
 
     service: str
     domains: list[str]
-    # Name: addresses. For the service, and for the names of the outgoing addresses.
+    # Name: addresses. For the service, the MX names of two sites, and the names of the outgoing addresses.
     hosts: dict[str, list[str]]
     # Outgoing address: the name in its PTR record.
     outgoing: dict[str, str]
@@ -46,6 +47,21 @@ class Site:
     report_address: str = ''
     omit: list[dict[str, str]] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    # Two sites in the order of their MX preference: {name, mx_name, addresses, outgoing}. The service's name has the
+    # addresses of either; ``hosts`` shows those of the first.
+    sites: list[dict[str, Any]] = field(default_factory=list)
+    # Seconds, for the service's addresses. 0 where they do not move.
+    service_ttl: int = 0
+
+    @property
+    def mx_names(self) -> list[str]:
+        """The targets of the MX records, the preferred one first."""
+        return [site['mx_name'] for site in self.sites if site['mx_name']] or [self.service]
+
+    @property
+    def spf_addresses(self) -> list[str]:
+        """The outgoing addresses of all sites."""
+        return list(dict.fromkeys([*(address for site in self.sites for address in site['outgoing']), *self.outgoing]))
 
 
 @dataclass(frozen=True)
@@ -56,6 +72,8 @@ class Record:
     name: str
     type: str
     data: str
+    # 0 for that of the zone.
+    ttl: int = 0
 
     @property
     def value(self) -> str:
@@ -63,7 +81,8 @@ class Record:
         return quoted(self.data) if self.type == 'TXT' else self.data
 
     def __str__(self) -> str:
-        return f'{self.name}. IN {self.type} {self.value}'
+        ttl = f' {self.ttl}' if self.ttl else ''
+        return f'{self.name}.{ttl} IN {self.type} {self.value}'
 
 
 def quoted(text: str) -> str:
@@ -79,6 +98,11 @@ def _escaped(character: str) -> str:
 def is_within(name: str, domain: str) -> bool:
     """Whether a name is the domain or below it."""
     return name == domain or name.endswith(f'.{domain}')
+
+
+def has_other_hosts(name: str, domains: Iterable[str]) -> bool:
+    """Whether a name is a whole domain, so that a CAA record there would bind more than the mail service."""
+    return name.count('.') == 1 or any(is_within(domain, name) for domain in domains)
 
 
 def ancestors(name: str) -> list[str]:
@@ -99,7 +123,7 @@ def of_site(site: Site) -> list[Record]:
     for name in aliases:
         # A CNAME cannot share its name with other records, and the apex of a zone always has some.
         if name in taken or name.count('.') == 1:
-            records += _addresses(name, site.hosts[site.service])
+            records += _addresses(name, site.hosts[site.service], site.service_ttl)
         else:
             records.append(Record('address', name, 'CNAME', f'{site.service}.'))
     return [record for record in dict.fromkeys(records) if len(record.name) <= NAME_MAX and not _omitted(site, record)]
@@ -118,13 +142,17 @@ def _omitted(site: Site, record: Record) -> bool:
     )
 
 
-def _addresses(name: str, addresses: Iterable[str]) -> list[Record]:
-    return [Record('address', name, 'AAAA' if ':' in address else 'A', address) for address in addresses]
+def _addresses(name: str, addresses: Iterable[str], ttl: int) -> list[Record]:
+    return [Record('address', name, 'AAAA' if ':' in address else 'A', address, ttl) for address in addresses]
+
+
+def _mx(site: Site, name: str) -> list[Record]:
+    return [Record('mx', name, 'MX', f'{10 * rank} {target}.') for rank, target in enumerate(site.mx_names, 1)]
 
 
 def _of_service(site: Site) -> Iterator[Record]:
     for name, addresses in site.hosts.items():
-        yield from _addresses(name, addresses)
+        yield from _addresses(name, addresses, site.service_ttl if name == site.service else 0)
     # Receivers check the SPF record of the HELO name for bounces (RFC 7208 section 2.4).
     for name in (site.service, *site.helo_names):
         yield _spf(site, name)
@@ -132,17 +160,19 @@ def _of_service(site: Site) -> Iterator[Record]:
         yield Record('ptr', ipaddress.ip_address(address).reverse_pointer, 'PTR', f'{name}.')
     if site.dkim:
         # Bounces and rewritten forwards come from this name.
-        yield Record('mx', site.service, 'MX', f'10 {site.service}.')
+        yield from _mx(site, site.service)
         yield from _authentication(site, site.service)
-    if site.caa_issuer:
-        yield Record('caa', site.service, 'CAA', f'0 issue "{site.caa_issuer}"')
-    for digest in site.tlsa:
-        yield Record('tlsa', f'_25._tcp.{site.service}', 'TLSA', f'3 1 1 {digest}')
+    # With two sites the service's name keeps these, for MX records that still point to it.
+    for name in dict.fromkeys([site.service, *site.mx_names]):
+        if site.caa_issuer and (name == site.service or not has_other_hosts(name, site.domains)):
+            yield Record('caa', name, 'CAA', f'0 issue "{site.caa_issuer}"')
+        for digest in site.tlsa:
+            yield Record('tlsa', f'_25._tcp.{name}', 'TLSA', f'3 1 1 {digest}')
 
 
 def _of_domain(site: Site, domain: str) -> Iterator[Record]:
-    mx = Record('mx', domain, 'MX', f'10 {site.service}.')
-    yield mx
+    mx = _mx(site, domain)
+    yield from mx
     yield _spf(site, domain)
     if site.dkim:
         yield from _authentication(site, domain)
@@ -151,14 +181,14 @@ def _of_domain(site: Site, domain: str) -> Iterator[Record]:
         # RFC 6186 section 3.4, RFC 8314 section 5.1: IMAP before POP3, and implicit TLS before STARTTLS.
         priority = {'submission': 10, 'imap': 10, 'pop3s': 20, 'pop3': 30}.get(label, 0)
         yield Record('srv', f'_{label}._tcp.{domain}', 'SRV', f'{priority} 1 {port} {site.service}.')
-    # The policy names only the service, so senders would refuse any other MX host.
-    if site.mta_sts_id and not _omitted(site, mx):
+    # The policy names only our own hosts, so senders would refuse any other MX host.
+    if site.mta_sts_id and not _omitted(site, mx[0]):
         yield Record('mta-sts', f'_mta-sts.{domain}', 'TXT', f'v=STSv1; id={site.mta_sts_id}')
 
 
 def _spf(site: Site, name: str) -> Record:
     """Only the service's record lists addresses, so that a new mail server changes one record."""
-    addresses = [f'ip{ipaddress.ip_address(address).version}:{address}' for address in site.outgoing]
+    addresses = [f'ip{ipaddress.ip_address(address).version}:{address}' for address in site.spf_addresses]
     terms = addresses if name == site.service else [f'include:{site.service}']
     # With -all, some receivers would refuse forwarded mail before they look at its signature.
     terms += [*site.spf_senders, '~all'] if name in site.domains else ['~all']

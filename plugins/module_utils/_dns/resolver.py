@@ -41,6 +41,8 @@ class Answer:
     alias_of: str = ''
     # Whether the resolver validated the answer with DNSSEC.
     authenticated: bool = False
+    # Seconds for which the resolver still keeps the records.
+    ttl: int = 0
 
 
 class Resolver:
@@ -113,7 +115,8 @@ def _answer(response: Any, record_type: str) -> Answer | str:
         for record in chain.answer or ()
     ]
     alias_of = chain.canonical_name.to_text(omit_final_dot=True).lower() if chain.cnames else ''
-    return Answer(tuple(sorted(values)), alias_of, bool(response.flags & dns.flags.AD))
+    ttl = chain.answer.ttl if values else 0
+    return Answer(tuple(sorted(values)), alias_of, bool(response.flags & dns.flags.AD), ttl)
 
 
 def _for_spf(record_type: str, value: str) -> Any:

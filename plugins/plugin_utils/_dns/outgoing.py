@@ -28,18 +28,23 @@ class Sender:
 
 
 def senders(host: str, variables: Mapping[str, Any], firewall: Mapping[str, Any]) -> list[Sender]:
-    """One entry for each outgoing address. ``firewall`` is mail_firewall, or empty for a site without firewalls."""
-    addresses = variables.get('mail_outgoing_addresses')
-    if not addresses:
+    """One entry for each of the outgoing :func:`addresses`."""
+    helo = domain_name(variables['postfix_helo_name'])
+    return [Sender(host, helo, address) for address in addresses(variables, firewall)]
+
+
+def addresses(variables: Mapping[str, Any], firewall: Mapping[str, Any]) -> list[str]:
+    """Those of one mail server. ``firewall`` is mail_firewall, or empty for a site without firewalls."""
+    found = variables.get('mail_outgoing_addresses')
+    if not found:
         key = 'mail_public_address' if variables.get('mail_public_address') else 'mail_address'
         protocols = {variables.get(name, 'all') for name in ('postfix_inet_protocols', 'postfix_outbound_protocols')}
-        addresses = [
+        found = [
             _translated(address, firewall)
             for address in (variables.get(key), variables.get(f'{key}6'))
             if address and protocols <= {'all', f'ipv{ipaddress.ip_address(address).version}'}
         ]
-    helo = domain_name(variables['postfix_helo_name'])
-    return [Sender(host, helo, str(ipaddress.ip_address(address))) for address in addresses]
+    return [str(ipaddress.ip_address(address)) for address in found]
 
 
 def _translated(address: str, firewall: Mapping[str, Any]) -> str:

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
-from ansible_collections.mail.ha.plugins.module_utils._dns.records import Site, is_within
+from ansible_collections.mail.ha.plugins.module_utils._dns.records import Site, has_other_hosts, is_within
 from ansible_collections.mail.ha.plugins.plugin_utils._dns import outgoing
 
 # ansible-core requires the library, but ansible-test imports every plugin without it.
@@ -37,22 +37,36 @@ def describe(
         *facts['client_addresses'],
         *filter(None, (hostvars[host].get('mail_public_address6') for host in groups['loadbalancers'])),
     ]
-    addresses = sorted({str(ipaddress.ip_address(address)) for address in addresses})
+    addresses = _canonical(addresses)
     firewall = facts['firewall'] if groups.get('firewalls') else {}
     senders = [
         sender for host in sorted(groups['mailservers']) for sender in outgoing.senders(host, hostvars[host], firewall)
     ]
-    reverse_names = outgoing.reverse_names(senders, [service, *aliases], addresses)
-    hosts = {service: addresses}
+    sites = [_of_entry(entry) for entry in facts.get('sites') or []]
+    mx_hosts = {site['mx_name']: site['addresses'] for site in sites if site['mx_name']}
+    own_mx = [site['mx_name'] for site in sites if site['mx_name'] and site['name'] in groups]
+    names = [*own_mx, service, *aliases, *mx_hosts]
+    # The other inventory does not know this site's HELO names, so an address of an MX name always points back to it.
+    reverse_names = {
+        address: site['mx_name']
+        for site in sites
+        for address in site['outgoing']
+        if site['mx_name'] and address in site['addresses']
+    }
+    for address, name in outgoing.reverse_names(senders, names, addresses).items():
+        reverse_names.setdefault(address, name)
+    hosts = {service: sites[0]['addresses'] if sites else addresses, **mx_hosts}
     for address, name in reverse_names.items():
-        if name not in (service, *aliases):
+        if name not in names:
             hosts.setdefault(name, []).append(address)
+    helo_names = {sender.helo for sender in senders} & set(reverse_names.values()) | set(mx_hosts)
+    warnings = [*_warnings(addresses, senders, reverse_names), *(_unmoved(aliases, facts['domains']) if sites else [])]
     return Site(
         service=service,
         domains=facts['domains'],
         hosts=hosts,
         outgoing=reverse_names,
-        helo_names=sorted({sender.helo for sender in senders} & set(reverse_names.values())),
+        helo_names=sorted(helo_names),
         aliases=aliases,
         ports=_srv_ports(facts['services']),
         dkim={selector: _public_key(selector, key) for selector, key in facts['dkim_keys'].items()},
@@ -63,8 +77,30 @@ def describe(
         dmarc_policy=settings.get('dmarc_policy') or Site.dmarc_policy,
         report_address=spelling.address(settings.get('report_address') or ''),
         omit=spelling.canonical(settings.get('omit') or []),
-        warnings=list(dict.fromkeys(_warnings(addresses, senders, reverse_names))),
+        warnings=list(dict.fromkeys(warnings)),
+        sites=sites,
+        service_ttl=int(facts['service_ttl']) if sites else 0,
     )
+
+
+def _canonical(addresses: Iterable[str]) -> list[str]:
+    return sorted({str(ipaddress.ip_address(address)) for address in addresses})
+
+
+def _of_entry(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """What DNS needs of an entry of mail_sites."""
+    return {
+        'name': entry['name'],
+        'mx_name': entry.get('mx_name') or '',
+        'addresses': _canonical(entry['client_addresses']),
+        'outgoing': _canonical(entry.get('outgoing_addresses') or entry['client_addresses']),
+    }
+
+
+def _unmoved(aliases: Iterable[str], domains: Sequence[str]) -> Iterator[str]:
+    for name in aliases:
+        if name in domains or name.count('.') == 1:
+            yield f'{name} cannot be a CNAME, so it does not follow the active site. Change it at every switch.'
 
 
 def _public_key(selector: str, private_key: str) -> str:
@@ -89,7 +125,7 @@ def _srv_ports(services: Iterable[Mapping[str, Any]]) -> dict[str, int]:
 
 def _caa_issuer(service: str, domains: Iterable[str], acme_directory: str) -> str:
     """Empty for a CA whose CAA name is unknown, and where the record would also bind a domain's other hosts."""
-    if service.count('.') == 1 or any(is_within(domain, service) for domain in domains):
+    if has_other_hosts(service, domains):
         return ''
     return LETS_ENCRYPT if is_within(urllib.parse.urlsplit(acme_directory).hostname or '', LETS_ENCRYPT) else ''
 

@@ -28,6 +28,15 @@ def render(site: Site, records: Iterable[Record]) -> str:
     lines = [_comment(f'WARNING: {warning}') for warning in site.warnings]
     if not site.dkim:
         lines.append(_comment('mail_internet is off, so there are no DKIM, DMARC and TLS records.'))
+    if site.sites:
+        first, second = site.sites
+        lines.append(
+            _comment(
+                f"{site.service} has the addresses of the active site. Those below are {first['name']}'s; while "
+                f"{second['name']} is active, they are {', '.join(second['addresses'])}. With mail_site_dns the active "
+                'site sets them.'
+            )
+        )
     lines.append(f'$TTL {TTL_SECONDS}')
     for title, section in sections.items():
         lines += ['', _comment(title), *section] if section else []

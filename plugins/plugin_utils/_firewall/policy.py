@@ -6,9 +6,9 @@ rules. Pure functions, no I/O.
 Shapes::
 
     zone    {name, networks: [CIDR], internet: bool}; exactly one is the Internet: whatever is in no other zone
-    flow    {name, from: [place], to: [place], protocol, ports, at, limit}, as in the service catalogue
+    flow    {name, from: [place], to: [place], protocol, ports, at, limit, words}, as in the service catalogue
     place   a group of the inventory, a zone, an address or network, ``any`` (from everybody, or to the Internet), ``admin`` (the
-            administrators' networks) or ``all`` (every host)
+            administrators' networks) or ``all`` (every host but a witness, which is in a third place)
     own     a flow with ``action`` (``allow`` or ``deny``), of the site
     rule    {name, origin, action, from: zone name, to: zone name, words: {from: str, to: str}, protocol, ports: [str], families: [family],
             limit, log}; the words are those of the flow, for people
@@ -25,9 +25,11 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from collections.abc import Mapping
+from typing import Any
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import space as firewall_space
-from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import OF_THE_CLUSTER, own_addresses
+from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import OF_THE_CLUSTER, WITNESSES, own_addresses
 
 ANY, ADMIN, ALL = 'any', 'admin', 'all'
 PROTOCOLS = ('tcp', 'udp', 'icmp')
@@ -41,13 +43,15 @@ def build(catalogue, site, groups, hostvars):
 
     :param catalogue: flows of the service; those between hosts of one zone pass no firewall and are only named in ``direct``.
     :param site: ``{zones, rules, nat, admin_networks, vips}``; ``vips`` are ``{address, address6}`` and stand in for the hosts of a flow
-        with ``at: service_vips``, which no client talks to by their own addresses.
+        with ``at: service_vips``, which no client talks to by their own addresses. A flow with ``at: elsewhere`` is for hosts that
+        are not behind the pair, and is left out.
     :param groups: mapping of group name to host names. :param hostvars: mapping of host name to its variables.
     :returns: policy. With problems, its rules are not to be used.
     """
     problems = _zone_problems(site['zones'])
     if problems:
         return {'zones': site['zones'], 'rules': [], 'nat': [], 'direct': [], 'notes': [], 'problems': problems}
+    catalogue = [flow for flow in catalogue if flow.get('at') != 'elsewhere']
     places = _Places(site, groups, hostvars)
     rules, direct = [], []
     for origin, flows in (('site', site['rules']), ('service', catalogue)):
@@ -84,6 +88,18 @@ def decide(policy, packet):
         for family in rule['families']:
             if family['version'] == source.version and _inside(source, family['sources']) and _inside(destination, family['destinations']):
                 return rule
+    return None
+
+
+def translation(policy: Mapping[str, Any], source: str, destination: str, port: int) -> dict[str, Any] | None:
+    """The NAT entry that replaces the source address of a TCP connection, or None."""
+    address = ipaddress.ip_address(source)
+    ends = zone_of(policy['zones'], source), zone_of(policy['zones'], destination)
+    for entry in policy['nat']:
+        has_port = not entry['ports'] or any(low <= port <= high for low, high in map(firewall_space.span, entry['ports']))
+        if ((entry['from'], entry['to']) == ends and entry['protocol'] in ('tcp', ANY) and has_port
+                and entry['address6' if address.version == 6 else 'address'] and _inside(address, entry['sources'])):
+            return entry
     return None
 
 
@@ -139,7 +155,7 @@ class _Places:
             return [literal]
         if place == ADMIN:
             return [ipaddress.ip_network(network) for network in self.admin]
-        hosts = sorted(self.hosts if place == ALL else self.groups[place])
+        hosts = sorted(set(self.hosts) - set(self.groups.get(WITNESSES, ())) if place == ALL else self.groups[place])
         return [ipaddress.ip_network(address) for host in hosts for address in self.addresses(host)]
 
     def service(self):
@@ -160,7 +176,8 @@ def _rules(flow, origin, places):
             if families:
                 rules.append({
                     'name': flow['name'], 'origin': origin, 'action': flow.get('action', 'allow'), 'from': start, 'to': end,
-                    'words': {'from': ', '.join(flow['from']), 'to': 'the service VIPs' if flow.get('at') == 'service_vips' else ', '.join(flow['to'])},
+                    'words': {'from': ', '.join(flow['from']), 'to': 'the service VIPs' if flow.get('at') == 'service_vips' else ', '.join(flow['to']),
+                              **flow.get('words', {})},
                     'protocol': flow.get('protocol', 'tcp'), 'ports': [str(port) for port in flow.get('ports', [])], 'families': families,
                     'limit': flow.get('limit'), 'log': bool(flow.get('log', False)),
                 })

@@ -7,6 +7,7 @@ from __future__ import annotations
 import ipaddress
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import WARNING, enumerate_names, finding, nearest, show
+from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import WITNESSES
 
 # RFC 9568 section 5.2.3: a virtual router identifier is 1..255.
 VRID_MIN = 1
@@ -77,7 +78,7 @@ def check_networks(values):
 
 
 def check_hosts(hosts, values):
-    """Check that every node has an address, and one that lies in a network of the site.
+    """Check that every node has an address, and one that lies in a network of the site; a witness is elsewhere.
 
     :param hosts: ``{host: {groups, ansible_host, mail_address, mail_address6}}``
     """
@@ -92,7 +93,7 @@ def check_hosts(hosts, values):
                                   'set it beside the host in the hosts file', host=name))
         for variable in ('mail_address', 'mail_address6'):
             if host.get(variable) not in (None, ''):
-                result += _check_host_address(variable, host[variable], name, networks)
+                result += _check_host_address(variable, host[variable], name, [] if WITNESSES in host['groups'] else networks)
     return result
 
 

@@ -22,6 +22,8 @@ _NAME = re.compile(r'(?:(?:^|[.@])example\.(?:com|net|org)|\.example)\.?$', re.I
 _WORD = re.compile(r'[\w.:@-]+')
 # These come from the playbooks.
 _OURS = ('mail_services', 'mail_cluster_ports', 'mail_service_catalogue')
+# Shell commands of a second site, which may contain a login.
+_COMMANDS = ('command', 'fence_command')
 
 
 def for_documentation(word: str) -> bool:
@@ -68,7 +70,7 @@ def _words(value: Any) -> Iterator[str]:
         yield from _WORD.findall(value)
     elif isinstance(value, Mapping):
         for key, item in value.items():
-            if not holds_secret(str(key)):
+            if not holds_secret(str(key)) and key not in _COMMANDS:
                 yield from _words(item)
     elif isinstance(value, list):
         for item in value:

@@ -25,11 +25,12 @@ RECEIVERS = "mail_alert_receivers"
 _ADD_ONE = "add a webhook, ntfy, pagerduty or slack receiver, or email through another relay to another domain"
 
 
-def check_monitoring(data: Values, values: Values) -> list[Finding]:
+def check_monitoring(data: Values, values: Values, one_machine: bool = False) -> list[Finding]:
     """Check monitors and receivers.
 
     :param data: see :func:`rules.check_inventory`
     :param values: the site's variables that are well formed by the spec
+    :param one_machine: whether this is one machine, whose loss the monitors of another site report
     """
     if not as_bool(values.get("mail_monitoring", False)):
         return []
@@ -42,10 +43,10 @@ def check_monitoring(data: Values, values: Values) -> list[Finding]:
         result += _check_pages(receivers, _own_relays(data, values), _own_domains(data["values"]))
     if values.get("mail_alert_heartbeat_url"):
         result += check_url("mail_alert_heartbeat_url", str(values["mail_alert_heartbeat_url"]))
-    return [*_check_monitors(data["groups"].get("monitors", [])), *result]
+    return [*_check_monitors(data["groups"].get("monitors", []), one_machine), *result]
 
 
-def _check_monitors(monitors: Sequence[str]) -> Iterator[Finding]:
+def _check_monitors(monitors: Sequence[str], one_machine: bool) -> Iterator[Finding]:
     if not monitors:
         yield finding(
             "mail_monitoring",
@@ -53,7 +54,7 @@ def _check_monitors(monitors: Sequence[str]) -> Iterator[Finding]:
             "two monitors",
             "put two hosts into the group (mail servers will do), or set it to false",
         )
-    elif len(monitors) == 1:
+    elif len(monitors) == 1 and not one_machine:
         yield finding(
             "group monitors",
             f"no alert is sent while its only host {monitors[0]} is down",
@@ -111,6 +112,7 @@ def _own_relays(data: Values, values: Values) -> set[str]:
         *values.get("mail_service_alternative_names", []),
         *values.get("mail_floating_addresses", []),
         *(item["address"] for name in ("mail_service_vips", "mail_seats") for item in values.get(name, [])),
+        *(name for site in values.get("mail_sites", []) for name in (site.get("mx_name"), *site["client_addresses"])),
     ]
     for host in serving:
         relays += [host, f"{host}.{values.get('mail_internal_domain')}"]

@@ -12,7 +12,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import 
 
 # RFC 1123 section 2.1: letters, digits and inner hyphens; 63 octets (RFC 1035 section 2.3.4). Lower case, because these
 # names become host names, certificate names and keys of etcd and Patroni, which do compare case.
-_LABEL = re.compile(r'[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?')
+LABEL = re.compile(r'[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?')
 
 
 def check_site_names(values):
@@ -69,7 +69,7 @@ def check_labels(hosts, values):
     entries = [('inventory host', name) for name in hosts]
     entries += [(variable, str(entry['name'])) for variable in ('mail_seats', 'mail_service_vips') for entry in values.get(variable, [])]
     for kind, name in entries:
-        if not _LABEL.fullmatch(name):
+        if not LABEL.fullmatch(name):
             result.append(finding(
                 kind, f'the name {show(name)}', 'letters a-z, digits and inner hyphens, at most 63 of them (it becomes a host name)',
                 f'rename it, for instance to {show(_label(name))}'))

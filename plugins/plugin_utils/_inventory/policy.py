@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import policy as firewall_policy
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory import sites
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses import parse_address
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import (
     WARNING,
@@ -44,7 +45,40 @@ def check_policy(
     )
     if policy['problems']:
         return [finding_from_sentence('mail_firewall', sentence) for sentence in policy['problems']]
-    return _check_names(policy, hosts, groups, values)
+    return _check_names(policy, hosts, groups, values) + _check_nat(policy, hosts, groups, values)
+
+
+def _check_nat(
+    policy: Mapping[str, Any],
+    hosts: Mapping[str, Mapping[str, Any]],
+    groups: Mapping[str, Sequence[str]],
+    values: Mapping[str, Any],
+) -> list[dict[str, Any]]:
+    """The other site and the witness admit only the nodes' own addresses, so NAT must not replace them."""
+    if not values.get(sites.SITES):
+        return []
+    _own, far = sites.own_and_far(values[sites.SITES], groups)
+    targets = [address for key in ('mailservers', 'databases', 'seats') for address in far[key].values()]
+    targets += [values[sites.WITNESS]['address']] if values.get(sites.WITNESS) else []
+    sources = [hosts[name]['mail_address'] for group in ('mailservers', 'databases') for name in groups[group]]
+    translated = {
+        entry['name']: flow['name']
+        for flow in values[CATALOGUE]
+        for target in flow['to']
+        if target in targets
+        for source in sources
+        for port in flow['ports']
+        if (entry := firewall_policy.translation(policy, source, target, int(port)))
+    }
+    return [
+        finding(
+            f'mail_firewall.nat ({name})',
+            f"it also replaces the source address of '{flow}'",
+            "no NAT towards the other site and the witness, which admit only the nodes' own addresses",
+            'limit it to ports such as 25, or give the link between the sites a zone of its own',
+        )
+        for name, flow in translated.items()
+    ]
 
 
 def _check_names(

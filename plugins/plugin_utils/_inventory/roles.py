@@ -84,11 +84,13 @@ def check_roles(
     role_values: Sequence[Mapping[str, Any]],
     options: Mapping[str, Mapping[str, Any]],
     groups: Mapping[str, Sequence[str]],
+    two_sites: bool = False,
 ) -> list[Finding]:
     """Check what an inventory sets for roles.
 
     :param role_values: ``[{variable, host or '' for all, value}]``, each well formed by its spec
     :param options: ``{variable: option}`` of all roles. :param groups: ``{group: [host]}``
+    :param two_sites: whether another site has a copy of each mailbox
     """
     result = []
     for host, values in _by_host(role_values):
@@ -152,7 +154,7 @@ def check_roles(
                         host=host,
                     )
                 )
-    return result + _check_engine(role_values, groups.get('mailservers', []))
+    return result + _check_engine(role_values, groups.get('mailservers', []), two_sites)
 
 
 def _by_host(role_values: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -176,7 +178,9 @@ def replicated(role_values: Sequence[Mapping[str, Any]]) -> bool:
     return any(item['variable'] == STRATEGY and item['value'] == REPLICATED for item in role_values)
 
 
-def _check_engine(role_values: Sequence[Mapping[str, Any]], mailservers: Sequence[str]) -> list[Finding]:
+def _check_engine(
+    role_values: Sequence[Mapping[str, Any]], mailservers: Sequence[str], two_sites: bool
+) -> list[Finding]:
     strategies = {item['value'] for item in role_values if item['variable'] == STRATEGY}
     for variable in (STRATEGY, NEXT):
         if any(item['host'] for item in role_values if item['variable'] == variable):
@@ -223,7 +227,7 @@ def _check_engine(role_values: Sequence[Mapping[str, Any]], mailservers: Sequenc
                     'add one',
                 )
             ]
-            if 0 < len(mailservers) < REPLICAS
+            if 0 < len(mailservers) < REPLICAS and not two_sites
             else []
         )
     engines = {item['value'] for item in role_values if item['variable'] == ENGINE} or {USUAL_ENGINE}

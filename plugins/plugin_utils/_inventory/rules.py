@@ -27,6 +27,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     senders as inventory_senders,
     servers as inventory_servers,
     services as inventory_services,
+    sites as inventory_sites,
     topology as inventory_topology,
     variables as inventory_variables,
     derived as inventory_wiring,
@@ -36,6 +37,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._objectives import backup_
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.certificates import check_service_certificate
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, finding, finding_from_sentence
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.places import exposed_secrets
+from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import is_one_machine
 
 # Each node has its own; nodes of different sites may ask different servers; all other site variables have one value.
 PER_HOST = ('mail_address', 'mail_address6', 'mail_rack', 'mail_firewall_addresses', 'mail_hoster_id',
@@ -79,9 +81,11 @@ def check_inventory(data):
     nodes = [name for name in sorted(hosts) if 'lab_infrastructure' not in hosts[name]['groups']]
     options = {name: option for name, option in data['site_options'].items() if name not in PER_HOST + inventory_accounts.LISTS}
     values = inventory_variables.well_formed(options, given)
+    two_sites = bool(given.get(inventory_sites.SITES))
+    one_machine = two_sites and is_one_machine(groups)
 
     result = check_packages(data['missing_packages'])
-    result += inventory_topology.check_groups(groups)
+    result += inventory_topology.check_groups(groups, two_sites)
     result += inventory_topology.check_membership(hosts, groups)
     result += inventory_variables.check_names(data['defined'], data['known'], data['prefixes'], sorted(hosts))
     written = inventory_written.check_written(data)
@@ -89,7 +93,7 @@ def check_inventory(data):
     result += written
     result += inventory_variables.check_unreadable([item for item in unreadable if item['variable'] not in _DERIVED])
     result += inventory_variables.check_differing(data['differing'])
-    result += inventory_variables.check_nothing(data['site_options'], data, nodes)
+    result += inventory_variables.check_nothing({name: option for name, option in data['site_options'].items() if name not in PER_HOST}, data, nodes)
     unreadable = {item['variable'] for item in data['unreadable']}
     result += inventory_variables.check_required(
         {name: option for name, option in options.items() if name not in unreadable}, given, nodes)
@@ -99,7 +103,7 @@ def check_inventory(data):
             data['role_options'], {item['variable']: item['value']}, {item['variable']: item['host']})
     role_values = [{**item, 'value': value} for item in data['role_values'] for value in inventory_variables.well_formed(
         data['role_options'], {item['variable']: item['value']}).values() if value is not None]
-    result += inventory_roles.check_roles(role_values, data['role_options'], groups)
+    result += inventory_roles.check_roles(role_values, data['role_options'], groups, two_sites)
     result += inventory_internet_roles.check_internet_roles(role_values, data['role_options'], values)
 
     result += inventory_names.check_site_names(values)
@@ -124,8 +128,8 @@ def check_inventory(data):
         result += inventory_servers.check_taken(hosts, {**values, **variant}, [name for name in nodes if hosts[name].get('mail_address')])
 
     single_points = inventory_variables.as_bool(values.get('mail_allow_single_points', False))
-    result += inventory_topology.check_redundancy(groups, values, single_points)
-    result += inventory_topology.check_seats(groups, values, single_points)
+    result += inventory_topology.check_redundancy(groups, values, single_points, one_machine)
+    result += inventory_topology.check_seats(groups, values, single_points, one_machine)
     replicated = inventory_roles.replicated(data['role_values'])
     result += inventory_host_order.check_host_order(groups, values, replicated)
     result += inventory_topology.check_copies(groups, values, replicated) + inventory_topology.check_further_copies(groups, values, replicated)
@@ -141,17 +145,21 @@ def check_inventory(data):
     protected = {name: [name, f"{name}.{values.get('mail_internal_domain')}", *filter(None, (
         hosts[name].get(key) for key in ('ansible_host', 'mail_address', 'mail_address6', 'mail_public_address')))] for name in sorted(holding & set(hosts))}
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
-    result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
-                                              set(groups.get('backups', [])) - holding)
-    result += inventory_monitoring.check_monitoring(data, values)
+    if not two_sites:
+        result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
+                                                  set(groups.get('backups', [])) - holding)
+    result += inventory_sites.check_sites(data, values)
+    result += inventory_monitoring.check_monitoring(data, values, one_machine)
     result += inventory_internet.check_internet(hosts, values)
     names = [values['mail_service_name']] if 'mail_service_name' in values else []
-    result += check_service_certificate(
-        data['certificate'], names + values.get('mail_service_alternative_names', []), data['now'], data['certificate_days'])
+    names += values.get('mail_service_alternative_names', []) + inventory_sites.mx_names(values)
+    result += check_service_certificate(data['certificate'], names, data['now'], data['certificate_days'])
     result += inventory_leftovers.check_leftovers({name: hosts[name] for name in nodes}, given)
     if not any(item['severity'] == ERROR for item in result):
         result += inventory_variables.check_unreadable(data['unreadable'])
         result += inventory_policy.check_policy(hosts, groups, values)
+    if not any(item['severity'] == ERROR for item in result):
+        result += inventory_sites.check_outgoing(data, values)
 
     unique = {item['message']: item for item in result}.values()
     return sorted(unique, key=lambda item: item['severity'] != ERROR)

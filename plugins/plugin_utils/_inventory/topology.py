@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, WARNING, enumerate_names, finding, nearest, show
+from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import WITNESSES
 
 NEEDED_GROUPS = ('loadbalancers', 'mailservers', 'databases')
 WANTED_GROUPS = ('monitors', 'backups')
@@ -21,12 +22,14 @@ _CONTRADICTIONS = (
     ('firewalls', 'monitors', 'a firewall does nothing else'),
     ('firewalls', 'backups', 'a firewall does nothing else'),
 ) + tuple(('lab_infrastructure', group, 'the lab infrastructure stands for what is outside of the site') for group in SERVICE_GROUPS)
+_CONTRADICTIONS += tuple((WITNESSES, group, 'a witness must not fail together with a site') for group in SERVICE_GROUPS)
 
 
-def check_groups(groups):
+def check_groups(groups, two_sites=False):
     """Find groups that are missing or empty.
 
     :param groups: ``{group: [host, ...]}``
+    :param two_sites: whether the inventory has mail_sites
     """
     result = []
     if not any(groups.values()):
@@ -39,6 +42,8 @@ def check_groups(groups):
         if name == 'monitors' and not close:  # only mail_monitoring needs them; see monitoring.py
             continue
         without = {'monitors': 'nothing watches this site', 'backups': 'nothing of this site is backed up'}.get(name, '')
+        if name == 'backups' and two_sites:
+            without = 'nothing is backed up while this site is the active one (a backup host serves only its own site)'
         result.append(finding(
             f'group {name}', ('it is empty' if name in groups else 'it does not exist') + (f' and so {without}' if without else ''),
             'at least one host' if without else 'at least two hosts',
@@ -65,6 +70,11 @@ def check_membership(hosts, groups):
         if 'lab_infrastructure' in host['groups']:
             continue
         sites = sorted(group for group in host['groups'] if group.startswith(_SITE))
+        if WITNESSES in host['groups']:
+            if sites:
+                result.append(finding('groups', f'it is a witness and in {enumerate_names(sites)}', 'a machine in a third place, in no site',
+                                      'take it out of the site', host=name))
+            continue
         if not sites:
             known = sorted(group for group in groups if group.startswith(_SITE))
             result.append(finding('groups', 'it is in no site', 'exactly one group whose name starts with site_',
@@ -78,21 +88,22 @@ def check_membership(hosts, groups):
     return result
 
 
-def check_redundancy(groups, values, single_points):
+def check_redundancy(groups, values, single_points, one_machine=False):
     """Find what is there once and has to be there twice, and quorums that cannot work.
 
     :param single_points: True when the site allows single points of failure: what would be an error is a warning then
+    :param one_machine: True for one machine that has another site as its redundancy
     """
     result = []
     severity = WARNING if single_points else ERROR
     way_out = 'or set mail_allow_single_points: true to accept the outage'
-    for name in ('loadbalancers', 'mailservers', 'firewalls'):
+    for name in ('firewalls',) if one_machine else ('loadbalancers', 'mailservers', 'firewalls'):
         members = groups.get(name, [])
         if len(members) == 1:
             result.append(finding(f'group {name}', f'{members[0]} is alone in it', 'at least two hosts, so that one can fail',
                                   f'add a second one, {way_out}', severity=severity))
     databases = groups.get('databases', [])
-    if len(databases) == 1:
+    if len(databases) == 1 and not one_machine:
         result.append(finding('group databases', f'{databases[0]} is alone in it', 'three hosts, so that a majority is left when one fails',
                               f'add two more, {way_out}', severity=severity))
     elif databases and len(databases) % 2 == 0:
@@ -100,7 +111,7 @@ def check_redundancy(groups, values, single_points):
             'group databases', f'{len(databases)} members of etcd ({enumerate_names(databases)})', 'an odd number, as in 3 or 5',
             f'add one or take one out: {len(databases)} members survive no more failures than {len(databases) - 1}'))
     vips = values.get('mail_service_vips')
-    if vips is not None and len(vips) == 1:
+    if vips is not None and len(vips) == 1 and not one_machine:
         result.append(finding('mail_service_vips', f"{vips[0]['name']} is the only one", 'two, one for each load balancer to be the master of',
                               f'add a second one, {way_out}', severity=severity))
     elif vips is not None and not vips and not values.get('mail_overlay_network'):
@@ -129,7 +140,7 @@ def check_copies(groups, values, replicated):
                     'three mailservers, or a number of seconds', 'add one, or write how much mail may be without a copy, such as 3600')]
 
 
-def check_seats(groups, values, single_points):
+def check_seats(groups, values, single_points, one_machine=False):
     """Check that every seat has somebody to hold it and every mailserver something to hold.
 
     ``holders`` of a seat, where given, names its mailservers in order of preference.
@@ -153,7 +164,7 @@ def check_seats(groups, values, single_points):
             continue
         if not seat['holders']:
             result.append(finding(place, 'it has no mail server', 'at least two mailservers', "name them, or leave 'holders' out"))
-        if len(seat['holders']) == 1:
+        if len(seat['holders']) == 1 and not one_machine:
             result.append(finding(place, f"{seat['holders'][0]} is its only mail server", 'at least two, so that one can fail',
                                   'name a second mailserver', severity=severity))
         result += _no_mailservers(place, 'its primary or replica', seat['holders'], mailservers)

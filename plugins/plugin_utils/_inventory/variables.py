@@ -22,6 +22,7 @@ _FALSE = ('false', 'no', 'off', '0', 'n', 'f', '0.0')
 # A text of several lines breaks the file that it is written to, or, as a password, is none that anybody can type. These are meant to have them.
 _BREAK = re.compile(r'[\r\n\0]')
 _WITH_LINES = ('base_admin_keys', 'drill_power_commands', 'mail_power_commands')
+_KEYS_WITH_LINES = ('.fence_command', 'mail_site_dns.command')
 _TYPE_WORDS = {
     'str': 'a text', 'int': 'a whole number', 'float': 'a number', 'bool': 'true or false', 'list': 'a list',
     'dict': 'a mapping', 'path': 'a path',
@@ -167,7 +168,7 @@ def _check(place, value, option, host, secret):
         return [finding(place, f'found {found}', _wanted(option), remedy, host=host)]
     # After the value of a role's variable a line ends anyway.
     text = str(value) if secret or place.startswith('mail_') else str(value).removesuffix('\n')
-    if kind in ('str', 'path') and _BREAK.search(text) and not place.startswith(_WITH_LINES):
+    if kind in ('str', 'path') and _BREAK.search(text) and not place.startswith(_WITH_LINES) and not place.endswith(_KEYS_WITH_LINES):
         return [finding(place, f"found {'a text' if secret else show(value)} with a line end", 'a text of one line', 'write it without | and >'
                         + (', and encrypt it with `printf %s`, for `echo` adds a line end' if secret else ''), host=host)]
     if kind != 'list' and option.get('choices') and value not in option['choices']:

@@ -62,7 +62,7 @@ def check_written(data: Mapping[str, Any]) -> list[Finding]:
                         'write !unsafe before the text if it is meant as it stands, or encrypt it with `ansible-vault encrypt_string`',
                     )
                 )
-            elif not node.style:
+            elif not node.style and keys[-1] != 'key_secret':  # the messages quote the value
                 result += _misread(place, node, where, keys[variable] in texts and len(keys) == variable + 1)
     return result
 

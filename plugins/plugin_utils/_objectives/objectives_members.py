@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.mail.ha.plugins.plugin_utils._objectives import objectives_layout
+from ansible_collections.mail.ha.plugins.plugin_utils._objectives import objectives_layout, second_site
+from ansible_collections.mail.ha.plugins.plugin_utils._topology.topology import is_one_machine
 
 # {fault: groups that lose a member}. Not among these: planned work, what takes no address away, and what hits all.
 LOSES = {
@@ -37,27 +38,48 @@ LOSES = {
 # Seconds beyond the failure itself that a drill may see: a machine that has to boot.
 GRACE = 60.0
 INTERNET_FAULTS = ('rspamd-', 'valkey-', 'unbound-', 'postsrsd-')
+# A site of one machine has no other disk and no other member of etcd, and some faults need several nodes.
+_STOPS_ALONE = (*objectives_layout.MACHINE_FAULTS, 'disk-full', 'disk-hung')
+_NEVER_ALONE = ('two-of-three-cut', 'postgresql-switchover', 'mailserver-packet-loss')
 
 
-def of_site(derived: dict, groups: dict[str, list[str]], public_addresses: bool = False, internet: bool = True) -> dict:
+def of_site(
+    derived: dict,
+    groups: dict[str, list[str]],
+    public_addresses: bool = False,
+    internet: bool = True,
+    other_site: dict | None = None,
+) -> dict:
     """The objectives as they are at this site.
 
     :param derived: what ``objectives.derive`` returns
     :param groups: hosts of each group of the inventory
     :param public_addresses: whether clients use the load balancers' own addresses, which do not move
     :param internet: whether the site has the daemons of Internet mail
+    :param other_site: with mail_sites ``{witnessed, ttl}``, see ``second_site.site_lost``
     :returns: the same, where a failure that nobody takes over is ``exceeded`` and has no end by itself (``worst`` None); those of
         firewalls are left out where the inventory has none
     """
-    failures = []
+    failures, is_alone = [], bool(other_site) and is_one_machine(groups)
     for failure in objectives_layout.of_layout(derived['failures'], groups, public_addresses):
         if failure['fault'].startswith('firewall-') and not groups.get('firewalls'):
             continue
         if failure['fault'].startswith(INTERNET_FAULTS) and not internet:
             continue
+        if other_site and failure['fault'] == 'site-lost':
+            failures.append(second_site.site_lost(failure, derived['objectives'], **other_site))
+            continue
+        if is_alone and failure['fault'] in _NEVER_ALONE:
+            continue
         loses = LOSES.get(failure['fault'], [])
+        is_etcd = (failure['fault'], failure['service']) == ('etcd-member-killed', 'directory_write')
+        if is_alone and (is_etcd or failure['fault'] in _STOPS_ALONE):
+            loses = ['mailservers', 'databases']
         short = [group for group in loses if len(groups.get(group) or []) < _needed(group, failure['service'])]
-        failures.append({**failure, **_lasting(short[0], failure['service'], groups)} if short else failure)
+        lasting = _lasting(short[0], failure['service'], groups) if short else {}
+        if lasting and is_alone and failure['fault'] in objectives_layout.MACHINE_FAULTS:
+            lasting['note'] = 'the site is this one machine; see site-lost'
+        failures.append({**failure, **lasting})
     return {**derived, 'failures': failures}
 
 

@@ -10,6 +10,7 @@ Shape of a ``site`` (what the inventory says; see :func:`site_of`)::
      store: {engine: 'glusterfs', 'mounted' or 'replicated', copies: [host]}, synchronous_standbys: int,
      accepting: int,      mailservers without which no mail is accepted: 2 where another one has to have a copy first
      nameservers: [str], ntp_servers: [str], uplinks: int, own_authority: bool,      uplinks of the firewall pair that lead to different providers
+     other_site: str,     the site that takes over when this one is lost, or ''
      allow_all: bool, accepted: [str]}
 
 What each service needs follows docs and roles: two of three bricks for a write (cluster.quorum-type auto), a majority of etcd
@@ -41,7 +42,7 @@ def site_of(groups, hostvars, facts):
     """Gather a ``site`` from an inventory.
 
     :param groups: ``{group: [host]}``
-    :param hostvars: ``{host: variables}``, of which only ``mail_rack`` is read
+    :param hostvars: ``{host: variables}``, of which only ``mail_rack`` and ``mail_sites`` are read
     :param facts: the other keys of a ``site``; ``store`` may leave ``copies`` out, and ``accepting`` is 1 if it is not there
     :returns: the site, of the hosts that have a role in it
     """
@@ -54,7 +55,11 @@ def site_of(groups, hostvars, facts):
             host['groups'].append(group)
     store = dict(facts['store'])
     store.setdefault('copies', members['mailservers'][:COPIES] if store['engine'] == 'glusterfs' else [])
-    return {'accepting': 1, **facts, 'hosts': hosts, 'members': members, 'store': store}
+    entries = [entry['name'] for name in members['mailservers'][:1] for entry in hostvars[name].get('mail_sites') or []]
+    other_site = next((name for name in entries if name not in groups), '')
+    site = {'accepting': 1, **facts, 'hosts': hosts, 'members': members, 'store': store, 'other_site': other_site}
+    # The only mail server of a site has its copies at the other site.
+    return {**site, 'accepting': 1} if other_site and len(members['mailservers']) == 1 else site
 
 
 def report(site):
@@ -73,7 +78,7 @@ def report(site):
         raise ValueError(f"mail_accepted_single_points: {enumerate_names(unknown)} is nothing that can fail here, "
                          f"expected names out of {enumerate_names(known, 40)}; correct or remove it")
     for point in points:
-        point['accepted'] = bool(site['allow_all'] or point['name'] in site['accepted'])
+        point['accepted'] = bool(site['allow_all'] or point['name'] in site['accepted'] or point.get('other_site'))
     failures = [f'{service}: it cannot work even with all hosts of the inventory; run mail.ha.check_inventory, which says what is missing'
                 for service in FELT if losses[0]['services'][service]['state'] != UP]
     failures += [_sentence(point) + f"; or accept it: mail_accepted_single_points: [{point['name']}]"
@@ -221,7 +226,7 @@ _BEARABLE = {
 _REMEDIES = {
     'host': 'add another host that can do the same to its groups',
     'rack': 'move hosts into other racks until each quorum and each pair survives',
-    'site': 'a second site with an inventory of its own, for disaster recovery',
+    'site': 'a second site with an inventory of its own (mail_sites), for disaster recovery',
 }
 
 
@@ -239,6 +244,10 @@ def _inside(site, losses):
         if loses:
             points.append({'name': loss['name'], 'kind': loss['kind'], 'service': any(service in FELT for service in loses), 'loses': loses,
                            'why': _why(site, loss, loses), 'bearable': _BEARABLE[loses[0]], 'remedy': _REMEDIES[loss['kind']]})
+            serving = {host for group in ('loadbalancers', 'mailservers', 'databases') for host in site['members'][group]}
+            if site.get('other_site') and (loss['kind'] == 'site' or len(serving) == 1 and serving <= set(loss['hosts'])):
+                points[-1].update(other_site=site['other_site'],
+                                  remedy=f"{site['other_site']} takes over (site-lost in mail.ha.show_objectives says how)")
     return points
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import ipaddress
+from collections.abc import Mapping, Sequence
 
 # Group names of the service catalogue that are not inventory groups.
 ANY = "any"
@@ -13,6 +14,8 @@ ALL = "all"
 VIP_VRIDS, SEAT_VRIDS = 51, 101
 # Groups of hosts that are part of the service.
 OF_THE_CLUSTER = ("loadbalancers", "mailservers", "databases", "monitors", "backups")
+# The witness of two sites. It is in a third place, and no part of either cluster.
+WITNESSES = "witnesses"
 
 
 def own_addresses(hostvars):
@@ -61,6 +64,12 @@ def cluster_nodes(groups, hostvars):
         name: {"groups": [group for group in OF_THE_CLUSTER if name in groups.get(group, [])], "address": hostvars[name]["mail_address"]}
         for name in names
     }
+
+
+def is_one_machine(groups: Mapping[str, Sequence[str]]) -> bool:
+    """Whether one host is the only load balancer, mail server and database."""
+    members_of = [list(groups.get(group) or []) for group in ("loadbalancers", "mailservers", "databases")]
+    return len(members_of[0]) == 1 and members_of[0] == members_of[1] == members_of[2]
 
 
 def near(entries, networks, own):

@@ -1,2 +1,3 @@
 acme_packages: [uacme, ca-certificates]
+acme_optional_names: []
 acme_check_dns: true

@@ -24,6 +24,11 @@ argument_specs:
         type: str
         required: true
         description: An additional name that only this mail server orders. It is left out while it does not work.
+      acme_optional_names:
+        type: list
+        elements: str
+        default: []
+        description: Additional names of the mail services' certificate, which are left out while they do not work.
       acme_web_domains:
         type: list
         elements: str

@@ -3,6 +3,7 @@ __acme_settings:
   account_key: "{{ acme_account_key }}"
   service_names: "{{ acme_service_names }}"
   node_name: "{{ acme_node_name }}"
+  optional_names: "{{ acme_optional_names }}"
   web_domains: "{{ acme_web_domains }}"
   omitted_names: "{{ acme_omitted_names }}"
   mail_server_count: "{{ acme_mail_servers | length }}"

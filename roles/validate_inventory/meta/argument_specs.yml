@@ -533,11 +533,9 @@ argument_specs:
         options:
           name:
             type: str
-            required: true
             description: Name of the host.
           address:
             type: str
-            required: true
             description: Its mail_address, which both sites reach. It need not be in mail_networks.
       mail_site_dns:
         type: dict

@@ -163,6 +163,28 @@ mail_alert_receivers:
 
 # A test installation may do with one load balancer or one database: this turns the errors into warnings.
 # mail_allow_single_points: true
-# What may fail as a whole and end a service, by name; check-redundancy.yml fails on everything else of that kind. A site that is
-# lost is answered by the second one, which has an inventory of its own.
+# What may fail as a whole and end a service, by name; check-redundancy.yml fails on everything else of that kind. With mail_sites
+# the site need not be listed.
 mail_accepted_single_points: [site_a]
+
+# A second site (docs/disaster-recovery.md). These variables are the same in both inventories, as are mail_secrets_dir, the
+# names, the accounts and mail_objectives. check-inventory.yml prints the right entry for the inventory's own site.
+# mail_sites:
+#   - name: site_a
+#     inventory: "{{ inventory_dir | dirname }}/site_a"
+#     mailservers: {mail-a1: 203.0.113.21, mail-a2: 203.0.113.22, mail-a3: 203.0.113.23}
+#     databases: {db-a1: 203.0.113.31, db-a2: 203.0.113.32, db-a3: 203.0.113.33}
+#     seats: {seat01: 203.0.113.201, seat02: 203.0.113.202} # and all others of mail_seats
+#     client_addresses: [203.0.113.101, 203.0.113.102, "2001:db8:a:1::101", "2001:db8:a:1::102"]
+#     mx_name: mx-a.example.org
+#   - name: site_b
+#     inventory: "{{ inventory_dir | dirname }}/site_b"
+#     mailservers: {mail-b1: 192.0.2.130}
+#     databases: {mail-b1: 192.0.2.130}
+#     seats: {seat01: 192.0.2.141, seat02: 192.0.2.142} # the same names
+#     client_addresses: [192.0.2.131]
+#     outgoing_addresses: [192.0.2.130] # for SPF, where mail does not leave from client_addresses
+#     mx_name: mx-b.example.org
+# With a witness the other site takes over automatically, and with mail_site_dns it points mail_service_name to itself.
+# mail_witness: {name: witness1, address: 192.0.2.209}
+# mail_site_dns: {server: 192.0.2.253, zone: example.org, key_name: sites, key_secret: "{{ vault_dns_key }}"}

@@ -4,7 +4,7 @@ certificates_node_names: >-
      + (mail_seats | map(attribute='name') | map('regex_replace', '$', '.' ~ mail_internal_domain) | list if __is_mailserver else []) }}
 certificates_node_addresses: >-
   {{ [mail_address, '127.0.0.1', '::1'] + (mail_seats | map(attribute='address') | list if __is_mailserver else []) }}
-certificates_service_names: "{{ [mail_service_name] + mail_service_alternative_names | default([]) }}"
+certificates_service_names: "{{ [mail_service_name] + mail_service_alternative_names | default([]) + __mx_names }}"
 # The clients' TLS connections end at the mailservers, so only these have the service certificate.
 certificates_service_wanted: "{{ __is_mailserver }}"
 certificates_service_file: "{{ mail_service_certificate_file | default('') }}"

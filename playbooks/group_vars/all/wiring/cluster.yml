@@ -11,8 +11,8 @@ __backups: "{{ groups['backups'] | default([]) | reject('in', groups['mailserver
 __monitors: "{{ groups['monitors'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
 __monitored: "{{ mail_monitoring | default(false) | bool and groups['monitors'] | default([]) | length > 0 }}"
 __internet: "{{ mail_internet | default(false) | bool }}"
-# Every host with a service address; hosts that are only lab infrastructure have none.
-__nodes: "{{ groups['all'] | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
+# Every host with a service address; hosts that are only lab infrastructure have none. A witness is no node.
+__nodes: "{{ groups['all'] | reject('in', groups['witnesses'] | default([])) | sort | mail.ha.members(hostvars, mail_internal_domain) }}"
 # Host names in the order that sets VRRP priorities and GlusterFS bricks (mail_host_order).
 __loadbalancer_order: "{{ groups | mail.ha.ordered_hosts('loadbalancers') }}"
 __mailserver_order: "{{ groups | mail.ha.ordered_hosts('mailservers') }}"
@@ -59,7 +59,10 @@ __is_monitor: "{{ __monitored and inventory_hostname in groups['monitors'] }}"
 __objectives: "{{ mail_objectives | default({}, true) | mail.ha.objectives }}"
 # How long each failure may take here.
 __objectives_of_site: "{{ mail_objectives | default({}, true) | mail.ha.objectives(__moving or not __replicated)
-  | mail.ha.objectives_of_site(groups, __overlay, __internet) }}"
+  | mail.ha.objectives_of_site(groups, __overlay, __internet, __second_site) }}"
+__second_site: "{{ {'witnessed': __witnessed, 'ttl': __site_dns_ttl} if __two_sites else none }}"
+# The TTL with which the active site publishes its addresses; none where an operator does that.
+__site_dns_ttl: "{{ mail_site_dns.ttl | default(60, true) | int if mail_site_dns | default({}, true) else none }}"
 # The client services of this site, with the defaults filled in.
 __services: "{{ mail_services | mail.ha.client_services(mail_further_services | default([]), mail_services_off | default([])) }}"
 # Where served certificates are checked: at all client services of a mailserver, with the PROXY header of the balancers ...

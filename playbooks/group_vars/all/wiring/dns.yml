@@ -1,5 +1,7 @@
 # The domains that take mail: sorted, in lower case, without a final dot, with A-labels.
 __mail_domain_names: "{{ mail_domains | default([], true) | mail.ha.domain_names }}"
+# The names of two sites in MX records.
+__mx_names: "{{ mail_sites | default([], true) | map(attribute='mx_name', default='') | select | sort }}"
 
 # Without Internet mail, nothing here reads or creates a key.
 __dns_facts:
@@ -7,6 +9,9 @@ __dns_facts:
   aliases: "{{ mail_service_alternative_names | default([], true) + (__acme_node_names if __acme else []) }}"
   domains: "{{ __mail_domain_names }}"
   client_addresses: "{{ __client_addresses }}"
+  sites: >-
+    {{ mail_sites | default([], true) | mail.ha.only_keys('name', 'mx_name', 'client_addresses', 'outgoing_addresses') }}
+  service_ttl: "{{ (__site_dns_ttl or __objectives.timers.dns_ttl) if __two_sites else 0 }}"
   firewall: "{{ mail_firewall | default({}, true) }}"
   services: "{{ __services }}"
   settings: "{{ mail_dns | default({}, true) }}"
@@ -17,5 +22,5 @@ __dns_facts:
   acme_directory: >-
     {{ mail_acme_directory | default('https://acme-v02.api.letsencrypt.org/directory') if __acme_service else '' }}
 __dns_site: "{{ __dns_facts | mail.ha.dns_site(groups, hostvars) }}"
-# [{name, type, value, kind, publish_last}]: names without a final dot, values in zone file syntax.
+# [{name, type, value, kind, publish_last}], some with ttl: names without a final dot, values in zone file syntax.
 __dns_records: "{{ __dns_site | mail.ha.dns_records }}"

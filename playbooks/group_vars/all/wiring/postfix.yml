@@ -1,9 +1,16 @@
 postfix_hostname: "{{ inventory_hostname }}.{{ mail_internal_domain }}"
 # If the firewalls send outgoing mail from the service's address, HELO uses the service's name too, because other servers compare the two.
+# With two sites that name moves, so each site uses its MX name.
 postfix_helo_name: >-
-  {{ postfix_service_name if groups['firewalls'] | default([])
+  {{ __site.mx_name | default(postfix_service_name, true) if __postfix_leaves_from_vip or __postfix_leaves_as_mx
+     else postfix_hostname }}
+__postfix_leaves_from_vip: >-
+  {{ groups['firewalls'] | default([]) | length > 0
      and (mail_firewall | default({}, true)).nat | default([], true) | selectattr('address', 'defined')
-     | selectattr('address', 'in', mail_service_vips | map(attribute='address') | list) | list else postfix_hostname }}
+     | selectattr('address', 'in', mail_service_vips | map(attribute='address') | list) | list | length > 0 }}
+__postfix_leaves_as_mx: >-
+  {{ __site.mx_name | default('') is truthy
+     and mail_outgoing_addresses | default([], true) | select('in', __site.client_addresses) | list | length > 0 }}
 postfix_service_name: "{{ mail_service_name | mail.ha.domain_name }}"
 postfix_directory_sockets: "{{ __directory_socket }}"
 postfix_directory_hosts: "{{ __directory_remote }}"

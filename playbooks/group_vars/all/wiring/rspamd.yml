@@ -3,10 +3,12 @@ rspamd_dkim_keys: >-
   {{ query('mail.ha.secret', *([mail_secrets_dir ~ '/dkim/'] | product(rspamd_dkim_selectors) | map('join')),
            kind='rsa_key') if __internet else [] }}
 rspamd_service_name: "{{ mail_service_name | mail.ha.domain_name }}"
-rspamd_node_names: "{{ __mailservers | map(attribute='fqdn') | map('lower') | list }}"
-# A probe from a node that holds a VIP comes from that VIP.
+# After a switch, mail that the other site's nodes wrote is sent from here.
+rspamd_node_names: "{{ (__mailservers + __far_mailservers) | map(attribute='fqdn') | map('lower') | list }}"
+# A probe from a node that holds a VIP comes from that VIP. The other site's client_addresses may be a router's.
 rspamd_cluster_addresses: >-
-  {{ (__nodes | map(attribute='address') + __overlay_members | map(attribute='public_address') + __client_addresses
+  {{ ((__nodes + __far_nodes) | map(attribute='address') + __overlay_members | map(attribute='public_address')
+      + __client_addresses
       + __nodes | map(attribute='name') | map('extract', hostvars) | map(attribute='mail_address6', default=''))
      | select | unique | sort }}
 rspamd_probe_domain: "{{ prober_domain }}"
