@@ -89,9 +89,6 @@ def wiring(site: Site) -> dict[str, Any]:
     """Variables as the first mail server sees them, from a playbook beside the project's group_vars."""
     content = {name: f"{{{{ {name} }}}}" for name in OF_A_MAIL_SERVER}
     content["policy"] = "{{ __firewall_policy if groups.firewalls is defined else {} }}"
-    content["witness_rules"] = (
-        "{{ mail_service_catalogue | mail.ha.firewall_rules('witness1', groups, hostvars, mail_admin_networks) }}"
-    )
     result = site.directory / "wiring.json"
     task = {"ansible.builtin.copy": {"content": "{{ content | to_json }}", "dest": str(result)}}
     play = {"hosts": "mailservers[0]", "connection": "local", "gather_facts": False, "tasks": [task]}
@@ -168,10 +165,6 @@ def admits(rules: list[dict[str, Any]], source: str, port: int) -> bool:
 
 
 def test_host_firewalls(both: list[dict[str, Any]]) -> None:
-    assert both[0]["witness_rules"] == both[1]["witness_rules"]
-    witness = both[0]["witness_rules"]
-    assert all(admits(witness, source, 2479) for source in (MAIL, DATABASE, FAR))
-    assert [admits(witness, source, 2480) for source in (MAIL, DATABASE, FAR)] == [False, True, True]
     far = both[1]["host_firewall_rules"]
     assert all(admits(far, MAIL, port) for port in (993, 2379, 2479, 5432, 24246, 24248, 24250, 24251))
     assert admits(far, WITNESS, 2480) and not admits(far, WITNESS, 5432) and not admits(far, BALANCER, 24250)

@@ -84,8 +84,8 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 
 # host_firewall opens exactly this on each host, and the firewall pair between its zones.
 # from/to: inventory groups, or `any` (the Internet), `admin` (mail_admin_networks). `protocol` is tcp by default. Addresses in `to` and three keys
-# are only for the firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses, and with
-# `at: elsewhere` the hosts are not behind the pair; `limit` limits new connections of one source; `words` replace addresses in its report.
+# are only for the firewall pair: with `at: service_vips` clients connect to the VIPs and not to the hosts' own addresses,
+# `limit` limits new connections of one source, and `words` replace addresses in its report.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
   + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
   + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else []) }}"
@@ -153,6 +153,7 @@ __flows_of_sites:
      ports: "{{ __flows_seat_ports }}", words: {to: "the other site's mailservers, seats"}}
 __flows_witness_members: "{{ __witness_members | map(attribute='address') | list }}"
 __flows_witness_others: "{{ __witness_members | rejectattr('name', 'in', __site.databases) | map(attribute='address') | list }}"
+# The witness host has its own rules (wiring/witness.yml).
 __flows_of_the_witness:
   - {name: clients of the witness, from: "{{ ['mailservers', 'databases'] + __flows_far_nodes }}", to: [databases],
      ports: ["{{ mail_ports.witness_client }}"], words: {from: the other site}}
@@ -161,11 +162,6 @@ __flows_of_the_witness:
   - {name: requests to the witness, from: [mailservers, databases], to: "{{ __flows_witness_others }}",
      ports: ["{{ mail_ports.witness_client }}"]}
   - {name: peers of the witness, from: [databases], to: "{{ __flows_witness_others }}", ports: ["{{ mail_ports.witness_peer }}"]}
-  # Only from mail_sites, and sorted: both inventories may configure the witness, and must not undo each other's rules.
-  - {name: witness for both sites, to: [witnesses], at: elsewhere, ports: ["{{ mail_ports.witness_client }}"],
-     from: "{{ (__site.mailservers.values() | list + __site.databases.values() | list + __flows_far_nodes) | unique | sort }}"}
-  - {name: witness for its peers, from: "{{ __flows_witness_members }}", to: [witnesses], at: elsewhere,
-     ports: ["{{ mail_ports.witness_peer }}"]}
 __flows_of_dns_updates:
   - {name: dns updates, from: [databases], to: ["{{ mail_site_dns.server }}"], protocol: udp,
      ports: ["{{ mail_site_dns.port | default(53, true) }}"]}

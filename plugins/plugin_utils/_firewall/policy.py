@@ -43,15 +43,13 @@ def build(catalogue, site, groups, hostvars):
 
     :param catalogue: flows of the service; those between hosts of one zone pass no firewall and are only named in ``direct``.
     :param site: ``{zones, rules, nat, admin_networks, vips}``; ``vips`` are ``{address, address6}`` and stand in for the hosts of a flow
-        with ``at: service_vips``, which no client talks to by their own addresses. A flow with ``at: elsewhere`` is for hosts that
-        are not behind the pair, and is left out.
+        with ``at: service_vips``, which no client talks to by their own addresses.
     :param groups: mapping of group name to host names. :param hostvars: mapping of host name to its variables.
     :returns: policy. With problems, its rules are not to be used.
     """
     problems = _zone_problems(site['zones'])
     if problems:
         return {'zones': site['zones'], 'rules': [], 'nat': [], 'direct': [], 'notes': [], 'problems': problems}
-    catalogue = [flow for flow in catalogue if flow.get('at') != 'elsewhere']
     places = _Places(site, groups, hostvars)
     rules, direct = [], []
     for origin, flows in (('site', site['rules']), ('service', catalogue)):
