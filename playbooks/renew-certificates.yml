@@ -2,6 +2,7 @@
 # keys and configuration stay as they are, and no CA is created. --check lists what is due.
 # Without mail_internet, Dovecot closes open sessions when it reloads; clients reconnect.
 # Certificates from ACME are left alone, because each node renews them.
+# The witness of two sites comes last; if it is unreachable, this only warns.
 # The cluster has to be healthy before each node, unless a certificate expires within 14 days.
 #   -e accept_degraded=true     renew although the cluster is degraded
 - name: Refuse to run over a newer format
@@ -111,3 +112,16 @@
       timeout: 0
       changed_when: false
       when: __renew_nodes | length > 0 and not (ansible_check_mode or accept_degraded | default(false) | bool)
+
+# Last, so that a fault of the witness cannot keep the cluster's certificates from being renewed.
+- name: 4. Renew the certificate of the witness
+  hosts: witnesses
+  gather_facts: false
+  ignore_unreachable: true
+  vars:
+    mail_address: "{{ mail_witness.address }}"
+  tasks:
+    - name: Renew it if it is due
+      ansible.builtin.include_tasks: tasks/on-witness.yml
+      vars: {__witness_tasks: renew-witness.yml}
+      when: __is_witness

@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: witnesses:databases
+  roles:
+    - {role: witness, when: __is_witness_member}
