@@ -4,6 +4,7 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._health.patroni import leads
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
 from ha_mail_remedies.probes import OK
 
@@ -21,12 +22,15 @@ def facts(results: Mapping[str, Mapping[str, Any]]) -> State:
     copies = store.get("copies") or {}
     store_ready = bool(store.get("writable") and store.get("copies", True))
     seats_served = not any(seat.get("refused") for seat in copies.get("seats", {}).values())
+    # A passive site delivers to the active one.
+    seats_served = seats_served and not mail_copies.lacks_primary(copies)
     return {
         "writable": bool(store.get("writable")),
         "store_ready": store_ready,
         "delivers": store_ready and seats_served and {"Dovecot", "Postfix"} <= passed,
-        "copies": {key: copies[key] for key in ("peers", "seats") if key in copies},
-        "leads": bool(patroni.get("this", {}).get("primary"))
+        "copies": {key: copies[key] for key in ("peers", "seats", "site") if key in copies},
+        "leads": "this" in patroni
+        and leads(patroni["this"])
         and patroni.get("leader") == patroni["this"]["name"]
         and not patroni["paused"],
         "addresses": {instance["name"]: instance["good"] for instance in vrrp.get("instances", [])},

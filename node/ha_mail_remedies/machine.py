@@ -72,7 +72,7 @@ class Machine:
         try:
             status = patroni.fetch(f"{self._patroni_url}/patroni", self._ca_file, timeout)
             return status["state"] == "running" and (
-                status["role"] == "primary" or status["replication_state"] == "streaming"
+                status["role"] in ("primary", "standby_leader") or status["replication_state"] == "streaming"
             )
         except (OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
             return False

@@ -52,6 +52,8 @@ def fixture_follower(load):
             "mail2",
         ),
         ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3")], "mail3"),
+        ([member("mail1", "Standby Leader", priority=1), member("mail2", "Replica")], "mail2"),
+        ([member("mail1", "Standby Leader", "running", 1)], None),
         # All others are in maintenance as well, or have never been told what they are worth.
         ([member("mail1", "Leader", "running", 1), member("mail2", priority=1), member("mail3", priority=None)], None),
         ([member("mail1", "Leader", "running", 1)], None),

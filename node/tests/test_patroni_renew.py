@@ -93,3 +93,14 @@ def test_what_does_not_answer_is_said_and_changes_nothing(renew, stand_ins):
     assert (code, said) == (0, "") and [line.split()[0] for line in stand_ins.asked()] == ["psql"], (
         "that it does not run is Patroni's matter"
     )
+
+
+@pytest.mark.parametrize("state", ["streaming", "running"])
+def test_a_replica_of_a_standby_cluster_is_copied_anew(renew, state):
+    _code, _said, asked = renew(members=[member("mail1", "Standby Leader", state), AWAY[2]])
+    assert asked[-1].endswith("reinit ha-mail mail3 --force")
+
+
+def test_a_standby_leader_keeps_its_copy_and_names_the_repair(renew):
+    code, said, asked = renew(members=[member("mail3", "Standby Leader", "running")])
+    assert code == 0 and "mail.ha.rejoin_site" in said and not [line for line in asked if "reinit" in line]

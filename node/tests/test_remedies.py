@@ -379,3 +379,19 @@ def test_one_node_acts_at_a_time_and_each_gets_its_turn(cluster, seed):
     interleave(cluster, hangs, rng)
     assert sorted(cluster.run(10)) == sorted(hangs.items())
     assert cluster.most_at_once == 1
+
+
+def test_a_hung_patroni_is_restarted_beside_a_standby_leader(cluster):
+    cluster["mail2"].results["patroni"]["this"].update(primary=False, standby_leader=True)
+    cluster["mail1"].faults["patroni"] = HUNG
+    assert [node for node, _action in cluster.run(300)] == ["mail1"]
+
+
+def test_a_passive_site_flushes_its_queue_when_the_active_one_is_back(cluster):
+    queue, seat = cluster["mail1"].results["postfix_queue"], {"primary": ""}
+    queue["own"] = {"recipients": 3, "oldest": 900}
+    queue["queues"]["deferred"]["messages"] = 3
+    cluster["mail1"].results["mail_store"]["copies"] = {"site": "passive", "peers": {}, "seats": {"seat01": seat}}
+    assert not cluster.run(200)
+    seat["primary"] = "far1"
+    assert cluster.run(600) == [("mail1", "flush")]

@@ -101,6 +101,7 @@ def test_waiting_for_a_disk(tmp_path, monkeypatch, states, marker, expected):
     [
         ({"state": "running", "role": "replica", "replication_state": "streaming"}, True),
         ({"state": "running", "role": "primary"}, True),
+        ({"state": "running", "role": "standby_leader"}, True),
         ({"state": "running", "role": "replica"}, False),
         ({"state": "starting", "role": "primary"}, False),
         ([], False),

@@ -87,7 +87,7 @@ scope:
   type: str
   sample: ha-mail
 leader:
-  description: Name of the leader; null unless there is exactly one.
+  description: Name of the leader, or at a passive site of the standby leader; null unless there is exactly one.
   returned: when Patroni answered
   type: str
   sample: db1
@@ -129,6 +129,7 @@ this:
     name: db1
     state: running
     primary: false
+    standby_leader: false
     timeline: 4
     replay_delay: 0.0
     replay_paused: false

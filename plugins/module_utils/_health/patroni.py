@@ -7,8 +7,8 @@ Shapes::
     report  {scope, leader: name or None, paused: bool, scheduled_switchover: {at, from, to} or None, members: [member], this: node}
     member  {name, role, state, timeline: int or None, lag: bytes or None, synchronous: bool, pending_restart: bool, tags: dict,
              replay_delay: seconds or None}
-    node    {name, state, primary: bool, timeline: int or None, replay_delay: seconds or None, replay_paused: bool,
-             failsafe: bool, dcs_age: seconds or None, standbys: [{name, state, sync_state}]}
+    node    {name, state, primary: bool, standby_leader: bool, timeline: int or None, replay_delay: seconds or None,
+             replay_paused: bool, failsafe: bool, dcs_age: seconds or None, standbys: [{name, state, sync_state}]}
 
 The field names of the answers are those of Patroni 4.0 (its documentation, "Patroni REST API"). Two of its habits matter here:
 
@@ -16,6 +16,9 @@ The field names of the answers are those of Patroni 4.0 (its documentation, "Pat
   member's own ``/patroni`` tells how old that is (``dcs_last_seen``), and that the leader goes on without etcd because all others
   agreed (``failsafe_mode_is_active``; a replica repeats it for one more ttl).
 - ``lag`` is a number of bytes, or the word "unknown".
+
+At a passive site Patroni runs a standby cluster. No member takes writes, and synchronous mode is off whatever the settings say. The
+state of its standby leader is "streaming", or "running" while it cannot reach the other site, which is no problem of this cluster.
 """
 
 from __future__ import annotations
@@ -25,6 +28,21 @@ import datetime
 # Roles that /cluster gives to members whose copy a commit waits for.
 SYNCHRONOUS = ('sync_standby', 'quorum_standby')
 LEADERS = ('leader', 'standby_leader')
+WORKING = ('running', 'streaming')
+
+
+def is_standby_cluster(found):
+    """Whether a report is that of a cluster which follows another site. That shows only while it has a leader."""
+    return any(member['role'] == 'standby_leader' for member in found['members'])
+
+
+def leads(this):
+    """Whether a node says of itself that it is the primary or the standby leader. Older releases do not report the latter."""
+    return this['primary'] or this.get('standby_leader', False)
+
+
+def _is_cut_off(member):
+    return (member['role'], member.get('state')) == ('standby_leader', 'running')
 
 
 def _seconds_since(text, now):
@@ -53,6 +71,7 @@ def node(answer, now, earlier=None):
         'name': answer.get('patroni', {}).get('name', ''),
         'state': answer.get('state', 'unknown'),
         'primary': primary,
+        'standby_leader': answer.get('role') == 'standby_leader',
         'timeline': answer.get('timeline'),
         'replay_delay': None if primary else _delay(xlog, now, (earlier or {}).get('xlog', {})),
         'replay_paused': bool(xlog.get('paused')),
@@ -67,6 +86,9 @@ def node(answer, now, earlier=None):
 
 def report(cluster, this):
     """``GET /cluster`` (dict) and the node that was asked -> report."""
+    if any(map(_is_cut_off, cluster.get('members', []))):
+        # The stream may have ended within a record, which no member can replay until the rest arrives.
+        this = dict(this, replay_delay=None)
     members = [
         {
             'name': member['name'],
@@ -107,7 +129,7 @@ def verdict(found, expected_members, max_lag_bytes=1048576, max_dcs_age=20, max_
     if len(leaders) != 1:
         told.append('leaders found: %s, expected exactly one. Account changes wait until there is one; look at "patronictl list" and at '
                     'the health of etcd.' % (', '.join(member['name'] for member in leaders) or 'none'))
-    elif leaders[0]['state'] != 'running':
+    elif leaders[0]['state'] not in WORKING:
         told.append('%s is leader and its state is %s, expected running.' % (leaders[0]['name'], leaders[0]['state']))
     for name in sorted(set(expected_members) - set(members)):
         told.append('%s is not a member, expected it to be one. Look at "journalctl -u patroni" there.' % name)
@@ -116,7 +138,8 @@ def verdict(found, expected_members, max_lag_bytes=1048576, max_dcs_age=20, max_
     for name in sorted(set(members) & set(expected_members)):
         if members[name]['role'] not in LEADERS:
             told += _replica_problems(members[name], leaders[0] if len(leaders) == 1 else None, max_lag_bytes)
-    if len(expected_members) > 1 and not any(member['synchronous'] and member['state'] == 'streaming' for member in found['members']):
+    has_synchronous = any(member['synchronous'] and member['state'] == 'streaming' for member in found['members'])
+    if len(expected_members) > 1 and not has_synchronous and not is_standby_cluster(found):
         told.append('no member is a streaming synchronous standby, expected at least one: what is committed now is on the leader alone.')
     if found['paused']:
         told.append('the cluster is paused: no member takes over when the leader is lost. End it with "patronictl resume".')
@@ -129,7 +152,8 @@ def _replica_problems(member, leader, max_lag_bytes):
         return ['%s is a replica and its state is %s, expected streaming. Look at "journalctl -u patroni" there; "patronictl reinit" copies '
                 'it again.' % (name, member['state'])]
     told = []
-    if leader is not None and member['timeline'] != leader['timeline']:
+    # A standby leader that does not stream reports the timeline of its last checkpoint, which may be an older one.
+    if leader is not None and not _is_cut_off(leader) and member['timeline'] != leader['timeline']:
         told.append('%s is on timeline %s, expected %s, that of the leader %s.' % (name, member['timeline'], leader['timeline'], leader['name']))
     if member['lag'] is None:
         told.append('%s does not say how far it is behind, expected a number of bytes.' % name)
@@ -160,9 +184,10 @@ def agreement(reports):
     :param reports: report by host name (dict); one for each database that answered.
     """
     told = []
-    primaries = sorted(host for host, found in reports.items() if found['this']['primary'])
+    primaries = sorted(host for host, found in reports.items() if leads(found['this']))
     if len(primaries) != 1:
-        told.append('databases that take writes: %s, expected exactly one.' % (', '.join(primaries) or 'none'))
+        what = 'lead the standby cluster' if any(map(is_standby_cluster, reports.values())) else 'take writes'
+        told.append('databases that %s: %s, expected exactly one.' % (what, ', '.join(primaries) or 'none'))
     named = {}
     for host, found in sorted(reports.items()):
         named.setdefault(found['leader'] or 'none', []).append(host)

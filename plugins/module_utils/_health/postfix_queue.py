@@ -130,6 +130,11 @@ def verdict(found, max_deferred=None, max_age=None, max_undelivered=None, max_wa
     return told
 
 
+def is_about_delivery(problem):
+    """Whether a sentence of verdict() says that mail waits for mailboxes of the service."""
+    return problem.endswith('here and on the primaries of the seats.')
+
+
 def _own(waiting, limit, told_of):
     """``told_of`` is the age of the oldest that was told already; what is older has another reason."""
     if waiting['oldest'] is None or waiting['oldest'] <= max(limit, told_of):

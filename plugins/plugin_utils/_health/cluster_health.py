@@ -7,11 +7,13 @@ A check reports what is wrong on its own node. What shows only when nodes are co
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterator
 
-from ansible_collections.mail.ha.plugins.module_utils._health import dovecot, haproxy, vrrp
+from ansible_collections.mail.ha.plugins.module_utils._health import dovecot, haproxy, postfix_queue, vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster, Holders, Verdict
+from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_share, cluster_spare
 from ansible_collections.mail.ha.plugins.plugin_utils._store import mail_store_samples
@@ -40,6 +42,11 @@ def _service_outages(cluster: Cluster) -> Iterator[str]:
 
 def _outages(cluster: Cluster) -> Iterator[str]:
     """The problems that users notice. Any of them makes the cluster "down"."""
+    if cluster_share.is_closed(cluster):
+        yield (
+            'this site is closed, expected active or passive: it accepts no mail and serves no mailbox. '
+            'mail.ha.show_sites says why; if the other site has taken over, run mail.ha.rejoin_site.'
+        )
     yield from _address_outages(cluster)
     if cluster.hosts_in('firewalls') and len(cluster_share.active_firewalls(cluster)) != 1:
         yield 'firewalls: not exactly one is known to be active, and all external traffic depends on them.'
@@ -51,6 +58,25 @@ def _outages(cluster: Cluster) -> Iterator[str]:
     databases = cluster.results_of('patroni').values()
     if cluster.hosts_in('databases') and not any(result['this']['state'] == 'running' for result in databases):
         yield 'no database is known to run: recipients and logins cannot be looked up.'
+
+
+def _closed_nodes(cluster: Cluster) -> Iterator[str]:
+    for host, state in cluster_share.copies(cluster).items():
+        if mail_copies.mode(state) == 'closed' and not cluster_share.is_closed(cluster):
+            yield f'{host} is closed, expected the mode of its site. Look at "journalctl -u ha-mail-site" there.'
+
+
+def _without_waiting_mail(cluster: Cluster) -> Cluster:
+    """Mail that waits for the other site is no fault of this one, and must not hold up its upgrade or repair."""
+    states = cluster_share.copies(cluster).values()
+    is_serving = any(mail_copies.mode(state) in mail_copies.SERVING for state in states)
+    if is_serving or not any(map(mail_copies.lacks_primary, states)):
+        return cluster
+    results = {host: dict(checks) for host, checks in cluster.results.items()}
+    for host, queue in cluster.results_of('postfix_queue').items():
+        problems = [message for message in queue['problems'] if not postfix_queue.is_about_delivery(message)]
+        results[host]['postfix_queue'] = {**queue, 'problems': problems}
+    return dataclasses.replace(cluster, results=results)
 
 
 def _moved_addresses(cluster: Cluster, holders: Holders) -> Iterator[str]:
@@ -104,7 +130,7 @@ def _check_problems(cluster: Cluster) -> Iterator[str]:
 
 def verdict(cluster: Cluster) -> Verdict:
     """Evaluate the cluster. A missing report or result is a problem, and results of non-members are ignored."""
-    cluster = cluster.members_only()
+    cluster = _without_waiting_mail(cluster.members_only())
     addresses = vrrp.verdict(cluster.results_of('vrrp'), cluster.addresses)
     holders: Holders = addresses['holders']
     outages = list(_outages(cluster))
@@ -118,6 +144,7 @@ def verdict(cluster: Cluster) -> Verdict:
             if host not in cluster.access_denied
             for message in messages
         ),
+        *_closed_nodes(cluster),
         *addresses['problems'],
         *_moved_addresses(cluster, holders),
         *_maintenance_problems(cluster),

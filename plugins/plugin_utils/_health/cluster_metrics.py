@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Callable, Iterable, Iterator
 
-from ansible_collections.mail.ha.plugins.module_utils._health import vrrp
+from ansible_collections.mail.ha.plugins.module_utils._health import patroni, vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster, Strength, Verdict
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_spare
@@ -150,8 +150,8 @@ def _databases(cluster: Cluster) -> Iterator[Gauge]:
     members = {member['name']: member for result in results.values() for member in result['members']}
     yield Gauge(
         'database_leader',
-        'Whether the database says of itself that it takes writes.',
-        _per_node(results, lambda result: result['this']['primary']),
+        'Whether the database says of itself that it takes writes, or leads the standby cluster of a passive site.',
+        _per_node(results, lambda result: patroni.leads(result['this'])),
     )
     yield Gauge(
         'database_lag_bytes',

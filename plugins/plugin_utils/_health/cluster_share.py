@@ -8,6 +8,7 @@ import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster, Holders, MessagesByHost
+from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
 
 # In the problem of a health command whose output begins with "waiting: ": it only waits for other nodes.
@@ -26,6 +27,16 @@ def active_firewalls(cluster: Cluster) -> list[str]:
 def database_leaders(cluster: Cluster) -> set[str | None]:
     """Every host that some database names as the leader, and None if one knows no leader."""
     return {result['leader'] for result in cluster.results_of('patroni').values()}
+
+
+def copies(cluster: Cluster) -> dict[str, mail_copies.State]:
+    """The state of each replicator that answered."""
+    return {host: result['copies'] for host, result in cluster.results_of('mail_store').items() if result.get('copies')}
+
+
+def is_closed(cluster: Cluster) -> bool:
+    """Whether this is one of two sites, and may serve nothing."""
+    return {mail_copies.mode(state) for state in copies(cluster).values()} == {'closed'}
 
 
 def _servers(haproxy: CheckResult, host: str) -> list[dict[str, t.Any]]:

@@ -69,10 +69,7 @@ def _store(cluster: Cluster, host: str) -> Iterator[str]:
     for other, result in others.items():
         if 'copies' in result and not result['copies']:
             yield f'the replicator of {other} does not answer, so it could not take over.'
-    yield from mail_copies.only_here(
-        host,
-        {name: result['copies'] for name, result in cluster.results_of('mail_store').items() if result.get('copies')},
-    )
+    yield from mail_copies.only_here(host, cluster_share.copies(cluster))
 
 
 def _etcd(cluster: Cluster, host: str) -> Iterator[str]:
@@ -91,17 +88,19 @@ def _database(cluster: Cluster, host: str) -> Iterator[str]:
     if not others:
         yield 'no other database gave an answer.'
     for result in others.values():
+        # A standby cluster has no synchronous replica, and needs none: the other site has every commit.
+        is_standby = patroni.is_standby_cluster(result)
         candidates = [
             member
             for member in result['members']
             if member['name'] != host
             and (
-                (member['role'] in patroni.LEADERS and member['state'] == 'running')
-                or (member['synchronous'] and member['state'] == 'streaming')
+                (member['role'] in patroni.LEADERS and member['state'] in patroni.WORKING)
+                or ((member['synchronous'] or is_standby) and member['state'] == 'streaming')
             )
         ]
         if not candidates:
-            yield 'no other database is the leader or a synchronous replica.'
+            yield f"no other database is the leader or a {'streaming' if is_standby else 'synchronous'} replica."
         if result['paused'] and result['leader'] == host:
             yield 'it is the leader, and Patroni is paused: no replica would take over.'
 
@@ -122,7 +121,7 @@ def leader_problems(cluster: Cluster) -> list[str]:
     databases = set(cluster.hosts_in('databases'))
     results = cluster.results_of('patroni')
     leaders = cluster_share.database_leaders(cluster)
-    primaries = [host for host, result in results.items() if result['this']['primary']]
+    primaries = [host for host, result in results.items() if patroni.leads(result['this'])]
     leader_is_silent = not primaries and len(leaders) == 1 and leaders <= databases - set(results)
     return patroni.agreement(results) if databases and not leader_is_silent else []
 
@@ -148,7 +147,7 @@ def _dependants(cluster: Cluster, host: str) -> Iterator[str]:
         yield from _firewall(cluster, host)
         return
     yield from _addresses(cluster, host)
-    if 'loadbalancers' in groups or 'mailservers' in groups:
+    if ('loadbalancers' in groups or 'mailservers' in groups) and not cluster_share.is_closed(cluster):
         yield from _services(cluster, host)
     if 'mailservers' in groups:
         yield from _store(cluster, host)

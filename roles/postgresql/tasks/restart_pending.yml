@@ -13,4 +13,4 @@
   ansible.builtin.include_tasks: restart_pending_now.yml
   when:
     - __postgresql_status.json.pending_restart | default(false)
-    - (__postgresql_this.role == 'leader') == (__postgresql_turn == 'leader')
+    - __postgresql_leads == (__postgresql_turn == 'leader')

@@ -5,5 +5,5 @@
 - name: Restart this member
   ansible.builtin.include_tasks: restart_service_now.yml
   when:
-    - (__postgresql_this.role == 'leader') == (__postgresql_turn == 'leader')
+    - __postgresql_leads == (__postgresql_turn == 'leader')
     - __postgresql_restarted | default({}) is not changed

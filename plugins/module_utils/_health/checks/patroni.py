@@ -67,6 +67,11 @@ def line(found):
     members = {member['name']: member for result in found.values() for member in result['members']}
     lags = [member['lag'] for member in members.values() if member['lag'] is not None]
     delays = [result['this']['replay_delay'] for result in found.values() if result['this']['replay_delay'] is not None]
+    standby_leader = next((member for member in members.values() if member['role'] == 'standby_leader'), None)
+    if standby_leader:
+        return 'standby leader %s, which %s the other site; %d of %d members running, at most %d bytes behind it' % (
+            ' or '.join(leaders), 'streams from' if standby_leader['state'] == 'streaming' else 'DOES NOT STREAM from',
+            sum(member['state'] in patroni.WORKING for member in members.values()), len(members), max(lags, default=0))
     return 'leader %s; %d of %d members running, synchronous %s, at most %d bytes and %.0f s behind' % (
         ' or '.join(leaders), sum(member['state'] in ('running', 'streaming') for member in members.values()), len(members),
         ', '.join(sorted(name for name, member in members.items() if member['synchronous'])) or 'none', max(lags, default=0), max(delays, default=0))

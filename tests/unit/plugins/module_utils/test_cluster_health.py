@@ -16,6 +16,7 @@ import re
 import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evidence, cluster_health, cluster_input, cluster_metrics
+from ansible_collections.mail.ha.plugins.module_utils._health import postfix_queue
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
 
 CASES = ['healthy', 'ops1_hangs', 'mail3_drained', 'vip1_twice', 'no_leader', 'store_lost']
@@ -421,3 +422,51 @@ def test_derived_a_replica_that_is_behind_is_in_the_evidence_and_the_metrics(rep
 
 def test_metrics_escape_labels():
     assert cluster_metrics.Gauge('x', 'X.', [({'a': 'b"c\\d\ne'}, True)]).lines()[-1] == 'ha_mail_x{a="b\\"c\\\\d\\ne"} 1'
+
+
+def at_site(reports, mode, primary='far1', leader_state='streaming'):
+    """Derived: the cluster as one of two sites that is not active, with a standby cluster."""
+    for host in NODES[2:5]:
+        seats = {'seat01': {'peer': '', 'copy': 'the same' if primary else 'behind', 'primary': primary}}
+        reports[host]['mail_store']['copies'] = {'site': mode, 'cut_off': False, 'peers': {}, 'different': {}, 'seats': seats}
+        database = reports[host]['patroni']
+        database['this'].update(standby_leader=database['this']['primary'], primary=False)
+        for member in database['members']:
+            leads = member['name'] == database['leader']
+            member.update(role='standby_leader' if leads else 'replica', state=leader_state if leads else 'streaming', synchronous=False)
+    return reports
+
+
+@pytest.mark.parametrize(('primary', 'leader_state'), [('far1', 'streaming'), ('', 'running')])
+def test_a_passive_site_can_lose_each_node_with_and_without_the_other_site(reports, primary, leader_state):
+    leader = leader_of(reports)
+    cluster = cluster_of(at_site(reports, 'passive', primary, leader_state))
+    told = cluster_health.verdict(cluster)
+    assert (told['problems'], told['can_lose'], told['database_leader']) == ([], NODES, leader)
+    assert 'ha_mail_database_leader{node="%s"} 1' % leader in cluster_metrics.metrics(cluster, told, 0)
+
+
+@pytest.mark.parametrize(('mode', 'primary', 'problems'), [('passive', '', 1), ('passive', 'far1', 3), ('active', '', 3)])
+def test_mail_that_waits_for_the_other_site_is_no_problem_of_this_one(reports, mode, primary, problems):
+    queue = at_site(reports, mode, primary)['mail1']['postfix_queue']
+    queue.update(undelivered={'recipients': 1, 'oldest': 200, 'reason': ''}, own={'recipients': 2, 'oldest': 300, 'reason': ''})
+    queue['queues']['corrupt'] = {'messages': 1}
+    queue['problems'] = postfix_queue.verdict(queue, max_undelivered=60, max_waiting=120)
+    told = judge(reports)
+    assert len(told['problems']) == len(told['unwell']['mail1']) == problems
+    assert 'corrupt' in told['problems'][-1]
+
+
+def test_a_closed_site_is_down_and_needs_no_node_for_its_services(reports):
+    for host in NODES[:2]:
+        for server in reports[host]['haproxy']['servers']:
+            server['usable'] = False
+    told = judge(at_site(reports, 'closed', ''))
+    assert (told['strength'], told['can_lose']) == ('down', NODES)
+    assert told['problems'][0].startswith('this site is closed, expected active or passive')
+
+
+def test_one_closed_node_degrades_its_site(reports):
+    at_site(reports, 'passive')['mail2']['mail_store']['copies']['site'] = 'closed'
+    told = judge(reports)
+    assert told['strength'] == 'degraded' and has(told['problems'], 'mail2 is closed, expected the mode of its site.')

@@ -93,3 +93,31 @@ def test_further_copies_are_watched_and_keep_no_node_from_going():
         'seat01 on mail3 has mail that both primary and replica have lost'
         in mail_copies.problems(with_third(last=['seat01']))[0]
     )
+
+
+def test_a_site_that_is_not_active_only_has_to_be_filled():
+    lagging = {'seat01_copy': 'behind', 'seat01_refused': 'no primary', 'seat01_degraded': True}
+    assert len(mail_copies.problems(state(site='active', **lagging))) == 3
+    for mode in ('passive', 'closed', 'former', 'closing', 'promoting'):
+        assert mail_copies.problems(state(site=mode, **lagging)) == []
+    assert mail_copies.problems(state(site='closed', seat01_copy='new')) == []
+    assert mail_copies.problems(state(site='passive', seat01_copy='new')) == [
+        'its copies of seat01 were never filled from the active site; see show-sites.yml.'
+    ]
+    assert mail_copies.line([state(site='passive')]).endswith(' s; this site is passive')
+
+
+def test_a_passive_site_of_one_machine_has_no_node_to_miss():
+    assert mail_copies.problems(state(site='passive', cut_off=True, seat01_peer='', peers={})) == []
+    assert mail_copies.problems(state(site='passive', cut_off=True)) != []
+
+
+def test_what_is_only_on_one_node_of_two_sites():
+    def only_on_mail2(mode, mode_of_mail1, copy_of_mail1):
+        reports = {'mail1': state(site=mode_of_mail1, seat01_copy=copy_of_mail1), 'mail2': state(site=mode)}
+        return mail_copies.only_here('mail2', reports)
+
+    refusal = ['the other copies of seat01 are behind or new.']
+    assert only_on_mail2('passive', 'passive', 'behind') == []
+    assert only_on_mail2('passive', 'passive', 'new') == refusal
+    assert only_on_mail2('active', 'closed', 'behind') == refusal

@@ -238,3 +238,47 @@ def test_no_answer_is_a_problem(error):
 def test_an_answer_of_another_shape_is_a_problem():
     (problem,) = check.examine(PARAMETERS, lambda path: ['who are you'], 0)['problems']
     assert 'no useful answer' in problem
+
+
+def standby_cluster(host, leader_state, members=MEMBERS):
+    """Derived from a real answer as cluster_as_json() and get_postgresql_status() of Patroni 4.0.7 do; mail2 leads."""
+    answers = said('healthy_mail1')
+    answers['cluster']['members'] = [one for one in answers['cluster']['members'] if one['name'] in members]
+    for one in answers['cluster']['members']:
+        one.update({'role': 'standby_leader', 'state': leader_state} if one['name'] == 'mail2' else {'role': 'replica'})
+    answers['patroni']['role'] = 'standby_leader' if host == 'mail2' else 'replica'
+    answers['patroni']['patroni']['name'] = host
+    answers['patroni'].pop('failsafe_mode_is_active', None)
+    return answers
+
+
+def examined(answers, members=MEMBERS):
+    limits = {'url': '', 'members': members, 'max_lag_bytes': 1000, 'max_lag_seconds': 60, 'max_dcs_age': 20}
+    return check.examine(limits, lambda path: answers[path[1:]], answers['patroni']['dcs_last_seen'], lambda _: None)
+
+
+@pytest.mark.parametrize('members', [MEMBERS, ['mail2']])
+@pytest.mark.parametrize(('state', 'shown'), [('streaming', 'streams'), ('running', 'DOES NOT STREAM')])
+def test_a_standby_cluster_is_healthy_with_and_without_the_other_site(members, state, shown):
+    reports = {host: examined(standby_cluster(host, state, members), members) for host in members}
+    assert [found['problems'] for found in reports.values()] == [[]] * len(members)
+    assert patroni.agreement(reports) == []
+    assert check.line(reports).startswith(f'standby leader mail2, which {shown} from the other site;')
+
+
+@pytest.mark.parametrize(('state', 'problems'), [('streaming', 3), ('running', 0)])
+def test_timeline_and_replay_count_only_while_the_standby_leader_streams(state, problems):
+    answers = standby_cluster('mail1', state)
+    answers['cluster']['members'][1]['timeline'] = 0
+    answers['patroni']['xlog'].update(replayed_location=1, replayed_timestamp='2020-01-01 00:00:00+00:00')
+    assert len(examined(answers)['problems']) == problems
+
+
+def test_faults_of_a_standby_cluster_itself_are_problems():
+    assert examined(standby_cluster('mail1', 'stopped'))['problems'] == [
+        'mail2 is leader and its state is stopped, expected running.'
+    ]
+    reports = {host: examined(standby_cluster('mail2', 'streaming')) for host in MEMBERS[:2]}
+    assert patroni.agreement(reports) == [
+        'databases that lead the standby cluster: mail1, mail2, expected exactly one.'
+    ]
