@@ -10,6 +10,8 @@ Everything is below one folder::
     restores                    the last restore of each mailbox, for a repeated request
     state.json                  what was done when, and what went wrong
 
+With two sites, periods says when there is work, and keeps the WAL of different database histories apart.
+
 Backing up: run, fetch, manifest, remotes, prove. Restoring mail: restore, copies, messages, whole, plan, transfer,
 replace, pause. Restoring the directory: recovery, accounts. Other systems: archive (restic), directory and mailboxes
 (PostgreSQL), doveadm and store (Dovecot), replicator.

@@ -13,15 +13,17 @@ import re
 import shutil
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ha_mail import Problem, commands
+from ha_mail_backup import periods, state
+from ha_mail_backup.periods import STAMP
 from ha_mail_backup.settings import Settings
 
 TOOLS = "/usr/lib/postgresql/17/bin"
-STAMP = "%Y%m%dT%H%M%SZ"
 DAY = datetime.timedelta(days=1)
 TIMEOUT_SECONDS = 3600
 # What a server that replays has to have as large as the one that wrote the log.
@@ -53,10 +55,11 @@ def torn(settings: Settings) -> bool:
 
 
 def refresh(settings: Settings) -> None:
-    """Make a whole copy each day, and forget what is older than wanted.
+    """Make a whole copy each day, and forget what is older than wanted. Needs the lock "directory".
 
-    :raises Problem: no database gives one
+    :raises Problem: no database gives one, or this site is not active
     """
+    epoch = periods.enter(settings, place(settings))
     there, now = copies(place(settings)), datetime.datetime.now(datetime.UTC)
     if not there or now - there[-1][0] > DAY or torn(settings):
         half = place(settings) / "base/half"
@@ -73,12 +76,16 @@ def refresh(settings: Settings) -> None:
             seconds=TIMEOUT_SECONDS,
         )
         commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=TIMEOUT_SECONDS)
+        if periods.active_epoch(settings) != epoch:
+            raise Problem("The active site changed while the directory was copied. The next backup copies it again.")
         half.rename(half.parent / datetime.datetime.now(datetime.UTC).strftime(STAMP))
         if torn(settings):
             # What was before can only come back from the archive.
             for path in [*(path for _when, path in there), *place(settings).glob("wal-until-*")]:
                 shutil.rmtree(path)
             (place(settings) / "torn").unlink()
+    periods.note_copy(settings, place(settings), copies(place(settings))[0][0])
+    periods.thin(settings, place(settings))
     old = [path for when, path in copies(place(settings)) if now - when > settings.directory_days * DAY]
     # The newest of them is where the first wanted moment begins.
     for path in old[:-1]:
@@ -127,11 +134,44 @@ def _thin_log(settings: Settings) -> None:
         commands.output(f"{TOOLS}/pg_archivecleanup", str(place(settings) / "wal"), _first(there[0][1]))
 
 
+def _wait_until_active(settings: Settings) -> int:
+    """Return the epoch."""
+    reported = ""
+    while True:
+        try:
+            with state.lock(settings, "directory"):
+                return periods.enter(settings, place(settings))
+        except Problem as problem:
+            if str(problem) != reported:
+                print(reported := str(problem), flush=True)
+        time.sleep(periods.POLL_SECONDS)
+
+
+def _watch_site(settings: Settings, epoch: int, receiver: subprocess.Popen[str]) -> None:
+    """End the receiver with its period. A new period gets its first whole copy now, and not with the next backup."""
+    while True:
+        time.sleep(periods.POLL_SECONDS)
+        if receiver.poll() is not None:
+            return
+        try:
+            with state.lock(settings, "directory"):
+                if periods.enter(settings, place(settings)) != epoch:
+                    break
+                if not copies(place(settings)):
+                    refresh(settings)
+        except periods.Idle:
+            break
+        except (Problem, OSError) as problem:  # the connection cannot change its history, so it may stay
+            print(problem, flush=True)
+    receiver.terminate()
+
+
 def receive(settings: Settings) -> None:
     """Write down the log as the databases write it, for as long as they give it.
 
     :raises Problem: they do not, or something is missing in between
     """
+    epoch = _wait_until_active(settings)
     log = place(settings) / "wal"
     log.mkdir(parents=True, exist_ok=True)
     _know(settings)
@@ -147,6 +187,8 @@ def receive(settings: Settings) -> None:
         command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace"
     ) as receiver:
         assert receiver.stderr
+        if settings.site_agents:
+            threading.Thread(target=_watch_site, args=(settings, epoch, receiver), daemon=True).start()
         said = ""
         for line in receiver.stderr:
             print(line, end="", flush=True)
@@ -191,6 +233,7 @@ def as_of(settings: Settings, kept: pathlib.Path, when: datetime.datetime | None
     :param when: None for the last moment that is there
     :raises Problem: nothing is kept of that moment, or it is damaged
     """
+    kept = periods.folder_of(kept, when)
     there = copies(kept)
     fitting = [path for complete, path in there if when is None or complete <= when]
     if not fitting:

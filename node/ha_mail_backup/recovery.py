@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem
-from ha_mail_backup import accounts, archive, directory, history, mailboxes, probes, restore, state
+from ha_mail_backup import accounts, archive, directory, history, mailboxes, periods, probes, restore, state
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies
 from ha_mail_backup.settings import Settings
@@ -52,7 +52,7 @@ def _from_archive(copies: Copies, snapshot: Snapshot | None) -> Iterator[pathlib
 
 def _source(copies: Copies, when: datetime.datetime) -> contextlib.AbstractContextManager[pathlib.Path]:
     """Here, or for an earlier moment in the first later snapshot that has the same directory."""
-    here = directory.copies(directory.place(copies.settings))
+    here = directory.copies(periods.folder_of(directory.place(copies.settings), when))
     if here and here[0][0] <= when:
         return contextlib.nullcontext(directory.place(copies.settings))
     earlier = archive.before(copies.snapshots, when.timestamp())

@@ -30,15 +30,19 @@ def short(when: str) -> str:
     return f"{datetime.datetime.fromisoformat(when):%Y-%m-%d %H:%M}"
 
 
-def overdue(known: State, now: datetime.datetime, installed: datetime.datetime) -> list[str]:
+def overdue(
+    known: State, now: datetime.datetime, installed: datetime.datetime, idle: datetime.datetime | None = None
+) -> list[str]:
     """What is wrong, one sentence each.
 
     :param installed: before the first backup and the first proof everything has its time, too
+    :param idle: when this site was last seen not to be active; nothing was due until then
     """
     found = []
     for name, (what, hours) in LATE.items():
         last = datetime.datetime.fromisoformat(known[name]) if known.get(name) else None
-        if now - (last or installed) > datetime.timedelta(hours=hours):
+        since = last or installed
+        if now - max(since, idle or since) > datetime.timedelta(hours=hours):
             reasons = known.get("run" if name == "saved" else "proof", {}).get("problems", [])
             found.append(
                 " ".join(
@@ -48,8 +52,12 @@ def overdue(known: State, now: datetime.datetime, installed: datetime.datetime) 
                     ]
                 )
             )
-    if (since := known.get("learnt_failing_since")) and now - datetime.datetime.fromisoformat(since) > LEARNT_LATE:
-        found.append(f"What the spam filter has learnt is in no backup since {short(since)} UTC, expected it in each.")
+    if failing := known.get("learnt_failing_since"):
+        since = datetime.datetime.fromisoformat(failing)
+        if now - max(since, idle or since) > LEARNT_LATE:
+            found.append(
+                f"What the spam filter has learnt is in no backup since {short(failing)} UTC, expected it in each."
+            )
     return found
 
 
@@ -66,6 +74,8 @@ def text(known: State) -> str:
         if "problem" in there
         else "no backup yet"
     ]
+    if known.get("idle"):
+        lines.append(f"idle       this site is {known['idle']}, and only the active site makes backups")
     held = {reason for reasons in known.get("held", {}).values() for reason in reasons[:5]}
     if run:
         new = f", {size(run['new_bytes'])} of {size(run['bytes'])} were new" if "new_bytes" in run else ""

@@ -37,6 +37,7 @@ class Settings:
     deleted_folder: str = ""  # where Dovecot keeps what users delete; empty if it does not
     tls: str = "/etc/ha-mail/tls"
     databases: tuple[str, ...] = ()
+    site_agents: tuple[str, ...] = ()  # NAME:PORT; empty on a single site
     # hosts, port and password; empty without a spam filter
     valkey: dict[str, Any] = dataclasses.field(default_factory=dict, repr=False, compare=False)
 
@@ -64,5 +65,6 @@ def read(path: str = f"{CONFIGURATION}/settings.json") -> Settings:
             **given,
             "places": tuple(Place(**place) for place in given["places"]),
             "databases": tuple(given.get("databases", ())),
+            "site_agents": tuple(given.get("site_agents", ())),
         }
     )

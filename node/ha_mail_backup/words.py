@@ -21,6 +21,7 @@ from ha_mail_backup import (
     learnt,
     mailboxes,
     pause,
+    periods,
     progress,
     prove,
     recovery,
@@ -117,7 +118,8 @@ def _show(ours: Settings, given: argparse.Namespace) -> str:
         for seconds, reasons in sorted(history.holds(ours).items())
         if reasons
     }
-    return FORMS[given.form]({**state.read(ours), "archive": _archive(ours), "key": key, "held": held})
+    idle = {"idle": mode} if (mode := periods.idle_mode(ours)) else {}
+    return FORMS[given.form]({**state.read(ours), "archive": _archive(ours), "key": key, "held": held, **idle})
 
 
 def _accounts(ours: Settings, given: argparse.Namespace) -> dict[str, Any]:
@@ -166,6 +168,8 @@ def _restore(ours: Settings, given: argparse.Namespace) -> int:
 
 
 def _run(ours: Settings, given: argparse.Namespace) -> int:
+    if given.command not in ("receive", "show", "follow"):
+        periods.active_epoch(ours)
     if given.command == "receive":
         directory.receive(ours)
     elif given.command == "run":
@@ -199,4 +203,5 @@ def main(arguments: list[str]) -> int:
         return _run(ours, given)
     except Problem as problem:
         print(problem, file=sys.stderr)
-        return 1
+        # The timers run at both sites.
+        return int(not (isinstance(problem, periods.Idle) and given.command in ("run", "prove")))

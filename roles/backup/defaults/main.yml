@@ -14,3 +14,4 @@ backup_writer_password: ''
 backup_replicator_port: 0
 backup_deleted_folder: Recently deleted
 backup_valkey: {}
+backup_site_agents: []

@@ -116,6 +116,11 @@ argument_specs:
         elements: path
         default: []
         description: Folders of the control node that are backed up.
+      backup_site_agents:
+        type: list
+        elements: str
+        default: []
+        description: With two sites, NAME:PORT of this site's agents. Backups are made only while it is active.
       backup_valkey:
         type: dict
         default: {}

@@ -13,6 +13,11 @@ backup_dovecot_port: "{{ mail_ports.doveadm }}"
 backup_valkey: >-
   {{ {'hosts': __mailservers | map(attribute='address') | list, 'port': mail_ports.valkey | int,
       'password': valkey_backup_password} if __internet else {} }}
+# As NAME:PORT, for hosts that have no agent of their own.
+__own_site_agents: >-
+  {{ (__databases + __mailservers) | map(attribute='fqdn') | unique | map('regex_replace', '$', ':' ~ mail_ports.site_agent) | list
+     if __two_sites else [] }}
+backup_site_agents: "{{ __own_site_agents }}"
 backup_archive_key: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/backup_archive') }}"
 # What mail_backups says, with what it leaves out.
 __backup_site: "{{ mail_backups | default({}) }}"
