@@ -20,7 +20,7 @@ from typing import Any
 
 import psycopg2
 
-from ha_mail import Problem, commands, doveadm, log
+from ha_mail import Problem, commands, doveadm, log, site
 
 CONFIGURATION = "/etc/ha-mail/deleted-limit.json"
 EVENTS = "/run/ha-mail-deleted-limit/events"
@@ -158,7 +158,9 @@ class Limiter:
         self.next_sweep = 0.0
 
     def has_address(self, seat: str) -> bool:
-        """Whether the seat's address is on this node."""
+        """Whether the seat's address is on this node. It does not count at a site that is not active."""
+        if (state := site.read()) and not state.is_open():
+            return False
         address = self.config["seats"].get(seat)
         return bool(address and commands.output("ip", "-oneline", "address", "show", "to", address))
 

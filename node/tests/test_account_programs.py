@@ -183,3 +183,24 @@ def test_without_the_leader_nothing_is_removed(expired, tmp_path):
     with pytest.raises(expired.program.Problem, match=r"the leader of the directory does not answer \(no leader\)"):
         expired.program.main(str(tmp_path))
     assert len(list((tmp_path / "a.test").iterdir())) == 2
+
+
+@pytest.mark.parametrize(
+    ("mode", "lag", "service"),
+    [
+        ("active", None, "service=mail"),
+        ("passive", 60, "service=mail-any"),
+        ("passive", 61, None),
+        ("passive", None, None),
+        *((mode, 0, None) for mode in ("closed", "former", "closing", "promoting")),
+    ],
+)
+def test_of_two_sites_only_a_current_directory_counts(expired, monkeypatch, tmp_path, *, mode, lag, service):
+    site = expired.program.site
+    monkeypatch.setattr(site, "read", lambda: site.State(site.Mode(mode), valid_until=site.now() + 20))
+    status = json.dumps({"mode": mode, "directory": {"lag_seconds": lag}})
+    monkeypatch.setattr(expired.program.commands, "output", lambda *_command: status)
+    assert expired(("a.test/anna", "anna@a.test")) == 0
+    assert (tmp_path / "a.test/anna").exists() == (service is None)
+    assert expired.asked[:1] == ([service] if service else [])
+    assert any("pg_last_xact_replay_timestamp" in text for text in expired.asked) == (service == "service=mail-any")

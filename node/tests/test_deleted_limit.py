@@ -206,3 +206,12 @@ def test_a_restart_on_a_full_disk_does_not_count_a_deletion_again(program, node)
     node.limiter.trim(ANNA)
     program.Limiter(CONFIG).trim(ANNA)
     assert list(node.entries) == [2, 3]
+
+
+@pytest.mark.parametrize(("mode", "left"), [("active", 1), ("passive", 2), ("closed", 2)])
+def test_only_the_active_site_trims(node, monkeypatch, mode, left):
+    site = node.program.site
+    monkeypatch.setattr(site, "read", lambda: site.State(site.Mode(mode), valid_until=site.now() + 20))
+    node.entries = {1: (600, 10), 2: (600, 20)}
+    node.limiter.trim(ANNA)
+    assert len(node.entries) == left

@@ -170,3 +170,11 @@ def test_a_store_that_is_gone_is_said_in_a_sentence(repair, log, restored, capsy
     Node(repair, log)
     assert repair.main() == 1
     assert f"<3>anna@alpha.test: {log} could not be mended: " in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("mode", ["active", "passive", "closed"])
+def test_only_the_active_site_repairs(repair, monkeypatch, mode):
+    site = repair.site
+    monkeypatch.setattr(site, "read", lambda: site.State(site.Mode(mode), valid_until=site.now() + 20))
+    monkeypatch.setattr(repair, "run", lambda *_command: types.SimpleNamespace(stdout="host: 192.0.2.201"))
+    assert repair.served_here("anna@alpha.test") == (mode == "active")
