@@ -44,7 +44,7 @@ class Target:
 
     def skip(self, end: float) -> None:
         """Add a result that says nothing about the service. The time on either side of it is unknown."""
-        self.last_result, self.state = end, UNKNOWN
+        self.last_result, self.state, self.down_since = end, UNKNOWN, None
 
     def down_seconds(self, now: float) -> float:
         """The length of the current outage, or 0."""

@@ -6,11 +6,11 @@ import time
 from typing import Any
 
 from ha_mail import Problem, files, log, systemd
-from ha_mail_prober import history, metrics, pauses, probes, report, timeline
+from ha_mail_prober import history, metrics, pauses, probes, report, sites, timeline
 from ha_mail_prober.accounting import Tally, Target
 from ha_mail_prober.clients import ERRORS, FALLBACK_SECONDS, Clients
 from ha_mail_prober.settings import Settings
-from ha_mail_prober.timeline import BAD, Span
+from ha_mail_prober.timeline import BAD, UNKNOWN, Span
 
 PUBLISH_SECONDS = 1
 SAVE_SECONDS = 10
@@ -48,6 +48,7 @@ class Service:
         self.stopping = threading.Event()
         self.tallies = {name: Tally(targets(settings, name, now), now) for name in settings.services}
         self._settings, self._clients = settings, Clients(settings)
+        self.site = sites.Site(settings)
         self._lock = threading.Lock()
         self._writer = history.Writer(settings.state)
         self._offset, self._saved = time.time() - now, -math.inf
@@ -61,6 +62,8 @@ class Service:
             for name, tally in self.tallies.items()
             for index in range(len(tally.targets))
         ]
+        if self._settings.site_agents:
+            threads.append(threading.Thread(target=self._follow_site, daemon=True))
         for thread in threads:
             thread.start()
         self.publish()
@@ -92,6 +95,12 @@ class Service:
 
     def record(self, service: str, target: Target, start: float, error: str) -> None:
         """Count a probe that has just ended. A pause affects only mailboxes, and excuses no outage from before it."""
+        if error and self.site.is_other_active:
+            if target.state != UNKNOWN:
+                log.notice("%s: %s (not counted, because the other site is active)", service, error)
+            with self._lock:
+                target.skip(clock())
+            return
         may_be_pause = error and target.state != BAD and service not in self._settings.senders
         if may_be_pause and pauses.was_paused(self._settings.state, clock() - start):
             with self._lock:
@@ -101,6 +110,11 @@ class Service:
             log.notice("%s: %s", service, error or f"{target.name} has recovered")
         with self._lock:
             target.record(start, clock(), error)
+
+    def _follow_site(self) -> None:
+        self.site.refresh()
+        while not self.stopping.wait(sites.POLL_SECONDS):
+            self.site.refresh()
 
     def _watch(self, service: str, index: int) -> None:
         siblings = self.tallies[service].targets

@@ -21,6 +21,7 @@ class Settings:
     domain: str
     password: str = dataclasses.field(repr=False)
     any_address: bool = False
+    site_agents: list[str] = dataclasses.field(default_factory=list)
     certificates: str = ""
     interval: float = 5
     seat_interval: float = 15

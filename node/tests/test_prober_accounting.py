@@ -9,7 +9,7 @@ import runpy
 import pytest
 
 from ha_mail import Problem
-from ha_mail_prober import history, pauses, render, report, service, timeline
+from ha_mail_prober import history, pauses, render, report, service, sites, timeline
 from ha_mail_prober.accounting import Tally, Target
 from ha_mail_prober.settings import Settings
 from ha_mail_prober.timeline import BAD, GOOD, UNKNOWN, Span
@@ -181,3 +181,24 @@ def test_a_returning_monitor_keeps_its_history_and_inherits_what_the_others_agre
     inherit(dataclasses.replace(SITE, state=str(tmp_path)), texts)
     smtp = [*own["smtp"], Span(100, second_until, GOOD), *outage]
     assert history.read(str(tmp_path)) == own | {"smtp": smtp, "submission": [Span(0, 9, BAD)]}
+
+
+def test_failures_count_only_at_the_site_that_clients_use(tmp_path, monkeypatch):
+    now, answers = 0, {0: "a", 40: "b", 80: "a"}
+    monkeypatch.setattr(service, "clock", lambda: now)
+    monkeypatch.setattr(
+        sites.ha_mail_site_status, "ask", lambda *_: {"site": "a", "active": answers[now]} if now in answers else None
+    )
+    config = dataclasses.replace(SITE, state=str(tmp_path), site_agents=["mail1:1"])
+    daemon = service.Service(config)
+    tally = daemon.tallies["smtp"]
+    for now in range(101):
+        daemon.site.refresh()
+        daemon.record("smtp", tally.targets[0], now, "unavailable")
+        if now == 79:
+            assert tally.targets[0].down_seconds(now) == 0
+            assert sites.Site(config).is_other_active, "a restart knows it before an agent answers"
+            assert not sites.Site(dataclasses.replace(config, site_agents=[])).is_other_active
+    tally.settle(now)
+    assert (tally.totals[BAD], tally.totals[UNKNOWN], tally.targets[0].down_seconds(now)) == (59, 41, 20)
+    assert not sites.Site(config).is_other_active

@@ -34,6 +34,7 @@ FIXED = {
     "queue_messages": 1000,
     "redundancy_seconds": 600,
     "sessions_percent": 80,
+    "site_drill_days": 183,
     "unit_restarts": 3,  # in 30 minutes
 }
 

@@ -48,6 +48,14 @@
     force: false
   when: monitoring_drills_expected | bool
 
+- name: Count the time until the first site drill from now
+  ansible.builtin.copy:
+    content: "ha_mail_site_monitored_since_timestamp_seconds {{ now().timestamp() | int }}\n"
+    dest: "{{ __monitoring_data }}/node-exporter/ha-mail-site-monitored.prom"
+    mode: '0644'
+    force: false
+  when: "'site' in monitoring_rules"
+
 - name: Remove published metrics that nothing updates any more
   ansible.builtin.file:
     path: "{{ __monitoring_data }}/node-exporter/ha-mail-{{ item }}.prom"

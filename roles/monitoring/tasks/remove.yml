@@ -27,6 +27,7 @@
         - "{{ __monitoring_directory }}"
         - "{{ __monitoring_data }}/node-exporter/ha-mail-drill.prom"
         - "{{ __monitoring_data }}/node-exporter/ha-mail-firewall.prom"
+        - "{{ __monitoring_data }}/node-exporter/ha-mail-site-monitored.prom"
         - /run/ha-mail-metrics/verdict.prom
         - /var/lib/ha-mail-verdict
         - /usr/local/lib/ha-mail/cluster-verdict

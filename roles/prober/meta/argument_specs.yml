@@ -62,6 +62,16 @@ argument_specs:
         elements: str
         default: []
         description: Hosts that may be or have been monitors. A new prober takes over their histories.
+      prober_site_agents:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          With two sites, NAME:PORT of this site's agents. Failed probes do not count while the other site is active.
+      prober_site_status_port:
+        type: int
+        default: 0
+        description: With two sites, the port on which a database node's agent shows its status to that node.
       prober_directory_password:
         type: str
         required: true

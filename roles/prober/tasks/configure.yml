@@ -20,21 +20,31 @@
   register: __prober_databases
   ignore_unreachable: true
 
+- name: With two sites, read the mode of this one
+  ansible.builtin.uri:
+    url: http://127.0.0.1:{{ prober_site_status_port }}/
+    use_proxy: false
+  delegate_to: "{{ __prober_database }}"
+  register: __prober_site
+  until: __prober_site.status == 200
+  retries: 5
+  delay: 2
+  when: prober_site_agents | length > 0 and not ansible_check_mode
+
+# Both sites use the same accounts, and only the active one can write to the directory.
 - name: Create a probe account on each seat
   mail.ha.mail_directory:
     connection: "{{ prober_directory | combine({'password': prober_directory_password}) }}"
     domains: [{name: "{{ prober_domain }}"}]
     accounts: "{{ __prober_accounts }}"
     probes: true
-  delegate_to: >-
-    {{ __prober_databases.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') | first
-       | default(prober_directory_nodes | first) }}
+  delegate_to: "{{ __prober_database }}"
   # In check mode the directory, or a new seat in it, may not exist yet.
-  when: not ansible_check_mode
+  when: not ansible_check_mode and __prober_site.json.mode | default('active') == 'active'
 
 - name: Write the configuration of the prober
   ansible.builtin.copy:
-    content: "{{ __prober_settings | to_nice_json }}\n"
+    content: "{{ __prober_settings | combine({'site_agents': prober_site_agents} if prober_site_agents else {}) | to_nice_json }}\n"
     dest: /etc/ha-mail/prober.json
     owner: root
     group: "{{ 'root' if ansible_check_mode and __prober_user is changed else 'ha-mail-prober' }}"

@@ -1,4 +1,7 @@
 __prober_state: /var/lib/ha-mail-prober
+__prober_database: >-
+  {{ __prober_databases.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') | first
+     | default(prober_directory_nodes | first) }}
 __prober_accounts: >-
   {{ dict(prober_seats | map('regex_replace', '$', '@' ~ prober_domain) | zip(prober_seats))
      | dict2items(key_name='address', value_name='seat')

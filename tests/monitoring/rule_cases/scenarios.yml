@@ -82,3 +82,39 @@ one failing command:
     <<: *idle
     ha_mail_command_ok{command="backups"}: 0
     ha_mail_check_ok{check="node"}: 0
+healthy passive site:
+  alerts: [Heartbeat]
+  series: &passive
+    <<: *idle
+    ha_mail_site_mode{mode="active"}: 0
+    ha_mail_site_mode{mode="passive"}: 1
+    ha_mail_site_other_up: 1
+    ha_mail_site_other_active: 1
+    ha_mail_site_standby: 1
+    ha_mail_site_journal_up: 1
+    ha_mail_site_directory_lag_seconds: 2
+    ha_mail_site_mailbox_lag_seconds: 2
+    ha_mail_site_max_lag_seconds: 60
+    ha_mail_site_witness_quorum: 1
+    ha_mail_site_witness_members_up: 3
+    ha_mail_site_monitored_since_timestamp_seconds: 0
+    patroni_standby_leader: 1
+    patroni_postgres_streaming: 1
+    ha_mail_node_critical: 1
+    ha_mail_replicator_degraded: 1
+    ha_mail_drill_last_success_timestamp_seconds: -9000000
+passive site of one machine with a fault of its own:
+  alerts: [Heartbeat, ClusterDegraded]
+  series:
+    <<: *passive
+    ha_mail_healthy: 0
+passive site without the line:
+  alerts: [Heartbeat, OtherSiteDown, StandbyDatabaseNotStreaming, WitnessMemberDown]
+  series:
+    <<: *passive
+    ha_mail_site_other_up: 0
+    ha_mail_site_other_active: 0
+    ha_mail_site_journal_up: 0
+    ha_mail_site_directory_lag_seconds: 0+60x60
+    ha_mail_site_witness_members_up: 2
+    patroni_postgres_streaming: 0

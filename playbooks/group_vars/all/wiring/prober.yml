@@ -18,6 +18,8 @@ prober_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') if _
 prober_directory: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}"}
 prober_directory_password: "{{ directory_writer_password }}"
 prober_directory_nodes: "{{ __databases | map(attribute='name') | list }}"
+prober_site_agents: "{{ __own_site_agents }}"
+prober_site_status_port: "{{ mail_ports.site_status if __two_sites else 0 }}"
 prober_history_hosts: "{{ cluster_gate_nodes | difference([inventory_hostname]) | sort }}"
 
 __prober_registers:
