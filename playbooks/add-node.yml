@@ -1,5 +1,6 @@
 # Takes new machines into the running cluster, while mail goes on: those that are in the inventory and were never set up.
 #   ansible-playbook -i inventories/mysite playbooks/add-node.yml [--check]
+# With two sites, first add mail servers and database nodes to mail_sites in both inventories, and run site.yml at the other site.
 # They get their share of the work when they are whole, one after the other. If it stops, run it again: it goes on from there.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -16,6 +17,16 @@
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
+
+- name: With two sites, check the mode of this one
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the mode of this site
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: Adding a node
+        site_modes: [active, passive]
 
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
@@ -57,6 +68,19 @@
           it Debian 13 and your ssh key.
         quiet: true
       run_once: true
+
+    - name: Check that mail_sites has them
+      ansible.builtin.assert:
+        that: __add_unlisted | length == 0
+        fail_msg: >-
+          Found no {{ __add_unlisted | join(', ') }} in mail_sites, expected every mail server and database node of {{ __site.name }}. Add
+          it in both inventories, run mail.ha.site with that of {{ __far_site.name }}, and then this again. Nothing was changed.
+        quiet: true
+      run_once: true
+      vars:
+        __add_unlisted: >-
+          {{ (groups['mailservers'] | reject('in', __site.mailservers) + groups['databases'] | reject('in', __site.databases)) | unique }}
+      when: __two_sites
 
     - name: Check that not too many mailboxes get other mailservers at once
       ansible.builtin.assert:
@@ -107,7 +131,9 @@
   tasks:
     - name: Say which
       mail.ha.show:
-        text: "New: {{ __add_nodes | join(', ') }}."
+        text: >-
+          New: {{ __add_nodes | join(', ') }}.{{ ' Unless mail.ha.site has run at ' ~ __far_site.name ~ ' with the same mail_sites, that site
+          refuses new mail servers and database nodes.' if __two_sites else '' }}
 
     - name: Set up all nodes
       ansible.builtin.include_tasks: tasks/run-playbook.yml

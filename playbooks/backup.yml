@@ -13,6 +13,12 @@
   hosts: backups:!mailservers:!databases
   gather_facts: false
   tasks:
+    - name: With two sites, check the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: A backup
+        site_modes: [active]
+
     - name: Back up the site's files from the control node
       ansible.builtin.include_role:
         name: backup

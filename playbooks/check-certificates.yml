@@ -47,6 +47,9 @@
   hosts: mailservers
   gather_facts: false
   tasks:
+    - name: With two sites, read the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+
     - name: Read the certificates of the seats
       mail.ha.certificate_served_info:
         ca_file: /etc/ha-mail/tls/ca.crt
@@ -54,6 +57,8 @@
       register: check_certificates_seats
       ignore_unreachable: true
       failed_when: false
+      # Only the seats of the active site take connections.
+      when: hostvars['localhost'].__own_site_mode | default('active') in ['active', 'unknown']
 
 - name: List the certificates
   hosts: localhost
@@ -63,6 +68,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # The site's variables, as the hosts see them.
     __check_certificates_node: "{{ hostvars[groups['all'][0]] }}"
+    __check_certificates_seats: "{{ __own_site_mode | default('active') in ['active', 'unknown'] }}"
     __check_certificates_authority: "{{ __check_certificates_node.certificates_authority_dir }}/ca.crt"
   tasks:
     - name: Read the expiry date of the internal CA
@@ -76,7 +82,7 @@
       ansible.builtin.set_fact:
         __check_certificates: >-
           {{ {'check_certificates_service': groups['loadbalancers'] | default([]), 'check_certificates_databases': groups['databases'] | default([]),
-              'check_certificates_seats': groups['mailservers'] | default([])}
+              'check_certificates_seats': groups['mailservers'] | default([]) if __check_certificates_seats else []}
              | mail.ha.certificate_report(hostvars, __check_certificates_node.mail_ports, __check_certificates_own) }}
 
     - name: Show the certificates
@@ -84,6 +90,11 @@
         text: >-
           {{ __check_certificates | dict2items | rejectattr('key', 'equalto', 'text') | items2dict
              if check_certificates_format | default('text') == 'json' else __check_certificates.text }}
+
+    - name: Say that the seats were left out
+      mail.ha.show:
+        text: The seats were not asked, because this site is {{ __own_site_mode }}. They use node.crt, which mail.ha.check_health watches.
+      when: not __check_certificates_seats and check_certificates_format | default('text') == 'text'
 
     - name: Give the result to the next job
       ansible.builtin.set_stats:

@@ -35,6 +35,17 @@
       ansible.builtin.set_stats:
         data: {check_service_result: {healthy: false}}
 
+    # A passive site passes everything on to the active one.
+    - name: With two sites, read the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+
+    - name: Check that this site takes clients
+      ansible.builtin.assert:
+        that: hostvars['localhost'].__own_site_mode != 'closed'
+        quiet: true
+        fail_msg: "{{ __site.name }} is closed, expected active or passive: it accepts no mail. mail.ha.show_sites says why."
+      when: __two_sites
+
     - name: Check that there is an account to test with
       ansible.builtin.assert:
         that: __check_service_accounts | length > 0

@@ -19,6 +19,18 @@
         fail_msg: Nothing says what to break; name it with -e drill_fault=NAME, a file of roles/drill/vars/faults.
         quiet: true
 
+    - name: With two sites, check the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: A drill
+        site_modes: [active]
+
+    - name: Check that another node can take over
+      ansible.builtin.assert:
+        that: __only_machine == ''
+        fail_msg: "{{ __only_machine }} is the only machine of its site, expected one that can take over from it. Use mail.ha.drill_site."
+        quiet: true
+
     - name: Run the drill, and tell the next job how it went
       block:
         - name: Run the drill

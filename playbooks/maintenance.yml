@@ -1,6 +1,7 @@
 # Takes one node out of service before work on it, and puts it back afterwards. Mail goes on.
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=enter [--check]
 #   ansible-playbook -i inventories/mysite playbooks/maintenance.yml -e node=mail2 -e state=exit
+#   -e accept_outage=true   with two sites: although the service stops while a node is down
 # It stays out of service until it is put back, also after a reboot. For a firewall, enter makes the other one active, and exit only checks the pair.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -39,6 +40,16 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+- name: With two sites, check the mode of this one
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the mode of this site
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_stopping: "{{ [node] if state == 'enter' else [] }}"
+        site_accept_outage: "{{ accept_outage | default(false) }}"
+
 - name: 2. Fail over to the other nodes, or fail back
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
@@ -53,7 +64,10 @@
         name: maintenance_{{ state }}
       vars:
         maintenance_enter_node: "{{ node }}"
+        maintenance_enter_alone: "{{ node == __only_machine }}"
         maintenance_exit_node: "{{ node }}"
+        maintenance_exit_alone: "{{ node == __only_machine }}"
+        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') == 'closed' }}"
       when: node not in groups['firewalls'] | default([])
 
 - name: 3. For a firewall, make the other one active
@@ -95,6 +109,7 @@
           {{ node }} is {{ 'back in service' if state != 'enter'
                            else 'out of service, but its HAProxy still serves its public address: those clients '
                                 ~ 'have to reconnect to another address when it stops' if __maintenance_public
+                           else 'out of service, and with it its site, which has no other machine' if node == __only_machine
                            else 'out of service, and nobody uses it' }}
           ({{ (now().timestamp() - hostvars['localhost'].__maintenance_began | float) | round | int }} s).
       vars:

@@ -17,6 +17,14 @@
   connection: local
   gather_facts: false
   tasks:
+    - name: Check that this is a single site
+      ansible.builtin.assert:
+        that: not __two_sites
+        fail_msg: >-
+          mail_sites: found two sites, expected none, because a second site needs the replicated store at both. Finish the
+          migration before you add it; nothing was changed.
+        quiet: true
+
     - name: Check that this site moves its mailboxes
       ansible.builtin.assert:
         that: __moving

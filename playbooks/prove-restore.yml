@@ -14,6 +14,12 @@
   hosts: backups:!mailservers:!databases
   gather_facts: false
   tasks:
+    - name: With two sites, check the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: A restore test
+        site_modes: [active]
+
     - name: Restore and compare, which you can watch there with journalctl -fu ha-mail-prove-restore
       ansible.builtin.command: systemctl start ha-mail-prove-restore.service # noqa: command-instead-of-module
       async: 86400

@@ -24,6 +24,20 @@
         fail_msg: "node: found '{{ node | default('') }}', expected one of {{ __rebuild_nodes | join(', ') }}; name one with -e node=NAME."
         quiet: true
 
+    - name: Check that another node of this site has its data
+      ansible.builtin.assert:
+        that: node != __only_machine
+        fail_msg: >-
+          {{ node }} is the only machine of {{ __site.name | default('') }}, so its data has to come from the other site. If it was the active
+          one, run mail.ha.switch_site with -e to={{ __far_site.name | default('') }} first. Remove its old ssh host key with ssh-keygen -R, run
+          mail.ha.site, and then mail.ha.rejoin_site with -e site={{ __site.name | default('') }}. Nothing was changed.
+        quiet: true
+
+    - name: With two sites, read the mode of this one
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_skip_node: "{{ node }}" # its host key is not checked yet
+
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
@@ -176,6 +190,7 @@
       vars:
         cluster_gate_nodes: "{{ __rebuild_gated }}" # noqa: var-naming[no-role-prefix] # for its gates
         maintenance_exit_node: "{{ node }}"
+        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') == 'closed' }}"
         maintenance_exit_full: "{{ not accept_degraded | default(false) | bool }}"
         maintenance_exit_patience: 900
       when: node in cluster_gate_nodes and not ansible_check_mode
@@ -196,7 +211,9 @@
     - name: Say what was done
       mail.ha.show:
         text: >-
-          {{ node ~ ' is in sync and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).' if not ansible_check_mode
+          {{ node ~ ' is set up, and its site is closed: run mail.ha.rejoin_site.' if not ansible_check_mode and __own_site_mode | default('') == 'closed'
+             else node ~ ' is in sync and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).'
+             if not ansible_check_mode
              else node ~ ' is new, and the others can do without it: it would be installed, get what they have, and then its share of the work.'
              if node in cluster_gate_nodes else node ~ ' would be set up by mail.ha.firewalls, which looks at both members first.' }}
 

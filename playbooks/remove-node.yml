@@ -2,6 +2,7 @@
 #   ansible-playbook -i inventories/mysite playbooks/remove-node.yml -e node=mail4 [--check]
 #   -e node=mail4,mail5       of databases there has to be an odd number afterwards, so they go two by two
 #   -e accept_fewer=true      although the site then has less in reserve than the loss of a node takes
+#   -e accept_outage=true     with two sites: although the witness may lose its quorum
 # If it stops, run it again: it goes on from there.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -79,6 +80,18 @@
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
+
+- name: With two sites, check the mode of this one
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the mode of this site
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: Removing a node
+        site_modes: [active, passive]
+        site_stopping: "{{ node.split(',') | map('trim') | select | list }}"
+        site_accept_outage: "{{ accept_outage | default(false) }}"
 
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
@@ -285,7 +298,11 @@
         text: >-
           {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off.' }} Then delete it from the
           inventory, and run mail.ha.site to update the other nodes.{{ ' Until then the monitors expect it, and its peers
-          apply no remedies.' if __monitored else '' }}
+          apply no remedies.' if __monitored else '' }}{{ ' Delete it from mail_sites in both inventories too, and run mail.ha.site at both
+          sites. Until then a switch takes it for a failed node.' if __remove_listed else '' }}
+      vars:
+        __remove_nodes: *nodes
+        __remove_listed: "{{ __two_sites and __remove_nodes | intersect(groups['mailservers'] + groups['databases']) | length > 0 }}"
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:

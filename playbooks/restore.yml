@@ -19,6 +19,16 @@
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
 
+- name: With two sites, check the mode of this one
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the mode of this site
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: A restore
+        site_modes: [active]
+
 - name: 1. Find a backup host that answers
   hosts: backups:!mailservers:!databases
   gather_facts: false

@@ -3,6 +3,7 @@
 #   -e upgrade=security     security updates only; all by default
 #   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
 #   -e configure=true       also apply this release's configuration
+#   -e accept_outage=true   with two sites: although the service stops while a node is down
 # If it stops, the node stays out of service; run it again, or put the node back with maintenance.yml.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -22,6 +23,18 @@
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml
+
+- name: With two sites, check the mode of this one
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Check the mode of this site
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: An upgrade
+        site_modes: [active, passive]
+        site_stopping: ["{{ node }}"]
+        site_accept_outage: "{{ accept_outage | default(false) }}"
 
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
@@ -50,11 +63,13 @@
         __replicator_run_hosts: ["{{ node }}"]
       when: __replicated and node in groups['mailservers'] and configure | default(false) | bool
 
+    # The only machine of a site stays in service, so that the site can still take over.
     - name: Let the others take over
       ansible.builtin.include_role:
         name: maintenance_enter
       vars:
         maintenance_enter_node: "{{ node }}"
+      when: node != __only_machine
 
 - name: 3. Upgrade it
   hosts: "{{ node | default('localhost') }}"
@@ -103,6 +118,7 @@
         name: maintenance_exit
       vars:
         maintenance_exit_node: "{{ node }}"
+        maintenance_exit_alone: "{{ node == __only_machine }}"
         maintenance_exit_full: true
         maintenance_exit_patience: 600
 

@@ -7,6 +7,7 @@
 #   -e stop_after=1         one node of each kind, to see how it does before the others follow
 #   -e only=mail2,lb1       these nodes only
 #   -e window=22:00-05:00   by the control node's clock; no node begins that would not be ready by its end, and the next run does the others
+#   -e accept_outage=true   with two sites: although the service stops while a node is down
 # It stops at the first thing that is not well. The same command goes on from there; what is done is left out.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -226,10 +227,19 @@
   gather_facts: false
   vars: *planned
   tasks:
+    - name: With two sites, check that these nodes may be taken down
+      ansible.builtin.import_tasks: tasks/check-site.yml
+      vars:
+        site_operation: An upgrade
+        site_modes: [active, passive]
+        site_stopping: "{{ __upgrade_plan.turns | map(attribute='node') | list }}"
+        site_accept_outage: "{{ accept_outage | default(false) }}"
+      when: __upgrade_plan.turns | length > 0 and not ansible_check_mode
+
     # One that an earlier run has left out of service may be missing.
     - name: Check that the cluster is fully redundant
       ansible.builtin.assert:
-        that: __upgrade_verdict.healthy or __upgrade_plan.turns[0].begun and __upgrade_plan.turns[0].node in __upgrade_verdict.can_lose
+        that: __upgrade_verdict.healthy or __upgrade_plan.turns[0].begun and __upgrade_plan.turns[0].node in __upgrade_verdict.can_lose + [__only_machine]
         fail_msg: >-
           The cluster is not fully redundant, so no node is taken out of service: {{ __upgrade_verdict.problems | join(' ') }}
           mail.ha.check_health shows the details.

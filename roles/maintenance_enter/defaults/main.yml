@@ -1,3 +1,4 @@
 maintenance_enter_sessions: 15
 maintenance_enter_patience: 90
 maintenance_enter_floating: false
+maintenance_enter_alone: false

@@ -40,3 +40,9 @@ argument_specs:
         elements: str
         required: true
         description: Names of the mail servers.
+      maintenance_enter_alone:
+        type: bool
+        default: false
+        description: >-
+          Whether it is the only machine of one of two sites. It then only stops taking sessions, and the caller has to
+          check that the other site serves.

@@ -6,6 +6,7 @@
     cluster_gate_may_lose: "{{ maintenance_enter_node }}"
     cluster_gate_patience: 30 # an address may just be on its way
     cluster_gate_show: false
+  when: not maintenance_enter_alone
 
 - name: Hand over its work
   mail.ha.node_maintenance:
@@ -37,7 +38,7 @@
     cluster_gate_unused: "{{ maintenance_enter_node }}"
     cluster_gate_patience: "{{ maintenance_enter_patience }}"
     cluster_gate_show: false
-  when: maintenance_enter_node in maintenance_enter_switched and not ansible_check_mode
+  when: maintenance_enter_node in maintenance_enter_switched and not maintenance_enter_alone and not ansible_check_mode
 
 - name: Wait until the hoster routes the floating addresses to the other load balancers
   ansible.builtin.command: /usr/local/lib/ha-mail/floating-address status

@@ -1,2 +1,4 @@
 maintenance_exit_patience: 120
 maintenance_exit_full: false
+maintenance_exit_alone: false
+maintenance_exit_closed: false

@@ -26,3 +26,13 @@ argument_specs:
         elements: str
         required: true
         description: Names of the nodes that have a maintenance switch (role node_agent).
+      maintenance_exit_alone:
+        type: bool
+        default: false
+        description: >-
+          Whether it is the only machine of one of two sites. Its load balancer has no server until it is back in
+          service, so its health is checked only then.
+      maintenance_exit_closed:
+        type: bool
+        default: false
+        description: Whether its site is closed. No node is healthy or has any work there, so nothing is waited for.
