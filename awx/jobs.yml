@@ -7,6 +7,8 @@ awx_jobs:
     add-node: {ask_job_type_on_launch: true}
     check-health: {timeout: 300}
     promote-seat: {ask_job_type_on_launch: true}
+    switch-site: {ask_job_type_on_launch: true}
+    rejoin-site: {ask_job_type_on_launch: true}
     rebuild-node: {ask_job_type_on_launch: true}
     remove-node: {ask_job_type_on_launch: true}
     migrate-store: {ask_job_type_on_launch: true}
@@ -54,3 +56,9 @@ awx_jobs:
       rrule: DTSTART:20260101T093000Z RRULE:FREQ=MONTHLY;INTERVAL=1;BYDAY=TU;BYSETPOS=2
       extra_data: {drill_fault: mailserver-killed}
       enabled: "{{ mail_drills_allowed | default(false) | bool }}"
+    # Off, because only one of the two sites may schedule it; see docs/site-drill.md.
+    - name: site drill, quarterly
+      unified_job_template: drill-site
+      rrule: DTSTART:20260101T093000Z RRULE:FREQ=MONTHLY;INTERVAL=3;BYDAY=TU;BYSETPOS=3
+      extra_data: {drill_fault: planned-switch}
+      enabled: false

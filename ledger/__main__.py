@@ -1,4 +1,4 @@
-"""The command line: python3 -m ledger rehearse|start|status|stop|report --dir DIR. README.md tells what each does.
+"""The command line: python3 -m ledger rehearse|start|status|verify|stop|report --dir DIR. README.md tells what each does.
 
 DIR holds one ledger: site.json (given, 0600), ledger.jsonl, and what the report makes of it.
 """
@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-from . import book, junit, mailboxes, page, prober, reconcile, settings, sink, summary
+from . import book, junit, mailboxes, page, prober, reconcile, settings, sink, sites, summary
 
 UNIT = "ha-mail-ledger"
 # Seconds that a prober has to meet the service before its first message.
@@ -140,6 +140,28 @@ def status(place, _options):
     }))
 
 
+def verify(place, options):
+    """Wait until the running prober is served at --addresses, and DNS names them. With --before, count there what was accepted by then."""
+    site, since = settings.load(place.site), time.time()
+    addresses = options.addresses or site["vips"]
+    patience = options.patience if options.patience is not None else PATIENCE
+    while missing := sites.awaited(site, place.records()[0], addresses, since):
+        if not place.running():
+            raise Refusal(f"The ledger in {place.path} is not running; see prober.log there.")
+        if time.time() > since + patience:
+            raise Refusal(f"Found {' and '.join(missing)} for {patience:g} s, expected clients to be served at {', '.join(addresses)}; "
+                          "check that site with mail.ha.check_health and mail.ha.show_sites.")
+        time.sleep(1)
+    result = {}
+    if options.before is not None:
+        records, _torn = place.records()
+        name = next(record["run"] for record in records if record["e"] == "run")
+        accepted = sites.accepted_before(records, options.before)
+        found = asyncio.run(await_mail(site | {"vips": addresses}, name, accepted, site["stragglers"]))
+        result["count"] = sites.count(accepted, found, options.before)
+    print(json.dumps(result))
+
+
 def stop(place, _options):
     """Stop sending, wait for what is under way, end the prober."""
     place.records()
@@ -192,15 +214,18 @@ async def await_mail(site, run_name, known, patience):
 def main():
     """Run the command line."""
     parser = argparse.ArgumentParser(prog="ledger")
-    parser.add_argument("command", choices=["rehearse", "meet", "start", "run", "status", "stop", "report"])
+    parser.add_argument("command", choices=["rehearse", "meet", "start", "run", "status", "verify", "stop", "report"])
     parser.add_argument("--dir", required=True, help="directory of the ledger, with site.json in it")
     parser.add_argument("--events", help="report: JSON lines {time, kind, text} of what was done to the service")
-    parser.add_argument("--patience", type=float, help="report: seconds to wait for mail that has not arrived; default: stragglers of site.json")
+    parser.add_argument("--patience", type=float, help="report: seconds to wait for mail that has not arrived; default: stragglers of site.json. "
+                                                       f"verify: seconds to wait for the service; default: {PATIENCE}")
+    parser.add_argument("--addresses", nargs="+", help="verify: the client addresses of one site; default: all")
+    parser.add_argument("--before", type=float, help="verify: count the mail that was accepted before this time, in seconds since the epoch")
     parser.add_argument("--keep", action="store_true", help="report: leave the mail in the mailboxes")
     options = parser.parse_args()
     try:
-        {"rehearse": rehearse, "meet": meet, "start": start, "run": run, "status": status, "stop": stop, "report": report}[options.command](
-            Place(options.dir), options)
+        {"rehearse": rehearse, "meet": meet, "start": start, "run": run, "status": status, "verify": verify, "stop": stop,
+         "report": report}[options.command](Place(options.dir), options)
     except (Refusal, settings.SettingsError, summary.EventsError, mailboxes.MailboxError, OSError) as error:
         sys.exit(f"{error}")
 

@@ -10,6 +10,7 @@ Records, by their ``e``; ``t`` is the time in seconds since the epoch:
     push     to                               the IDLE session of `to` was told of something new
     session  to, by, vip, up, kind            a session (by: idle, poll) came up or was found dead, and why
     probe    p, vip, ok, kind, s              one availability probe
+    dns      addresses                        the service's name has these addresses from now on
     stall    s                                the prober itself stood still for s seconds
     stop                                      sending ended on request
     done                                      the prober ended: nothing more will follow

@@ -14,6 +14,9 @@ import aiosmtplib
 # It would log every answer it does not expect.
 aioimaplib.aioimaplib.log.setLevel("CRITICAL")
 
+# Addresses at which the last attempt to connect found no machine. The probes, which go everywhere, keep it current.
+_silent = set()
+
 
 def kind_of(error):
     """What a client would call this error, in a word or two."""
@@ -45,10 +48,31 @@ async def dial(address, port, timeout):
     try:
         async with asyncio.timeout(timeout):
             await asyncio.get_running_loop().sock_connect(sock, (address, port))
-    except BaseException:
+    except BaseException as error:
         sock.close()
+        # A probe's own time limit cancels this call.
+        if not isinstance(error, ConnectionRefusedError):
+            _silent.add(address)
         raise
+    _silent.discard(address)
     return sock
+
+
+def choose(site, turn):
+    """The address of this turn. With two sites, silent ones are skipped while another is not, because each would cost a timeout."""
+    vips = site["vips"]
+    order = [vips[(turn + step) % len(vips)] for step in range(len(vips) if site["two_sites"] else 1)]
+    return next((vip for vip in order if vip not in _silent), order[0])
+
+
+async def find_silent(site):
+    """With two sites, try all addresses at once, for a process without probes."""
+    async def knock(vip):
+        with contextlib.suppress(OSError):
+            (await dial(vip, site["ports"]["imap"], site["connect_timeout"])).close()
+
+    if site["two_sites"]:
+        await asyncio.gather(*map(knock, site["vips"]))
 
 
 def smtp(sock, port, site, context, timeout):

@@ -18,7 +18,7 @@ async def visit(site, context, run, user, work):
     """Call ``await work(session, uids)`` in every folder with messages of this run, over whichever address answers."""
     error = None
     for turn in range(TRIES):
-        vip = site["vips"][turn % len(site["vips"])]
+        vip = clients.choose(site, turn)
         session = None
         try:
             session = await clients.Imap.open(vip, site, context, user, site["answer_timeout"])
@@ -46,6 +46,7 @@ async def _numbers(run, session, uids):
 async def collect(site, run):
     """{address: [n, n, ...]}: all messages of this run, as often as they are there. Raises MailboxError; NotADirectoryError for the sink."""
     context = mail_clients.tls_context(site["ca_file"])
+    await clients.find_silent(site)
     found = {}
     for user in sorted(site["accounts"]):
         chunks = await visit(site, context, run, user, lambda session, uids: _numbers(run, session, uids))
@@ -59,6 +60,7 @@ async def collect(site, run):
 async def clean(site, run):
     """Remove this run's messages, and nothing else. Raises MailboxError."""
     context = mail_clients.tls_context(site["ca_file"])
+    await clients.find_silent(site)
     for user in sorted(site["accounts"]):
         # What was deleted in one folder is then in the one where the service keeps such things for some days.
         for _folder in range(2):

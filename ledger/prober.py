@@ -10,7 +10,7 @@ import aiosmtplib
 import mail_clients
 
 from . import book as books
-from . import probing, reconcile, sending, sink, watching
+from . import probing, reconcile, resolving, sending, sink, watching
 
 # Longer delays of the prober's own loop are written down, so that they are not taken for the service's.
 STALL = 0.1
@@ -79,6 +79,8 @@ class Prober:
                 watchers.append(sink.Watcher(site, self._run, self._book, clock, self._resumed))
                 tasks.append(group.create_task(watchers[-1].poll()))
             tasks += [group.create_task(probing.keep_probing(site, self._context, protocol, self._book, clock)) for protocol in probing.PROBES]
+            if site["dns"] is not None:
+                tasks.append(group.create_task(resolving.keep_resolving(site, self._book, clock)))
             tasks.append(group.create_task(self._feel_stalls()))
             if not self._resumed:  # then the mailboxes are read from their beginnings
                 await asyncio.wait([asyncio.create_task(watcher.ready.wait()) for watcher in watchers], timeout=site["answer_timeout"])

@@ -34,7 +34,7 @@ async def _imap(site, context, address, user):
     """The port for mailboxes ends TLS, the directory knows the user, and the node with his seat answers."""
     session = await clients.Imap.open(address, site, context, user, site["probe_timeout"])
     try:
-        await session.noop()
+        await (session.select() if site["two_sites"] else session.noop())
     finally:
         await session.close()
 

@@ -92,7 +92,7 @@ class Sender:
         message = plan.compose(site, self._run, number, self._clock())
         started, pause, addresses_left = self._clock(), site["retry_first"], len(site["vips"])
         while True:
-            vip = site["vips"][(planned["vip"] + tried) % len(site["vips"])]
+            vip = clients.choose(site, planned["vip"] + tried)
             tried += 1
             async with self._room[planned["user"] is not None, vip]:
                 await self._book.write(e="try", t=self._clock(), n=number, a=tried, vip=vip, p=planned["p"], port=planned["port"],

@@ -43,6 +43,10 @@ DEFAULTS = {
     "idle_renew": 1740,
     # How long `stop` waits for what is under way, and the report for what has not arrived, in seconds.
     "stragglers": 120,
+    # Whether the addresses are those of two sites. Then a gap is a time in which none of them served.
+    "two_sites": False,
+    # Where to watch the addresses of the service's name: {server, port}, or {} for this host's resolver. Null: nowhere.
+    "dns": None,
 }
 REQUIRED = ("name", "vips", "service_name", "ca_file", "sender", "accounts")
 

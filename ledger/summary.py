@@ -4,7 +4,7 @@ import collections
 import datetime
 import json
 
-from . import figures, plan, reconcile
+from . import figures, plan, reconcile, sites
 
 
 class EventsError(Exception):
@@ -97,6 +97,7 @@ def summarise(site, records, torn, mailboxes, faults):
     for p in plan.DIRECTIONS:
         some = {n: entry for n, entry in result.items() if known[n]["p"] == p}
         directions[p] = balance(some, known) | {"delivery": figures.percentiles([delays[n] for n in some if n in delays])}
+    probes = {p: rows(records, p, "probe", lambda r: r["ok"], watched) for p in ("smtp", "submission", "imap")}
     summary = {
         "name": site["name"],
         "run": next((record["run"] for record in records if record["e"] == "run"), None),
@@ -111,7 +112,7 @@ def summarise(site, records, torn, mailboxes, faults):
         "unproved": [p for p, of_way in directions.items() if of_way["sent"] and not of_way["accepted"]],
         "unknown": reconcile.unknown(known, mailboxes),
         "services": {p: rows(records, p, "end", lambda r: r["outcome"] == "accepted", watched) for p in directions if directions[p]["sent"]},
-        "probes": {p: at_one_address(rows(records, p, "probe", lambda r: r["ok"], watched)) for p in ("smtp", "submission", "imap")},
+        "probes": probes if site["two_sites"] else {p: at_one_address(row) for p, row in probes.items()},
         "delivery": figures.percentiles(delays.values()),
         "elsewhere": sum(message["vip"] != message["first_vip"] for message in accepted),
         "retried": sum(message["attempts"] > 1 for message in known.values()),
@@ -125,6 +126,8 @@ def summarise(site, records, torn, mailboxes, faults):
                     for n, entry in sorted(result.items()) if entry["state"] != "once"],
         "timeline": timeline(records, [(known[n]["seen"], seconds) for n, seconds in delays.items()], begin, closed - begin),
     }
+    if site["two_sites"]:
+        summary["sites"] = sites.summarise(site, records, watched)
     return summary | {"verdict": verdict(summary)}
 
 
@@ -178,6 +181,7 @@ def verdict(summary):
     if counts["not_accepted"]:
         told.append(f"{counts['not_accepted']} were accepted by no server, and none refused them for good: their senders know it.")
     told.append(to_the_internet(summary))
-    gaps = [f"{name} {row['longest_gap']['seconds']:.1f} s" for name, row in summary["probes"].items() if row["longest_gap"]]
-    told.append(f"Longest time without service at one address: {', '.join(gaps)}.")
+    measured, where = (summary["sites"]["services"], "either site") if "sites" in summary else (summary["probes"], "one address")
+    gaps = [f"{name} {row['longest_gap']['seconds']:.1f} s" for name, row in measured.items() if row["longest_gap"]]
+    told.append(f"Longest time without service at {where}: {', '.join(gaps)}.")
     return {"ok": ok, "sentences": told}

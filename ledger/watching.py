@@ -40,6 +40,7 @@ class Watcher:
         self._look = asyncio.Event()
         self._uid = 0
         self._first = resumed
+        self._oldest = None  # the UID after which this run's messages begin
         self.seen = set()
         self.ready = asyncio.Event()  # what comes from now on will be seen
 
@@ -48,7 +49,7 @@ class Watcher:
         turn = self._vip
         up, delay = True, FIRST_RECONNECT_SECONDS
         while True:
-            vip = self._site["vips"][turn % len(self._site["vips"])]
+            vip = clients.choose(self._site, turn)
             turn += 1
             session = None
             try:
@@ -87,11 +88,16 @@ class Watcher:
         async def work(session, selected):
             if not self._uid and not self._first:
                 self._uid = int(_NEXT.search(b"\n".join(selected))[1]) - 1
+            if self._oldest is None:
+                self._oldest = self._uid
+            elif self._site["two_sites"]:
+                # A site that takes over may lack the newest messages, and gives their UIDs to others.
+                self._uid = self._oldest
             while True:
                 lines = await session.uid("fetch", f"{self._uid + 1}:*", "(UID BODY.PEEK[HEADER.FIELDS (MESSAGE-ID)])")
                 found, highest = parse_fetch(lines, self._run)
                 for number, uid in found:
-                    if uid > self._uid:
+                    if uid > self._uid and not (self._site["two_sites"] and number in self.seen):
                         self.seen.add(number)
                         self._book.note(e="seen", t=self._clock(), n=number, to=self._user, first=self._first)
                 self._uid, self._first = max(self._uid, highest), False

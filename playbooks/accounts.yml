@@ -25,6 +25,12 @@
       ignore_unreachable: true
       register: __accounts_ping
 
+    - name: Read which site is active
+      ansible.builtin.include_role:
+        name: site_agent
+        tasks_from: state
+      when: __two_sites and __accounts_ping.ping is defined
+
 - name: Update the directory
   hosts: localhost
   gather_facts: false
@@ -45,7 +51,10 @@
     __accounts_complete: "{{ __accounts_wanted | mail.ha.with_passwords(__accounts_passwords, placeholder='made in the real run') }}"
     # What role directory writes.
     __directory_node: "{{ __accounts_nodes | first }}"
-    __directory_writer: {hosts: "{{ directory_hosts }}", port: "{{ directory_port }}", password: "{{ directory_writer_password }}"}
+    __accounts_modes: "{{ __accounts_nodes | map('extract', hostvars, '__site_mode') | list if __two_sites else ['active'] }}"
+    # A site that is not active writes to the one that is.
+    __accounts_hosts: "{{ directory_hosts if 'active' in __accounts_modes else __far_databases | map(attribute='fqdn') | list }}"
+    __directory_writer: {hosts: "{{ __accounts_hosts }}", port: "{{ directory_port }}", password: "{{ directory_writer_password }}"}
     __directory_domains: "{{ mail_domains | default([]) | mail.ha.only_keys('name', 'catch_all', 'enabled', 'state') }}"
     __directory_replicated: "{{ __replicated }}"
     __directory_aliases: "{{ mail_aliases | default([]) }}"
@@ -80,6 +89,15 @@
       vars:
         __directory_accounts: "{{ __accounts_complete }}"
         __directory_pause: ""
+
+    - name: Check that no change needs the mail servers of the other site
+      ansible.builtin.assert:
+        that: __directory_written.waiting | length == 0
+        quiet: true
+        fail_msg: >-
+          The changes of {{ __directory_written.disturbed | map(attribute='address') | join(', ') }} have to end sessions at the
+          active site. Run this with the inventory of {{ __far_site.name }}; nothing was changed.
+      when: "'active' not in __accounts_modes"
 
 # From here on nothing is done, and no mailserver is asked, unless changes wait for a pause.
 - name: Find the mail servers that may have sessions of these accounts

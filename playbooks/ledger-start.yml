@@ -1,4 +1,5 @@
 # Starts the loss ledger: it sends mail through all service VIPs and writes down every answer, until ledger-stop.yml.
+# With mail_sites it uses the client addresses of both sites.
 # A ledger that was killed continues where it stopped.
 #   -e ledger_name=drill-7                      name of the ledger; by default "ledger"
 #   -e ledger_from=ops1                         the host that sends the mail; by default `outside`. If ledger_settings has a foreign_domain, the
@@ -68,7 +69,7 @@
 
     - name: Install the libraries of the prober
       ansible.builtin.apt:
-        name: [python3-aiosmtplib, python3-aioimaplib]
+        name: "{{ ['python3-aiosmtplib', 'python3-aioimaplib'] + (['python3-dnspython'] if __two_sites else []) }}"
         install_recommends: false
 
     - name: Create its directories
@@ -95,13 +96,21 @@
 
     - name: Write the prober's settings
       ansible.builtin.copy:
-        content: "{{ __ledger_site | combine(ledger_settings | default({}), ledger_overrides | default({}), recursive=true) | to_json }}"
+        content: >-
+          {{ __ledger_site | combine(__ledger_pair if __two_sites else {})
+             | combine(ledger_settings | default({}), ledger_overrides | default({}), recursive=true) | to_json }}
         dest: "{{ __ledger_dir }}/site.json"
         mode: '0600'
       no_log: true
       vars:
         # Only services that are open to everybody: the prober is an ordinary client.
         __ledger_open: "{{ __services | selectattr('from', 'equalto', ['any']) }}"
+        __ledger_pair:
+          two_sites: true
+          vips: "{{ mail_sites | map(attribute='client_addresses') | flatten }}"
+          dns: >-
+            {{ mail_site_dns | dict2items | selectattr('key', 'in', ['server', 'port']) | items2dict
+               if mail_site_dns | default({}) else none }}
         __ledger_site:
           name: "{{ __ledger_name }}"
           vips: "{{ __client_addresses + (mail_service_vips | map(attribute='address6', default='') | select | list) }}"

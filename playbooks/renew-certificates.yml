@@ -115,7 +115,7 @@
 
 # Last, so that a fault of the witness cannot keep the cluster's certificates from being renewed.
 - name: 4. Renew the certificate of the witness
-  hosts: witnesses
+  hosts: "{{ groups['witnesses'] | default([]) or '!all' }}" # no warning where there is no such group
   gather_facts: false
   ignore_unreachable: true
   vars:

@@ -23,9 +23,11 @@
 
     - name: Check the name of the lost mail server
       ansible.builtin.assert:
-        that: node | default('') in groups['mailservers']
-        fail_msg: "node: found '{{ node | default('') }}', expected one of {{ groups['mailservers'] | join(', ') }}; name the lost one with -e node=NAME."
+        that: node | default('') in __replay_nodes
+        fail_msg: "node: found '{{ node | default('') }}', expected one of {{ __replay_nodes | join(', ') }}; name the lost one with -e node=NAME."
         quiet: true
+      vars:
+        __replay_nodes: "{{ groups['mailservers'] + __far_mailservers | map(attribute='name') | list }}"
 
 - name: Refuse to run over a newer format
   ansible.builtin.import_playbook: check-release.yml

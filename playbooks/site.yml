@@ -21,6 +21,29 @@
         tasks_from: check_tlsa
       when: not __acme_service
 
+- name: Check that a site that is no longer one of two may serve alone
+  hosts: mailservers:databases
+  gather_facts: false
+  any_errors_fatal: true
+  ignore_unreachable: true
+  tags: [always]
+  tasks:
+    - name: Ask the site agent, if there is one
+      ansible.builtin.shell: "[ ! -e /etc/ha-mail/site.json ] || { /usr/local/lib/ha-mail/site leave --check && echo leaves; }"
+      register: __site_leaving
+      changed_when: false
+      check_mode: false
+      failed_when: __site_leaving.stderr is not defined # the module did not run, which ends this host alone
+      vars: {ansible_ssh_timeout: 5}
+      any_errors_fatal: false # it would end the run for a node that is down, although that is ignored
+      when: not __two_sites
+
+    - name: Check that the site is the active one
+      ansible.builtin.assert:
+        that: __site_leaving.rc | default(0) == 0
+        fail_msg: "{{ __site_leaving.stderr | default('') }}"
+        quiet: true
+
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups:firewalls
   strategy: ansible.builtin.linear
@@ -103,10 +126,49 @@
     - {role: host_firewall, tags: [host_firewall]}
     - {role: overlay, tags: [overlay], when: __overlay}
 
-- name: 2. etcd, PostgreSQL and the directory
+- name: Set up the witness, if the two sites have one
+  import_playbook: witness.yml
+  tags: [witness]
+
+- name: 2. etcd
   hosts: databases
   roles:
     - {role: etcd, tags: [etcd]}
+  tasks:
+    - name: Set up this site's member of the witness's etcd, or remove it
+      ansible.builtin.include_role:
+        name: witness
+        tasks_from: "{{ 'main' if inventory_hostname in __witness_members | map(attribute='name') else 'remove' }}"
+        apply: {tags: [witness]}
+      when: __witnessed
+      tags: [witness]
+
+- name: The active one of two sites
+  hosts: mailservers:databases
+  gather_facts: false
+  roles:
+    - {role: site_agent, tags: [site_agent], when: __two_sites}
+  tasks:
+    - name: Read the mode of the site
+      ansible.builtin.include_role:
+        name: site_agent
+        tasks_from: state
+        apply: {tags: [always]}
+      when: __two_sites
+      tags: [always]
+
+    # Without one, the replicator and the queue journal would take the site for closed.
+    - name: Check that the node has a site agent
+      ansible.builtin.assert:
+        that: __site_state | length > 0
+        fail_msg: No site agent answers on {{ inventory_hostname }}, expected one. Run mail.ha.site without tags.
+        quiet: true
+      when: __two_sites and not ansible_check_mode
+      tags: [always]
+
+- name: PostgreSQL and the directory
+  hosts: databases
+  roles:
     - {role: postgresql, tags: [postgresql]}
     - {role: directory, tags: [directory]}
 
@@ -218,6 +280,23 @@
       loop_control:
         loop_var: __site_removed_role
       when: ansible_skip_tags | intersect(['postfix', 'dovecot', 'rspamd']) | length == 0
+
+- name: Remove what only two sites or a witness need
+  hosts: mailservers:databases
+  gather_facts: false
+  tasks:
+    # Not under --tags: the replicator and the queue journal must have stopped asking the agent.
+    - name: Remove the site agent
+      ansible.builtin.include_role:
+        name: site_agent
+        tasks_from: remove
+      when: __site_leaving.stdout | default('') == 'leaves' and 'all' in ansible_run_tags and not ansible_skip_tags
+
+    - name: Remove the member of the witness's etcd
+      ansible.builtin.include_role:
+        name: witness
+        tasks_from: remove
+      when: __two_sites and not __witnessed or __site_leaving.stdout | default('') == 'leaves' and 'all' in ansible_run_tags
 
 # After the roles that mail needs, so that a fault of Valkey cannot hold up their repair.
 - name: Valkey, for the spam filter

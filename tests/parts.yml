@@ -24,6 +24,8 @@ labs:
   three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
+  # Three machines, a second site of one machine, and a host for the witness.
+  two-sites: {environment: {LAB: two-sites-test, LAYOUT: two-sites}, make: lab/make-lab, snapshots: true}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -70,6 +72,7 @@ areas:
   mail_store: ['node/bin/mail-store-*', 'node/ha_mail_store_*',
                'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
+          'playbooks/drill?site*', 'playbooks/tasks/drill-site-*',
           'playbooks/tasks/run-*', 'plugins/*/*_playbook.py']
   cluster_gate: [playbooks/check-limit.yml, 'plugins/*/_health/model.py', 'plugins/*/gate.py',
                  'plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
@@ -95,11 +98,12 @@ areas:
             node/bin/junk-learning, 'node/ha_mail_junk_learning/*', node/bin/sieve-sendmail,
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
   certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
-  maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml]
+  maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml,
+                                   playbooks/tasks/check-site.yml]
   maintenance_exit: *maintenance
   upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
-  backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*']
+  backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*', 'node/ha_mail_site_status/*']
   base: [node/bin/check-clock]
   acme: [node/bin/acme, 'node/ha_mail_acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
   clamav: [node/bin/check-clamav]
@@ -109,6 +113,9 @@ areas:
   rspamd: [node/bin/check-rspamd, node/bin/sender-lookup, 'node/ha_mail_senders/*']
   unbound: ['node/ha_mail_unbound/*', 'node/bin/*unbound*']
   valkey: [node/bin/valkey-node, 'node/ha_mail_valkey/*']
+  site_agent: [node/bin/site, 'node/ha_mail_site/*', 'playbooks/*[-_]site.yml', 'playbooks/*[-_]sites.yml',
+               playbooks/tasks/find-site-agent.yml, playbooks/group_vars/all/wiring/sites.yml, 'plugins/*/second_site.py']
+  witness: ['plugins/*/witness*', playbooks/witness.yml, 'playbooks/tasks/*witness.yml']
   node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
   postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
@@ -117,7 +124,7 @@ areas:
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
                playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,
                'plugins/*/runbooks_html.py']
-  prober: [node/bin/prober, 'node/ha_mail_prober/*', 'playbooks/*availability*',
+  prober: [node/bin/prober, 'node/ha_mail_prober/*', 'node/ha_mail_site_status/*', 'playbooks/*availability*',
            playbooks/tasks/warn-of-error-budget.yml, 'plugins/*/probe_accounts.py', 'plugins/*/times.py']
   incidents: ['plugins/*incident*', 'playbooks/*incident*', 'plugins/*/times.py']
   game_day: ['lab/game_day/*', tests/torture/lab.py]
@@ -156,7 +163,7 @@ parts:
       lab/enter tests/run-unit tests/playbooks
       --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
-             incidents,
+             incidents, witness,
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     reads: [docs/first-site.md, 'tests/layouts/*']
@@ -613,6 +620,42 @@ parts:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [overlay, replicator, queue_journal, 'tests/torture/*']
     lab: hoster
+
+  # ---- two sites ----
+  two-sites:
+    run: lab/make-lab
+    covers: ['tests/layouts/two-sites/*', lab/make-lab, 'lab/site*', 'lab/*/site*', lab/templates/knot.conf.j2]
+    lab: two-sites
+    makes: true
+  role-site_agent: {run: lab/enter molecule verify -s site_agent, covers: [site_agent], lab: two-sites}
+  disaster-recovery:
+    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_disaster_recovery.py
+    covers: [site_agent, tests/e2e/test_disaster_recovery.py]
+    reads: [docs/disaster-recovery.md]
+    lab: two-sites
+  # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
+  two-sites-torture:
+    run: >-
+      lab/enter python -m tests.torture --seed 1 --minutes 0 --faults
+      "$(echo site-{switch,switch,switch-killed,switch-killed,powered-off,destroyed,line-cut,frozen,back-without-line})
+      both-sites-written"
+    covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
+    lab: two-sites
+  # Adds the witness to the lab, so parts that expect none belong above it.
+  two-sites-torture-witness:
+    run: >-
+      export WITNESS=1 && lab/make-lab &&
+      lab/enter python -m tests.torture --seed 2 --minutes 0 --faults
+      "$(echo site-{switch,switch-killed,powered-off,powered-off,destroyed,line-cut,frozen,back-without-line})
+      witness-lost"
+    covers: *site_faults
+    alters: true
+    lab: two-sites
+  role-witness:
+    run: export WITNESS=1 && lab/make-lab && lab/enter molecule verify -s witness
+    covers: [witness]
+    alters: true
+    lab: two-sites
 
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----
   layout-split:

@@ -2,6 +2,7 @@
 
 milter       Postfix asks at the end of each message, and waits
 peers        the copy goes to another mailserver
+far          and to one of the other site, if there is one
 answers      there it is taken,
 kept         and kept on disk, until
 following    the message has left the queue where it was accepted,

@@ -35,7 +35,7 @@ class Server(http_server.Server):
 
     def __init__(self, settings: Settings, kept: Kept) -> None:
         self.kept, self.node = kept, settings.node
-        self.members = {member.fqdn.lower(): member.name for member in settings.peers}
+        self.members = {member.fqdn.lower(): member.name for member in settings.peers + settings.far}
         self.tls = links.context(settings, server=True)
         super().__init__((settings.address, settings.port), Handler)
 

@@ -19,6 +19,8 @@ RESEND_SECONDS = 10.0
 OUTCOMES_PER_REQUEST = 20
 # A peer may have taken copies for so long after it last answered a comparison.
 LATE_COPY_SECONDS = 120
+# After an outage of the line, a round spends at most so long on the copies that the other site lacks.
+FAR_CATCH_UP_SECONDS = 1.0
 
 
 class Following:
@@ -31,8 +33,9 @@ class Following:
         # {peer: the messages that it has}, and those of them that it was told are lost.
         self.there: dict[str, set[str]] = {}
         self.reported_lost: dict[str, set[str]] = {}
+        self.peers = copies.peers + copies.far_peers
         # {peer: when it last answered, at the latest}
-        self.answered_at = {peer.member.name: time.time() for peer in copies.peers}
+        self.answered_at = {peer.member.name: time.time() for peer in self.peers}
         # Of the messages in lost/: {peer: those that it was asked about}, and those that were logged.
         self.asked: dict[str, set[str]] = {}
         self.logged: set[str] = set()
@@ -54,12 +57,17 @@ class Following:
         if gone:
             peer.ask("POST", f"/copies/{queue}", json.dumps({name: {} for name in gone}).encode())
         lost = has & self.departures.lost
+        if peer.far:
+            lost -= self._copied(self.copies.peers)  # a neighbour replays these
         if lost or lost != self.reported_lost.get(peer.member.name):
             peer.announce(f"/lost/{queue}", {name: {} for name in lost})
             self.reported_lost[peer.member.name] = lost
         self.there[peer.member.name] = has - gone
         self.answered_at[peer.member.name] = time.time()
         peer.room = True
+
+    def _copied(self, peers: list[Peer]) -> set[str]:
+        return set[str]().union(*(self.there.get(peer.member.name, ()) for peer in peers))
 
     def _outdated(self, name: str, path: str) -> bool:
         """Whether recipients were delivered since the copy was made. Postfix touches the file at every attempt."""
@@ -77,11 +85,22 @@ class Following:
 
     def complete(self, waiting: dict[str, str]) -> None:
         """Copy what has no copy or an outdated one."""
-        copied = set().union(*self.there.values())
-        for name, path in waiting.items():
-            with contextlib.suppress(FileNotFoundError, queue_file.Torn):
-                if name not in copied or self._outdated(name, path):
-                    self.copies.bring(name, path)
+        near, far = self.copies.peers, self.copies.far_peers
+        first, far_copied = near or far, self._copied(far)
+        if any(peer.member.name in self.there for peer in first):
+            copied = self._copied(first)
+            for name, path in waiting.items():
+                with contextlib.suppress(FileNotFoundError, queue_file.Torn):
+                    if name not in copied or self._outdated(name, path):
+                        self.copies.bring(name, path)
+                        far_copied.add(name)
+        if near and any(peer.member.name in self.there for peer in far):
+            deadline = time.monotonic() + FAR_CATCH_UP_SECONDS
+            for name in waiting.keys() - far_copied:
+                if time.monotonic() > deadline:
+                    break
+                with contextlib.suppress(FileNotFoundError, queue_file.Torn):
+                    self.copies.bring_far(name, waiting[name])
 
     def _forget_departures(self, names: list[str]) -> None:
         """Delete the records that no peer needs: each one was told, or was down before the message arrived."""
@@ -102,7 +121,7 @@ class Following:
         found = set(waiting).union(self.departures.outcomes, kept.names(queue, "replayed"))
         copied = set[str]().union(*self.there.values())
         missing = kinds.keys() - found - copied
-        for peer in self.copies.peers:
+        for peer in self.peers:
             asked = self.asked[peer.member.name] = self.asked.get(peer.member.name, set()) & missing
             if peer.member.name in self.there and missing - asked:
                 with contextlib.suppress(Away, Refused):
@@ -125,8 +144,10 @@ class Following:
         waiting = self.departures.collect()
         # Before the comparisons, so that every peer that answers hears of them.
         departed = self.copies.kept.names(self.copies.queue, "departed")
-        for peer in self.copies.peers:
+        for peer in self.peers:
             try:
+                if peer.far and not peer.there:
+                    raise Away
                 self.compare(peer)
             except (Away, Refused):
                 self.there.pop(peer.member.name, None)

@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import BinaryIO
 
+from ha_mail import site
 from ha_mail_journal import queue_file
 from ha_mail_journal.departures import Departures
 from ha_mail_journal.kept import PIECE, Kept
@@ -21,6 +22,7 @@ from ha_mail_journal.settings import Member, Settings
 
 # Seconds for an answer. A copy may take longer by what a slow network needs for it.
 PATIENCE, BYTES_A_SECOND = 1.0, 10_000_000
+FAR_TIMEOUT_SECONDS, FAR_BYTES_PER_SECOND = 1.5, 1_000_000
 
 
 class Away(Exception):
@@ -47,13 +49,17 @@ class Peer:
         self.lock = threading.Lock()
         self.there = False
         self.room = True
+        self.far = member in settings.far
+        self.timeout_seconds, self.bytes_per_second = (
+            (FAR_TIMEOUT_SECONDS, FAR_BYTES_PER_SECOND) if self.far else (PATIENCE, BYTES_A_SECOND)
+        )
 
     def _link(self) -> tuple[Link, bool]:
         """A link, and whether it was used before: the other side may have ended it."""
         with self.lock:
             if self.idle:
                 return self.idle.pop(), True
-        return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, PATIENCE), False
+        return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, self.timeout_seconds), False
 
     def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None, trailer: bytes = b"") -> bytes:
         """Ask for something.
@@ -63,7 +69,7 @@ class Peer:
         :raises Refused: another answer than expected
         """
         length = 0 if body is None else len(body) if isinstance(body, bytes) else os.fstat(body.fileno()).st_size
-        patience = PATIENCE + length / BYTES_A_SECOND
+        patience = self.timeout_seconds + length / self.bytes_per_second
         while True:
             link, used = self._link()
             try:
@@ -107,8 +113,14 @@ class Peer:
 class Copies:
     """Brings copies of accepted messages to peers, and knows which have none."""
 
-    def __init__(self, settings: Settings, peers: list[Peer], lookup: Callable[[Iterable[str]], Owners]) -> None:
-        self.settings, self.peers, self.lookup = settings, peers, lookup
+    def __init__(
+        self,
+        settings: Settings,
+        peers: list[Peer],
+        lookup: Callable[[Iterable[str]], Owners],
+        far_peers: Iterable[Peer] = (),
+    ) -> None:
+        self.settings, self.peers, self.lookup, self.far_peers = settings, peers, lookup, list(far_peers)
         self.queue = settings.queue
         self.kept = Kept.of(settings)
         self.departures = Departures(settings.postfix, self.queue, self.kept)
@@ -117,13 +129,22 @@ class Copies:
         # Messages without a copy, and since when.
         self.uncopied: dict[str, float] = {}
 
-    def bring(self, name: str, path: str, arriving: bool = False) -> str:
-        """Copy a message of the queue to the first peer that takes it -> its name, or nothing.
+    def _put(self, peers: list[Peer], name: str, file: BinaryIO, trailer: bytes) -> str:
+        """The first of these peers that takes a copy; empty if none does."""
+        for peer in sorted(peers, key=lambda peer: not (peer.there and peer.room)):
+            if peer.far and not peer.there:
+                continue
+            try:
+                peer.ask("PUT", f"/copies/{self.queue}/{name}", file, trailer)
+            except Away:
+                continue
+            except Refused:
+                peer.room = False
+                continue
+            return peer.member.name
+        return ""
 
-        :param arriving: its recipients' owners are looked up now
-        :raises FileNotFoundError: it has left the queue
-        :raises Torn: it is no queue file
-        """
+    def _copy(self, name: str, path: str, arriving: bool, near: bool) -> tuple[str, str]:
         with open(path, "rb") as file:
             message = queue_file.envelope(file.fileno())
             owners = (
@@ -133,18 +154,25 @@ class Copies:
             )
             trailer = queue_file.trailer(owners)
             self.kept.keep_own(self.queue, name, file, trailer)
-            for peer in sorted(self.peers, key=lambda peer: not (peer.there and peer.room)):
-                try:
-                    peer.ask("PUT", f"/copies/{self.queue}/{name}", file, trailer)
-                except Away:
-                    continue
-                except Refused:
-                    peer.room = False
-                    continue
-                self.uncopied.pop(name, None)
-                self.sent[name] = (time.monotonic(), message.pending)
-                return peer.member.name
-        return ""
+            near_name = self._put(self.peers, name, file, trailer) if near else ""
+            far_name = self._put(self.far_peers, name, file, trailer)
+        if near_name or (far_name and not self.peers):
+            self.uncopied.pop(name, None)
+            self.sent[name] = (time.monotonic(), message.pending)
+        return near_name, far_name
+
+    def bring(self, name: str, path: str, arriving: bool = False) -> str:
+        """Copy a message of the queue to one peer of each site -> the name of the near one, or nothing.
+
+        :param arriving: its recipients' owners are looked up now
+        :raises FileNotFoundError: it has left the queue
+        :raises Torn: it is no queue file
+        """
+        return self._copy(name, path, arriving, near=True)[0]
+
+    def bring_far(self, name: str, path: str) -> None:
+        """The same for the other site alone."""
+        self._copy(name, path, arriving=False, near=False)
 
     def begun(self) -> bool:
         """Whether there ever was anybody. While mailservers are set up one after the other, the first has nobody yet."""
@@ -153,8 +181,17 @@ class Copies:
     def accept(self, name: str) -> bool:
         """A message has arrived -> whether its sender may hear that it was accepted."""
         path = f"{self.settings.postfix}/incoming/{name}"
+        state = site.load(self.settings.site_state) if self.far_peers else None
+        if state and state.mode is site.Mode.CLOSED:
+            return False
         self.departures.watch(name, path)
-        if self.bring(name, path, arriving=True) or not self.begun():
+        near_name, far_name = self._copy(name, path, arriving=True, near=True)
+        if state and state.standby and not far_name:
+            # A single machine has no other copy. If it is passive, senders can still turn to the active site.
+            required = self.settings.far_required or (not self.peers and state.mode is site.Mode.PASSIVE)
+            if required:
+                return False
+        if near_name or not self.begun():
             return True
         now = time.monotonic()
         with contextlib.suppress(RuntimeError):

@@ -157,7 +157,9 @@ class Refill:
         if recipients is None:
             result.unfinished = True
             return
-        if kind == "copies" and ours - {one.address for one in recipients} and not self._has_reported(queue):
+        undecided = kind == "copies" and ours - {one.address for one in recipients}
+        # For a far queue that is up to its neighbours, or to the replay after a promotion.
+        if undecided and not self.settings.is_far(queue) and not self._has_reported(queue):
             result.awaits_report = True
         exclusions, replayed = self.kept.exclusions(queue, name), self.kept.outcome(queue, name)
         message, deferred = None, False

@@ -10,7 +10,7 @@ import threading
 import traceback
 
 from ha_mail import systemd
-from ha_mail_journal import answers, exemptions, links, milter, retention
+from ha_mail_journal import answers, exemptions, far, links, milter, retention
 from ha_mail_journal.directory import OwnerLookup
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Kept
@@ -41,7 +41,10 @@ def run(settings: Settings) -> None:
     ending = threading.Event()
     server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
-    copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup())
+    far_peers = [Peer(member, settings, client) for member in settings.far]
+    copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup(), far_peers)
+    for peer in far_peers:
+        threading.Thread(target=far.probe, args=(peer, settings, ending), daemon=True).start()
     milter_server = milter.Server(systemd.listener(), copies)
 
     def renewed(*_what: object) -> None:

@@ -8,6 +8,8 @@ import json
 import os
 import secrets
 
+from ha_mail import site
+
 CONFIGURATION = "/etc/ha-mail/queue-journal.json"
 
 
@@ -39,6 +41,10 @@ class Settings:
     reserve: int
     # Seconds for which copies stay after their messages were delivered: one disk may be the only one that has them.
     keep: float = 0
+    # The mail servers of the other site, and whether nothing is accepted without a copy there.
+    far: tuple[Member, ...] = ()
+    far_required: bool = False
+    site_state: str = site.STATE
     folder: str = "/var/lib/ha-mail-queue-journal"
     tls: str = "/etc/ha-mail/tls"
     postfix: str = "/var/spool/postfix"
@@ -46,6 +52,15 @@ class Settings:
     # Both are written by role replicator.
     requests: str = "/run/ha-mail-replicator/replays.json"
     replicator: str = "/etc/ha-mail/replicator.json"
+
+    @property
+    def far_answered(self) -> str:
+        """A file that is touched whenever a node of the other site answers; ha-mail-site reads its date."""
+        return f"{self.folder}/far-answered"
+
+    def is_far(self, queue: str) -> bool:
+        """Whether a queue belongs to a node of the other site."""
+        return any(member.name == queue.rpartition(".")[0] for member in self.far)
 
     @property
     def queue(self) -> str:
@@ -73,6 +88,7 @@ def read(path: str = CONFIGURATION) -> Settings:
         **{
             **said,
             "peers": tuple(Member(**member) for member in said["peers"]),
+            "far": tuple(Member(**member) for member in said.get("far", ())),
             "witnesses": tuple((address, int(port)) for address, port in said["witnesses"]),
         }
     )

@@ -8,11 +8,11 @@ import json
 import os
 import pathlib
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ha_mail import Problem, commands, sockets
-from ha_mail_journal import links, postfix_log, queue_file, replay, replay_requests, retention
+from ha_mail_journal import far, links, postfix_log, queue_file, replay, replay_requests, retention
 from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
@@ -38,6 +38,8 @@ BOUNCE_LOG_SECONDS = 300
 OVERDUE_SECONDS = 900
 # Refusals, and losses, that "status" shows.
 SHOWN_REFUSALS = 20
+# A far node that was heard within this time delivers its queue itself.
+FAR_SILENCE_SECONDS = 5
 # Since when this node is cut off, and whether Postfix was stopped for it. A restart forgets both, and starts Postfix.
 CUT_OFF, STOPPED = "/run/ha-mail-cut-off", "/run/ha-mail-postfix-stopped"
 
@@ -45,6 +47,11 @@ CUT_OFF, STOPPED = "/run/ha-mail-cut-off", "/run/ha-mail-postfix-stopped"
 def _peers(settings: Settings) -> list[Peer]:
     made = links.context(settings, server=False)
     return [Peer(member, settings, made) for member in settings.peers]
+
+
+def _far_peers(settings: Settings) -> list[Peer]:
+    context = links.context(settings, server=False) if settings.far else None
+    return [Peer(member, settings, context) for member in settings.far if context]
 
 
 @contextlib.contextmanager
@@ -70,8 +77,10 @@ def cut_off(settings: Settings) -> bool:
     return bool(settings.witnesses) and not any(sockets.answers(witness, WITNESS) for witness in settings.witnesses)
 
 
-def _replay(settings: Settings, peers: list[Peer], queue: str, only: set[str] | None = None) -> list[str]:
-    """Deliver what there is of a lost queue -> what has to wait, and why."""
+def _replay(
+    settings: Settings, peers: list[Peer], queue: str, only: set[str] | None = None, leave: Iterable[str] = ()
+) -> list[str]:
+    """Deliver what there is of a lost queue, except `leave` -> what has to wait, and why."""
     kept = Kept.of(settings)
     if not (kept.names(queue) if only is None else only):
         return []
@@ -79,9 +88,9 @@ def _replay(settings: Settings, peers: list[Peer], queue: str, only: set[str] | 
         deliver = replay.delivery(settings, queue)
     except Problem as problem:
         return [str(problem)]
-    done, problems = replay.replay(kept, queue, deliver, replay.others(peers, settings, queue), only)
+    done, problems = replay.replay(kept, queue, deliver, replay.others(peers, settings, queue).union(leave), only)
     # Only then: else another one might find a copy that nobody seems to deliver.
-    replay.tell(peers, queue, done)
+    replay.tell(peers if settings.is_far(queue) else peers + _far_peers(settings), queue, done)
     kept.drop(queue, done)
     if done:
         print(f"<5>{len(done)} messages of {queue.rpartition('.')[0]} were delivered from their copies", flush=True)
@@ -92,6 +101,19 @@ def replay_lost(settings: Settings, queue: str) -> list[str]:
     """Deliver what has vanished from the queue of a running node -> what has to wait, and why."""
     with _alone(settings):
         return _replay(settings, _peers(settings), queue, Kept.of(settings).lost(queue))
+
+
+def replay_far_site(settings: Settings) -> list[str]:
+    """After a promotion: deliver what the other site had in its queues -> what has to wait, and why."""
+    kept, problems = Kept.of(settings), list[str]()
+    with _alone(settings):
+        peers = _peers(settings)
+        for queue in filter(kept.names, far.queues(settings, kept)):
+            if time.time() - kept.last_heard(queue) < FAR_SILENCE_SECONDS:
+                problems.append(f"{queue.rpartition('.')[0]} still reports on its queue.")
+            else:
+                problems += _replay(settings, peers, queue)
+    return problems
 
 
 def _refill(settings: Settings, node: str) -> list[str]:
@@ -137,7 +159,7 @@ def _share_bounces(settings: Settings, peers: list[Peer]) -> None:
         print(f"<4>{problem}", flush=True)
         return
     Kept.of(settings).exclude(settings.queue, bounces)
-    for peer in peers if bounces else ():
+    for peer in peers + ([] if far.is_closed(settings) else _far_peers(settings)) if bounces else ():
         with contextlib.suppress(Away):
             peer.announce(f"/excluded/{settings.queue}", bounces)
 
@@ -147,7 +169,7 @@ def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[
 
     :raises Problem: there is no such node, or it is alive and has lost nothing
     """
-    names = [member.name for member in settings.peers]
+    names = [member.name for member in settings.peers + settings.far]
     if node not in names:
         raise Problem(f"found {node!r}, expected another mailserver: {', '.join(names)}.")
     kept = Kept.of(settings)
@@ -221,11 +243,16 @@ def tend(settings: Settings) -> None:
         if settings.keep:
             _share_bounces(settings, peers)
         alive = {name for name, copies in _copies(settings, peers).items() if copies is not None}
-        for queue in kept.queues():
+        # The site that took over replays the queues of a closed one.
+        for queue in () if far.is_closed(settings) else kept.queues():
             problems, why = list[str](), replay.lost(kept, settings, queue, alive)
-            if why and kept.names(queue):
+            leave: set[str] | None = set()
+            if why and kept.names(queue) and settings.is_far(queue):
+                leave = far.release_handled(kept, queue, _far_peers(settings))
+                why = why if why == replay.ANEW else ""
+            if why and leave is not None and kept.names(queue):
                 print(f"<5>delivering what {queue.rpartition('.')[0]} had in its queue, for {why}", flush=True)
-                problems += _replay(settings, peers, queue)
+                problems += _replay(settings, peers, queue, leave=leave)
             for problem in problems:
                 print(f"<4>{problem}", flush=True)
         # Of a queue that this node no longer has, which its peers replay.
@@ -240,7 +267,8 @@ def compare(settings: Settings) -> None:
     mine, queue = settings.queue, queue_file.waiting(settings.postfix)
     if not queue:
         return
-    peers, delivered, deadline = _peers(settings), dict[str, dict[str, str]](), time.monotonic() + PATIENCE
+    peers = _peers(settings) + _far_peers(settings)
+    delivered, deadline = dict[str, dict[str, str]](), time.monotonic() + PATIENCE
     waiting = list(peers)
     while waiting and time.monotonic() < deadline:
         for peer in list(waiting):

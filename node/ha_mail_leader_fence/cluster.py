@@ -5,7 +5,7 @@ import json
 import math
 from typing import Any
 
-from ha_mail_leader_fence.etcd import Client, Message, decode, encode
+from ha_mail.etcd import Client, Message, decode, encode
 
 COOLDOWN_SECONDS = 600
 LEADER, SYNC, CONFIG, MEMBERS = "leader", "sync", "config", "members/"

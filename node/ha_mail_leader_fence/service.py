@@ -13,9 +13,9 @@ import traceback
 from collections.abc import Callable
 
 from ha_mail import Problem, files, log, systemd
+from ha_mail.etcd import Client, EtcdError
 from ha_mail_leader_fence import probes, settings
 from ha_mail_leader_fence.cluster import Cluster
-from ha_mail_leader_fence.etcd import Client, EtcdError
 from ha_mail_leader_fence.packet_filter import PacketFilter
 from ha_mail_leader_fence.resignation import Resignation
 from ha_mail_leader_fence.unit import PatroniUnit

@@ -26,6 +26,16 @@ SUSPECT_WEIGHT_SECONDS = 0.5
 
 Epoch = tuple[int, str]  # milliseconds, and the node that began it
 NO_EPOCH: Epoch = (0, "")
+# Added to an epoch for each change of the active site, so that no later election at a former site outranks it.
+SITE_EPOCH_STEP = 10**14
+
+
+class Standing(enum.Enum):
+    """What a node's site allows it."""
+
+    LEADING = enum.auto()  # the only site, or the active one
+    FOLLOWING = enum.auto()  # the passive site
+    BARRED = enum.auto()  # a closed site, or a node whose permission has expired
 
 
 class Role(enum.StrEnum):
@@ -101,6 +111,8 @@ class Inputs:
     flushed: frozenset[str] = frozenset()  # those that have all of them, with no session left here
     incomplete: bool = False  # a mailbox could not be synced, so a handover has to count as unplanned
     forced: bool = False
+    standing: Standing = Standing.LEADING
+    site_epoch: int = 0
 
     def other_holders(self) -> list[str]:
         """Without this node."""
@@ -154,6 +166,7 @@ def _update_filled(state: State, inputs: Inputs) -> State:
                 state = replace(state, filled=True, confirmed_at=inputs.now)
     new_seat = (
         state.epoch == NO_EPOCH
+        and inputs.standing is Standing.LEADING
         and inputs.holders[:1] == (inputs.node,)
         and all(view and not view.state.filled for view in others)
     )
@@ -175,7 +188,9 @@ def _have_answers(state: State, inputs: Inputs) -> bool:
 
 
 def _new_epoch(state: State, inputs: Inputs) -> State:
-    return replace(state, epoch=(max(int(inputs.wall * 1000), state.epoch[0] + 1), inputs.node), own=True, successor="")
+    base = max(inputs.site_epoch, state.epoch[0] // SITE_EPOCH_STEP) * SITE_EPOCH_STEP
+    number = max(base + int(inputs.wall * 1000), state.epoch[0] + 1)
+    return replace(state, epoch=(number, inputs.node), own=True, successor="")
 
 
 def _as_replica(state: State, inputs: Inputs) -> State:
@@ -256,9 +271,21 @@ def _close(state: State, inputs: Inputs) -> State:
     return state
 
 
+def _stand_down(state: State, inputs: Inputs) -> State:
+    if state.role in SERVING:
+        return _enter(state, Role.CLOSING, inputs)
+    state = replace(state, blocked_since=0, refused="")
+    return state if state.role is Role.REPLICA else _enter(state, Role.REPLICA, inputs)
+
+
 def _weight(state: State, inputs: Inputs) -> int:  # noqa: PLR0911 - one line for each case
     if not state.filled or inputs.now < state.fault_until:
         return FAULT
+    if inputs.standing is not Standing.LEADING:
+        # The addresses of a passive site stay with the preferred holders while its primaries are unreachable.
+        served = any(view.state.role is Role.PRIMARY for view in inputs.views.values())
+        current = not served or inputs.now - state.confirmed_at < WEIGHT_HOLD_SECONDS
+        return READY if inputs.standing is Standing.FOLLOWING and current else BEHIND
     if inputs.node not in inputs.holders:
         retiring = state.role is not Role.REPLICA and not inputs.in_sync & set(inputs.holders)
         return READY if retiring else BEHIND
@@ -283,10 +310,14 @@ def step(state: State, inputs: Inputs) -> State:
     """The next state."""
     had_address_since = state.master_since
     eligible = inputs.node in inputs.holders and (inputs.healthy or inputs.now < state.fault_until + 1)
+    # A node that has just booted gets its permission within moments, and may have the newer copy.
+    eligible = eligible and (inputs.standing is not Standing.BARRED or inputs.booting)
     state = _follow_epoch(replace(state, master_since=inputs.master_since, eligible=eligible), inputs)
     if state.role in RECEIVING:
         state = _update_filled(state, inputs)
-    if state.role is Role.REPLICA:
+    if inputs.standing is not Standing.LEADING and state.role is not Role.CLOSING:
+        state = _stand_down(state, inputs)
+    elif state.role is Role.REPLICA:
         state = _as_replica(state, inputs)
     elif state.role is Role.PROMOTING:
         state = _promote(state, inputs)

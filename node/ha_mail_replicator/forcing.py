@@ -54,6 +54,8 @@ def promote(service: Service, seat: str, force: bool) -> list[str]:
     held = [name for name, holders in settings.seats.items() if settings.node in holders]
     if seat not in held:
         raise Problem(f"found {seat!r}, expected a seat of which {settings.node} is a holder: {', '.join(held)}.")
+    if not service.site.is_open:
+        raise Problem(f"this site is {service.site.mode}, expected the active one. Use mail.ha.switch_site.")
     if seats.states[seat].role in SERVING:
         raise Problem(f"{settings.node} serves {seat} already.")
     for name, member in service.membership.heard(time.monotonic()).items():

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 # A copy with an older change outstanding is not in sync, and gets no planned handover.
 MAX_LAG_SECONDS = 5.0
 DOWN_SECONDS = 2.0
+# A sync to the other site mostly waits for the line, and no write waits for it.
+FAR_DOWN_SECONDS, FAR_WORKERS_FACTOR = 5.0, 2
 SWEEP_BATCH = 100
 # Finds what no hook reports: files that were removed, and changes by other programs. It takes at most 2 % of the time.
 RESWEEP_SECONDS, RESWEEP_SHARE = 60, 0.02
@@ -60,7 +62,8 @@ class Link:
 
     def __init__(self, service: Service, member: Member) -> None:
         self.service, self.member, self.name = service, member, member.name
-        self.queue = SyncQueue(max(1, service.settings.workers // 2))
+        self.workers = service.settings.workers * (FAR_WORKERS_FACTOR if member.far else 1)
+        self.queue = SyncQueue(max(1, self.workers // 2))
         self.ready: set[str] = set()  # seats for which the node accepts our syncs now
         self.catch_ups: dict[str, CatchUp] = {}
         self.bad: dict[str, str] = {}  # mailbox: why it cannot be synced
@@ -74,7 +77,8 @@ class Link:
 
     def is_up(self, now: float) -> bool:
         """Whether the node answers."""
-        return self.member.is_direct(now, max(DOWN_SECONDS, self.service.settings.sync_timeout_seconds))
+        seconds = FAR_DOWN_SECONDS if self.member.far else DOWN_SECONDS
+        return self.member.is_direct(now, max(seconds, self.service.settings.sync_timeout_seconds))
 
     def update(self, now: float) -> None:
         """Follow the election and the heartbeats. Called by the loop of the seats."""
@@ -82,7 +86,7 @@ class Link:
         owed = {
             seat
             for seat, state in states.items()
-            if state.role in (*SENDING, Role.SUSPECT) and self.name in self.service.settings.keepers(seat)
+            if state.role in (*SENDING, Role.SUSPECT) and self.name in self.service.keepers(seat)
         }
         ready = {
             seat

@@ -39,6 +39,7 @@ class Member:
 
     name: str
     client: wire.Client
+    far: bool = False  # at the other site
     report: Report = dataclasses.field(default_factory=dict)
     states: dict[str, State] = dataclasses.field(default_factory=dict)
     heard_at: float = NEVER  # on any path
@@ -54,11 +55,19 @@ class Member:
 class Membership:
     """Who answers, and what they say."""
 
-    def __init__(self, settings: Settings, on_report: Callable[[Member], None]) -> None:
-        self.settings, self._on_report = settings, on_report
+    def __init__(
+        self,
+        settings: Settings,
+        on_report: Callable[[Member], None],
+        is_linked: Callable[[Report], bool] = lambda _report: False,
+    ) -> None:
+        """:param is_linked: whether the seats in the report of a far node count"""
+        self.settings, self._on_report, self._is_linked = settings, on_report, is_linked
         self.members = {
-            name: Member(name, wire.Client(f"{settings.tunnels}/{name}", settings.node)) for name in settings.members
+            name: Member(name, wire.Client(f"{settings.tunnels}/{name}", settings.node), name in settings.far)
+            for name in settings.members + settings.far
         }
+        self._near = [member for member in self.members.values() if not member.far]
         self.report: Report = {}
         self._lock = threading.Lock()
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
@@ -77,7 +86,9 @@ class Membership:
         with self._lock:
             same_process = member.report.get("instance") == report["instance"]
             if report["number"] >= member.report["number"] if same_process else heard_at >= member.heard_at:
-                if report["seats"] != member.report.get("seats"):
+                if member.far and not self._is_linked(report):
+                    member.states = {}
+                elif report["seats"] != member.report.get("seats") or not member.states:
                     member.states = {seat: _decode(values) for seat, values in report["seats"].items()}
                 member.report = report
             member.heard_at, member.asked_at = max(member.heard_at, heard_at), max(member.asked_at, asked_at)
@@ -102,8 +113,8 @@ class Membership:
             member.wake.clear()
             asked_at = time.monotonic()
             relay = [
-                name
-                for name, other in self.members.items()
+                other.name
+                for other in ([] if member.far else self._near)
                 if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)
             ]
             try:
@@ -126,7 +137,7 @@ class Membership:
         witnesses = list(self.settings.witnesses)
         while witnesses and not stopping.wait(0.15):
             asked_at = time.monotonic()
-            if any(member.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS) for member in self.members.values()):
+            if any(member.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS) for member in self._near):
                 continue
             if sockets.answers(witnesses[0], WITNESS_TIMEOUT_SECONDS):
                 self._witnessed_at = asked_at
@@ -135,12 +146,12 @@ class Membership:
 
     def witnessed_at(self) -> float:
         """When this node asked the latest question that another node answered."""
-        return max([self._witnessed_at, *(member.asked_at for member in self.members.values())])
+        return max([self._witnessed_at, *(member.asked_at for member in self._near)])
 
     def is_connected(self, now: float) -> bool:
         """Whether any other node has answered lately, and since this process last was frozen."""
         last = self.witnessed_at()
-        alone = not self.settings.witnesses and not self.members
+        alone = not self.settings.witnesses and not self._near
         connected = alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
         if not connected and self._disconnected_at is None:
             self._disconnected_at = now

@@ -32,7 +32,9 @@ def served(service: Service) -> dict[str, str]:
 
 
 def _scrub(service: Service, mailbox: str, seat: str, pause: Callable[[int], None]) -> dict[str, int]:
-    result, targets = {"repaired": 0, "lost": 0}, service.targets(seat)
+    result, everywhere = {"repaired": 0, "lost": 0}, service.targets(seat)
+    # The other site may be down for weeks.
+    targets = [link for link in everywhere if not link.member.far or link.is_in_sync(seat)]
     for link in targets:
         service.sync(mailbox, seat, link.name, compare=False)
     if not targets or not os.path.isdir(f"{service.settings.root}/{mailbox}"):
@@ -42,8 +44,8 @@ def _scrub(service: Service, mailbox: str, seat: str, pause: Callable[[int], Non
             sync.scrub(pause)
         result["repaired"] += sync.repaired + sync.salvaged
         result["lost"] += len(sync.lost)
-    # Every copy has every tombstone now.
-    before = time.time() - scrub.RETENTION_SECONDS
+    # A tombstone may go only if every copy has it.
+    before = time.time() - scrub.RETENTION_SECONDS if targets == everywhere else 0
     for link in targets:
         with service.syncing(mailbox, seat, link.name) as sync:
             sync.call("purge", {"before": before}, [])
@@ -82,7 +84,7 @@ def run(service: Service) -> None:
                 if (
                     seat in service.seats.states
                     and service.seats.states[seat].role is Role.PRIMARY
-                    and all(link.is_in_sync(seat) for link in service.targets(seat))
+                    and all(link.member.far or link.is_in_sync(seat) for link in service.targets(seat))
                     and _is_due(service, mailbox)
                 ):
                     _scrub(service, mailbox, seat, pause)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from ha_mail import files, log, systemd
 from ha_mail_replicator import election, membership, sessions
-from ha_mail_replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, State, View
+from ha_mail_replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, Standing, State, View
 from ha_mail_replicator.seat_store import SeatStore
 
 if TYPE_CHECKING:
@@ -63,12 +63,17 @@ class Seats:
         # Promoted for a restore, which asks for the replay when the mailboxes are back.
         self.awaiting_restore: set[str] = set()
         self.connected = True
+        self._admitting = {seat for seat, state in self.states.items() if self._admits(state)}
         self._stored: dict[str, State] = {}
         self._report_number, self._shape = 0, object()
         self._vrrp: dict[str, tuple[str, float]] = {}
         self._booted_at = membership.NEVER
         with contextlib.suppress(FileNotFoundError):
             self._booted_at = time.monotonic() - (time.time() - os.stat(f"{self.settings.run}/booted").st_mtime)
+
+    def _admits(self, state: State) -> bool:
+        """During a switch of sites a primary sends its last changes, and has no sessions."""
+        return state.role in SERVING and self.service.site.is_open
 
     def _resume(self, seat: str, state: State) -> State:
         """A restart of this service alone ends no session and moves no address."""
@@ -91,9 +96,9 @@ class Seats:
         """What this node knows about a seat."""
         settings, nodes, links = self.settings, self.service.membership, self.service.links
         holders, (vrrp, master_since) = tuple(settings.seats[seat]), self._vrrp.get(seat, ("", 0.0))
-        views = {}
+        views, site = {}, self.service.site
         for name, member in nodes.heard(now).items():
-            if state := member.states.get(seat):
+            if (state := member.states.get(seat)) and (not member.far or site.standing is Standing.FOLLOWING):
                 instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
                 direct = member.is_direct(now)
                 views[name] = View(
@@ -123,14 +128,15 @@ class Seats:
             in_sync=in_sync,
             flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
             incomplete=closed and any(links[name].has_bad_mailbox(seat) for name in in_sync & set(holders)),
-            forced=now < self.forced_until.get(seat, 0),
+            forced=now < self.forced_until.get(seat, 0) and site.standing is Standing.LEADING,
+            standing=site.standing,
+            site_epoch=site.epoch,
         )
 
     def start(self) -> None:
         """Close what an earlier process left open, and publish the first report."""
-        for seat, state in self.states.items():
-            if state.role not in SERVING:
-                self._close_gate(seat)
+        for seat in self.states.keys() - self._admitting:
+            self._close_gate(seat)
         self._publish()
 
     def run(self) -> None:
@@ -160,18 +166,20 @@ class Seats:
 
     def is_steady(self) -> bool:
         """Whether no election or handover is under way here."""
+        elects = self.service.site.standing is Standing.LEADING
         return all(
-            state.role is Role.PRIMARY or (state.role is Role.REPLICA and not state.master_since)
+            state.role is Role.PRIMARY or (state.role is Role.REPLICA and not (elects and state.master_since))
             for state in self.states.values()
         )
 
     def _tick(self, now: float) -> None:
+        self.service.site.refresh()
         self.connected = self.service.membership.is_connected(now)
         self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.states}
         before = self.states
         after = {seat: election.step(state, self.inputs(seat, now)) for seat, state in before.items()}
         for seat, state in after.items():
-            if before[seat].role in SERVING and state.role not in SERVING:
+            if seat in self._admitting and not self._admits(state):
                 self.draining.add(seat)
         self.states = after
         for seat, state in after.items():
@@ -181,9 +189,11 @@ class Seats:
         self._publish()
 
     def _carry_out(self, seat: str, old: State, new: State) -> None:
-        if old.role in SERVING and new.role not in SERVING:
+        if seat in self._admitting and not self._admits(new):
+            self._admitting.discard(seat)
             self._close_gate(seat)
-        elif new.role in SERVING and old.role not in SERVING:
+        elif self._admits(new) and seat not in self._admitting:
+            self._admitting.add(seat)
             self.service.sessions.set_gate(seat, (new.term, new.master_since))
             self.forced_until.pop(seat, None)
         unplanned = new.floor != old.floor or old.role is Role.SUSPECT
@@ -250,6 +260,7 @@ class Seats:
                 "replays": service.replays.digest,
                 "seats": {seat: membership.encode(state) for seat, state in self.states.items()},
                 "copies": copies,
+                **service.site.report(),
             },
             urgent,
         )
@@ -285,7 +296,17 @@ class Seats:
     def wait_until_serving(self, seat: str, timeout_seconds: float) -> bool:
         """For a session that arrives with the address, a moment before the promotion."""
         with self.changed:
-            return self.changed.wait_for(lambda: self.states[seat].role in SERVING, timeout_seconds)
+            return self.changed.wait_for(lambda: self._admits(self.states[seat]), timeout_seconds)
+
+    def is_flushed(self, seat: str) -> bool:
+        """Whether this primary has no session, and the other site has every change."""
+        links = [link for link in self.service.targets(seat) if link.member.far]
+        return (
+            self.states[seat].role is Role.PRIMARY
+            and seat not in self._admitting | self.draining
+            and bool(links)
+            and all(link.is_in_sync(seat) and link.is_idle(seat) and not link.has_bad_mailbox(seat) for link in links)
+        )
 
     def primary_of(self, seat: str) -> str:
         """The node that is primary, as far as this one knows."""

@@ -16,6 +16,7 @@ from ha_mail import Problem, files, log
 from ha_mail_replicator import backup_api, disk, hook_api, opening, peer_api, scrubber, sieve_barrier, stores, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
+from ha_mail_replicator.far import FarSite
 from ha_mail_replicator.link import Link
 from ha_mail_replicator.mailbox import ABSENT, Mailbox, Store
 from ha_mail_replicator.membership import Member, Membership
@@ -51,7 +52,8 @@ class Service:
         self.store, self.sessions = Store(settings.root), Sessions(settings.run)
         self.placement = Placement(query, lambda mailbox: self.enqueue(mailbox, self.placement.seats[mailbox], True))
         self.replays = Replays(f"{settings.state}/replays.json", f"{settings.run}/replays.json")
-        self.membership = Membership(settings, self._heard)
+        self.site = FarSite(settings)
+        self.membership = Membership(settings, self._heard, self.site.is_linked)
         self.links = {name: Link(self, member) for name, member in self.membership.members.items()}
         self.seats = Seats(self, mark)
 
@@ -62,16 +64,22 @@ class Service:
             or (
                 state.role is Role.PRIMARY
                 and seat not in self.links[member.name].ready
-                and member.name in self.settings.keepers(seat)
+                and member.name in self.keepers(seat)
             )
             for seat, state in self.seats.states.items()
             if (theirs := member.states.get(seat))
         ):
             self.seats.wake.set()
 
+    def keepers(self, seat: str) -> list[str]:
+        """The nodes of both sites that keep a seat. A far node counts until it has said otherwise."""
+        members = self.membership.members
+        far = [name for name in self.settings.far if seat in members[name].report.get("keeps", (seat,))]
+        return self.settings.keepers(seat) + far
+
     def targets(self, seat: str) -> list[Link]:
         """The other copies of a seat, the holders last."""
-        return [self.links[name] for name in reversed(self.settings.keepers(seat)) if name in self.links]
+        return [self.links[name] for name in reversed(self.keepers(seat)) if name in self.links]
 
     def enqueue(self, mailbox: str, seat: str, compare: bool = False) -> None:
         """Have a mailbox synced if this node is its primary."""
@@ -125,6 +133,8 @@ class Service:
         envelope = {"operation": operation, "mailbox": mailbox, "seat": seat, "epoch": state.epoch}
         reply = link.member.client.call("mailbox", envelope | arguments, contents)
         self.count_progress(operation)
+        if link.member.far:
+            self.site.throttle(operation, sum(map(len, contents + reply[1])))
         return reply
 
     def count_progress(self, operation: str) -> None:
@@ -180,6 +190,8 @@ class Service:
         state = self.seats.states.get(seat)
         if not state or state.role not in RECEIVING or state.epoch != epoch or epoch[1] != sender:
             raise wire.Unavailable(f"{self.settings.node} does not take {sender} for the primary of {seat}")
+        if sender in self.settings.far and not self.site.is_linked(self.membership.members[sender].report):
+            raise wire.Unavailable(f"{self.settings.node} does not follow the site of {sender}")
         if seat in self.seats.draining:
             raise wire.Unavailable(f"{self.settings.node} is still ending the sessions of {seat}")
         # An account that got another seat: its former primary may not know yet.
@@ -202,7 +214,11 @@ class Service:
     def _exchange_replays(self) -> None:
         while not self.stopping.wait(0.5):
             for member in self.membership.members.values():
-                if member.is_direct(time.monotonic()) and member.report["replays"] != self.replays.digest:
+                if (
+                    member.is_direct(time.monotonic())
+                    and member.states
+                    and member.report["replays"] != self.replays.digest
+                ):
                     with contextlib.suppress(wire.Unavailable, wire.Failed):
                         self.replays.merge(member.client.call("replays", {}, timeout=2)[0])
             with contextlib.suppress(OSError):  # a full disk: the list is tried again, and the others have it
@@ -233,7 +249,7 @@ class Service:
         self.spawn(scrubber.run, self)
         for link in self.links.values():
             self.spawn(self.membership.beat, link.member, self.stopping)
-            for target in [link.sweep] + [link.work] * self.settings.workers:
+            for target in [link.sweep] + [link.work] * link.workers:
                 self.spawn(target)
 
     def run(self) -> None:

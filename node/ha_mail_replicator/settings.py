@@ -6,6 +6,8 @@ import dataclasses
 import json
 import os
 
+from ha_mail import site
+
 CONFIGURATION = "/etc/ha-mail/replicator.json"
 
 
@@ -26,6 +28,10 @@ class Settings:
     members: list[str] = dataclasses.field(default_factory=list)
     # {seat: mail servers that have an additional copy, and never serve it}
     further: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    # The mail servers of the other site, and this node's share of the bandwidth for catching up; 0: no limit.
+    far: list[str] = dataclasses.field(default_factory=list)
+    far_bytes_per_second: float = 0
+    site_state: str = site.STATE
     # How long a write waits for the replica; 0: not at all.
     sync_timeout_seconds: float = 0
     # How long a node that has just booted waits for a silent peer, which may have the newer copy.

@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from ha_mail import Problem
 from ha_mail.metrics import Gauges
-from ha_mail_replicator.election import RECEIVING, SERVING, WEIGHT_HOLD_SECONDS, State
+from ha_mail.site import Mode
+from ha_mail_replicator.election import RECEIVING, SERVING, WEIGHT_HOLD_SECONDS, Standing, State
 
 if TYPE_CHECKING:
     from ha_mail_replicator.service import Service
@@ -20,7 +21,7 @@ SETTLED_SECONDS = 1.0
 
 
 def _refusal(service: Service, seat: str, state: State, primary: str) -> str:
-    if state.role in SERVING or primary:
+    if state.role in SERVING or primary or service.site.standing is not Standing.LEADING:
         return ""
     if state.filled or service.settings.node not in service.settings.seats[seat]:
         return state.refused
@@ -44,11 +45,26 @@ def _seat(service: Service, seat: str) -> Status:
         "primary": primary,
         "copy": NEW if not state.filled else SAME if sending or confirmed else BEHIND,
         "epoch": state.epoch[0],
+        "complete_until": state.complete_until,
         "refused": _refusal(service, seat, state, primary),
         "degraded": sending and any(link.degraded or not link.is_in_sync(seat) for link in links),
         "done": catch_up.checked - len(catch_up.backlog) if catch_up else 0,
         "of": catch_up.total if catch_up else 0,
         "compared": catch_up.finished_at if catch_up else 0,
+    }
+
+
+def _far(service: Service, name: str) -> Status:
+    """The progress of the copies that this node's primaries keep on a node of the other site."""
+    link, states = service.links[name], service.seats.states
+    owed = {seat for seat, state in states.items() if state.role in SERVING and name in service.keepers(seat)}
+    catch_ups = list(link.catch_ups.values())
+    return {
+        **link.status(owed),
+        "behind": sorted(seat for seat in owed if not link.is_in_sync(seat)),
+        "done": sum(catch_up.checked - len(catch_up.backlog) for catch_up in catch_ups),
+        "of": sum(catch_up.total for catch_up in catch_ups),
+        "bad": link.bad.copy(),
     }
 
 
@@ -69,7 +85,7 @@ def collect(service: Service) -> Status:
             further[name] = {**link.status(extra), "unchecked": len(behind), "last": []}
     different: dict[str, list[str]] = {}
     for name, link in service.links.items():
-        for mailbox, reason in link.bad.copy().items():
+        for mailbox, reason in () if link.member.far else link.bad.copy().items():
             different.setdefault(mailbox, []).append(f"to {name}: {reason}")
     return {
         "node": settings.node,
@@ -77,6 +93,9 @@ def collect(service: Service) -> Status:
         "different": different,
         "peers": peers,
         "further": further,
+        "site": service.site.mode,
+        "far": {name: _far(service, name) for name in settings.far},
+        "flushed": [seat for seat in states if settings.far and service.seats.is_flushed(seat)],
         "seats": {seat: _seat(service, seat) for seat in own},
         "counters": {key: service.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")},
     }
@@ -151,6 +170,9 @@ def text(status: Status) -> str:
     lines = ["no other node answers: this one is isolated"] if status["cut_off"] else []
     lines += [f"{name}: {_peer_text(peer)}" for name, peer in status["peers"].items()]
     lines += [f"{name}, additional copies: {_peer_text(peer)}" for name, peer in status["further"].items()]
+    for name, peer in status.get("far", {}).items():
+        lines.append(f"{name}, at the other site: {_peer_text(peer).rpartition(',')[0]}")
+        lines += [f"{mailbox} cannot be replicated to {name}: {reason}" for mailbox, reason in peer["bad"].items()]
     lines += [f"{name}: {_seat_text(seat)}" for name, seat in status["seats"].items()]
     lines += [f"{name} cannot be replicated {'; '.join(reasons)}" for name, reasons in status["different"].items()]
     return "\n".join(lines)
@@ -164,10 +186,13 @@ def outstanding(status: Status) -> list[str]:
             lines.append(f"{name} does not answer.")
         elif peer["oldest"] > SETTLED_SECONDS:
             lines.append(f"{peer['waiting']} mailboxes wait for their sync to {name}.")
+    mode = status.get("site", "")
     return lines + [
         f"{name}: {_seat_text(seat)}."
         for name, seat in status["seats"].items()
-        if seat["copy"] != SAME or seat["degraded"]
+        if (seat["copy"] != SAME or seat["degraded"])
+        # No node of a site can help that the other site is unreachable, or that this one is closed.
+        and (mode in ("", Mode.ACTIVE) or seat["primary"] or (mode == Mode.PASSIVE and seat["copy"] == NEW))
     ]
 
 

@@ -10,9 +10,9 @@ import threading
 import pytest
 
 from ha_mail import Problem
+from ha_mail.etcd import EtcdError, decode, encode
 from ha_mail_leader_fence import probes, settings
 from ha_mail_leader_fence.cluster import Cluster
-from ha_mail_leader_fence.etcd import EtcdError, decode, encode
 from ha_mail_leader_fence.resignation import Resignation
 from ha_mail_leader_fence.voter import Voter
 

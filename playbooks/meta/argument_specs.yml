@@ -133,6 +133,37 @@ argument_specs:
         type: str
         default: outside
         description: The host that sends the test mails.
+  drill-site:
+    short_description: Break the active one of two sites while mail is sent, restore the pair, and report RTO and RPO
+    options:
+      drill_fault:
+        type: str
+        choices: [planned-switch, site-powered-off, line-cut]
+        description: What to break; by default planned-switch.
+      drill_return:
+        type: bool
+        default: true
+        description: Whether to switch back at the end.
+      drill_line_commands:
+        type: dict
+        default: {}
+        description: For line-cut, the shell commands C(cut) and C(restore), which run on the control node.
+      drill_hold:
+        type: int
+        default: 0
+        description: For line-cut, its seconds; 0 is 15 more than a takeover would take.
+      drill_allowance:
+        type: float
+        default: 0
+        description: For line-cut, seconds on top of every budget. With it the result does not prove the budget.
+      drill_deadline:
+        type: int
+        default: 300
+        description: Time limit in seconds of each wait for a site.
+      ledger_from:
+        type: str
+        default: outside
+        description: The host that sends the test mails, outside both sites.
   renew-certificates:
     short_description: Renew the internal certificates that are due
     options:
@@ -228,6 +259,10 @@ argument_specs:
         required: true
         choices: [enter, exit]
         description: Whether it leaves or comes back.
+      accept_outage:
+        type: bool
+        default: false
+        description: With two sites, whether to go on although the service stops while a node is down.
 
   upgrade:
     short_description: Upgrade all nodes, one by one, while mail flows
@@ -254,6 +289,10 @@ argument_specs:
         type: str
         default: ''
         description: Times of the day, such as 22:00-05:00. No node begins that would not be ready by the end; the next run does the others.
+      accept_outage:
+        type: bool
+        default: false
+        description: With two sites, whether to go on although the service stops while a node is down.
 
   upgrade-firewalls:
     short_description: Upgrade the packages of a Debian firewall pair while traffic flows
@@ -304,6 +343,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether to go on although the site then cannot bear the loss of a node.
+      accept_outage:
+        type: bool
+        default: false
+        description: With two sites, whether to go on although the service stops while a node is down.
 
   promote-seat:
     short_description: Force a mailserver to serve seats that it refuses to serve
@@ -320,6 +363,34 @@ argument_specs:
         type: str
         default: ''
         description: The name of that mailserver once more, to accept the loss. Without it the run only shows what would be lost.
+
+  add-site:
+    short_description: Add the other site of mail_sites to this one, and fill it
+    options: {}
+
+  show-sites:
+    short_description: Which site is active, and how far does the other one lag?
+    options: {}
+
+  switch-site:
+    short_description: Make a site the active one
+    options:
+      to: {type: str, required: true, description: The site that is to serve.}
+      confirm:
+        type: str
+        default: ''
+        description: The name of the old site, if it is powered off and you accept the loss.
+      force:
+        type: bool
+        default: false
+        description: With confirm, also if the site is not the standby or stays closed after a boot.
+      rejoin: {type: bool, default: true, description: Make the old site the standby after a planned switch.}
+
+  rejoin-site:
+    short_description: Make a site the standby of the active one
+    options:
+      site: {type: str, required: true, description: The site that is not active.}
+      force: {type: bool, default: false, description: Go on without saving its directory.}
 
   backup:
     short_description: Make a backup of everything now

@@ -48,6 +48,7 @@ class ActionModule(ActionBase):
         _validation, arguments = self.validate_argument_spec(
             {
                 'playbooks': {'type': 'list', 'elements': 'str', 'required': True},
+                'inventory': {'type': 'list', 'elements': 'path', 'default': []},
                 'options': {'type': 'list', 'elements': 'str', 'default': []},
                 'variables': {'type': 'dict', 'default': {}},
                 'log': {'type': 'path'},
@@ -64,6 +65,7 @@ class ActionModule(ActionBase):
         environment = child_playbook.inherited_environment(os.environ)
         # cron starts ansible-playbook by its path, from a virtual environment that is not on PATH.
         environment['PATH'] = os.pathsep.join([*os.get_exec_path(), os.path.dirname(os.path.abspath(sys.argv[0]))])
+        given = {**context.CLIARGS, 'inventory': arguments['inventory'] or context.CLIARGS['inventory']}
         with contextlib.ExitStack() as stack:
             # Of several --extra-vars the last one wins.
             command = [
@@ -71,7 +73,7 @@ class ActionModule(ActionBase):
                 '-n',
                 str(arguments['nice']),
                 'ansible-playbook',
-                *child_playbook.inherited_options(context.CLIARGS, DEFAULTS),
+                *child_playbook.inherited_options(given, DEFAULTS),
                 *_password_options(stack),
                 *arguments['options'],
                 *playbooks,

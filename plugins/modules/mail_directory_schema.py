@@ -70,6 +70,12 @@ options:
         description: Its host name, as in the certificates of the mailservers.
         type: str
         required: true
+  standby:
+    description:
+      - The database is a copy of another site's. Nothing is changed, and the module only waits for the migrations.
+    type: bool
+    default: false
+    version_added: 1.2.0
   timeout:
     description:
       - Time limit of a statement in seconds, including waits for locks and replicas.
@@ -239,6 +245,7 @@ def main():
                 'address': {'type': 'str', 'required': True},
                 'fqdn': {'type': 'str', 'required': True},
             }},
+            'standby': {'type': 'bool', 'default': False},
             'timeout': {'type': 'int', 'default': 60},
         },
         supports_check_mode=True,
@@ -249,11 +256,26 @@ def main():
     try:
         for seat in params['seats']:
             seat['address'] = str(ipaddress.ip_address(seat['address']))
-        leader, actions = converge(params, module.check_mode)
+        leader, actions = (await_migrations if params['standby'] else converge)(params, module.check_mode)
     except (connection.DirectoryError, ValueError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(actions) and leader, leader=leader, actions=actions if leader else [],
                      diff={'before': '', 'after': ''.join(f'{action}\n' for action in actions) if leader else ''})
+
+
+def await_migrations(params, check_mode):
+    """On a passive site, whose seats and roles are those of the active one. Returns what :func:`converge` does."""
+    deadline = time.monotonic() + params['timeout']
+    while True:
+        with connection.connected(options_for(params, 'postgres')) as link, link.cursor() as maintenance:
+            applied = (read_contents(params, maintenance) or ({},))[0]
+        missing = sorted(params['migrations'].keys() - applied.keys())
+        if not missing or check_mode:
+            return False, []
+        if time.monotonic() > deadline:
+            raise connection.DirectoryError(
+                f"this site is passive, and its directory lacks {', '.join(missing)}. Upgrade the active site first")
+        time.sleep(0.5)
 
 
 def converge(params, check_mode):

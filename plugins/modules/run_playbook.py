@@ -24,6 +24,12 @@ options:
     type: list
     elements: str
     required: true
+  inventory:
+    description: Inventory sources that replace those of this run.
+    type: list
+    elements: path
+    default: []
+    version_added: 1.2.0
   options:
     description: Additional arguments of C(ansible-playbook), such as C(--limit=mail2).
     type: list

@@ -34,7 +34,14 @@ NOT_ASKED = {
     "srs_reverse",
     "valkey_read",
     "valkey_write",
+    "site_status",
+    "site_tunnel",
     "vxlan",  # no TLS
+    "site_agent",
+    "site_lmtp",
+    "site_quota",
+    "witness_client",
+    "witness_peer",  # optional; the node's own certificate
     "https",  # optional; role acme verifies these certificates, and has alerts for them
     "valkey",
     "valkey_sentinel",  # optional; the node's own certificate

@@ -14,7 +14,10 @@
     migrations: "{{ __directory_migrations }}"
     seats: "{{ directory_seats }}"
     timeout: "{{ directory_timeout }}"
+    standby: "{{ __directory_access | default('write') == 'read' }}"
   become: true
   become_user: postgres
   register: __directory_result
-  when: not ansible_check_mode or __directory_stat.stat.exists
+  when:
+    - __directory_access | default('write') != 'none'
+    - not ansible_check_mode or __directory_stat.stat.exists

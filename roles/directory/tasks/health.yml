@@ -3,7 +3,7 @@
     argv: [psql, --no-psqlrc, --no-align, --tuples-only, "--dbname={{ __directory_way.target }}", "--command={{ __directory_way.query }}"]
   environment:
     PGPASSWORD: "{{ directory_writer_password }}"
-  loop: "{{ __directory_ways }}"
+  loop: "{{ __directory_ways if __directory_access | default('write') == 'write' else __directory_ways[:1] }}"
   loop_control:
     loop_var: __directory_way
     label: "{{ __directory_way.name }}"

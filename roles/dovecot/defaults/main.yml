@@ -53,3 +53,5 @@ dovecot_internet: false
 dovecot_junk_to_inbox: []
 dovecot_junk_neutral_folders: [Trash, Deleted Items, Deleted Messages, Spam, Junk E-mail, Junk Email]
 dovecot_sieve_daily_addresses: 500
+dovecot_far_peers: []
+dovecot_far_seats: []

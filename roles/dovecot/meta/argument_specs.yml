@@ -73,6 +73,24 @@ argument_specs:
           name: {type: str, required: true, description: Inventory name.}
           address: {type: str, required: true, description: IPv4 or IPv6 address from which it connects to a seat.}
           fqdn: {type: str, required: true, description: Full internal name; its Postfix signs the Received header with it.}
+      dovecot_far_peers:
+        type: list
+        elements: dict
+        default: []
+        description: The mail servers of the other site, which pass sessions on while that site is passive.
+        options:
+          name: {type: str, required: true, description: Name of the node.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+          fqdn: {type: str, required: true, description: Name in its certificate.}
+      dovecot_far_seats:
+        type: list
+        elements: dict
+        default: []
+        description: The seats at the other site. The directory names them while this site is passive.
+        options:
+          name: {type: str, required: true, description: Name of the seat.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+          fqdn: {type: str, required: true, description: Name in its certificate.}
       dovecot_loadbalancers:
         type: list
         elements: str

@@ -23,3 +23,4 @@ postgresql_max_slot_wal_keep_size: 2GB
 postgresql_parameters: {}
 postgresql_health_timeout: 180
 postgresql_health_max_lag: 16777216
+postgresql_far_members: []

@@ -150,6 +150,15 @@ argument_specs:
         elements: str
         default: []
         description: IPv4 and IPv6 addresses that may connect to the database, over TLS and with a password.
+      postgresql_far_members:
+        type: list
+        elements: dict
+        default: []
+        description: The database nodes of the other site. Role site_agent decides which site follows the other.
+        options:
+          name: {type: str, required: true, description: Name of the node.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+          fqdn: {type: str, required: true, description: Name in its certificate.}
       postgresql_backup_hosts:
         type: list
         elements: dict

@@ -21,11 +21,15 @@
     quiet: true
   run_once: true
 
-# Replaces all settings, so that those removed from the inventory are removed from the cluster too. Only a pause (patronictl pause) is kept.
+# Replaces all settings, so that those removed from the inventory are removed from the cluster too. Only state is kept (vars/main.yml).
 # In check mode the same command shows the settings instead of replacing them.
 - name: Change the cluster's settings
   ansible.builtin.command:
-    argv: "{{ ['patronictl', 'show-config'] if ansible_check_mode else ['patronictl', 'edit-config', '--force', '--replace', '-'] }}"
+    # With two sites the settings are replaced in a transaction that a promotion cannot slip into.
+    argv: >-
+      {{ ['patronictl', 'show-config'] if ansible_check_mode
+         else ['/usr/local/lib/ha-mail/site', 'database-settings'] if postgresql_far_members
+         else ['patronictl', 'edit-config', '--force', '--replace', '-'] }}
     stdin: "{{ __postgresql_wanted | to_json }}"
   check_mode: false
   run_once: true

@@ -85,20 +85,30 @@ __postgresql_passwords:
 
 # Compares the answer of Patroni's /config (configure_cluster.yml) with the wanted settings, and lists the paths of those that differ.
 __postgresql_found: "{{ __postgresql_settings.json | default({}) }}"
-__postgresql_wanted: "{{ __postgresql_cluster_settings | combine({'pause': true} if __postgresql_found.pause | default(false) else {}) }}"
+# What is state, and never inventory: a pause, and whether this site follows the other one or is followed by it.
+__postgresql_wanted: >-
+  {{ __postgresql_cluster_settings
+     | combine({'pause': true} if __postgresql_found.pause | default(false) else {},
+               __postgresql_found | dict2items | selectattr('key', 'equalto', 'standby_cluster') | items2dict,
+               {'slots': {'other_site': {'type': 'physical'}}}
+               if postgresql_far_members and 'standby_cluster' not in __postgresql_found else {}, recursive=true) }}
 __postgresql_difference: >-
   {{ (__postgresql_wanted | ansible.utils.to_paths | dict2items)
      | symmetric_difference(__postgresql_found | ansible.utils.to_paths | dict2items) | map(attribute='key') | unique }}
 
 # Read from the last answer of Patroni's /cluster (health.yml).
 __postgresql_all: "{{ __postgresql_cluster.json.members | default([]) }}"
-__postgresql_leaders: "{{ __postgresql_all | selectattr('role', 'equalto', 'leader') }}"
+__postgresql_leaders: "{{ __postgresql_all | selectattr('role', 'in', ['leader', 'standby_leader']) }}"
 __postgresql_this: "{{ __postgresql_all | selectattr('name', 'equalto', __postgresql_self.name) | first | default({}) }}"
+__postgresql_leads: "{{ __postgresql_this.role in ['leader', 'standby_leader'] }}"
+# A standby leader is "streaming", or "running" while it cannot reach the other site, which no member here can help. It
+# then reports the timeline of its last checkpoint, which may be older than that of its replicas.
 __postgresql_healthy: >-
-  {{ __postgresql_leaders | length == 1 and __postgresql_leaders[0].state == 'running'
+  {{ __postgresql_leaders | length == 1 and __postgresql_leaders[0].state in ['running', 'streaming']
      and __postgresql_this.state | default('') in ['running', 'streaming']
-     and __postgresql_this.timeline | default(0) == __postgresql_leaders[0].timeline
-     and (__postgresql_this.role == 'leader'
+     and ([__postgresql_leaders[0].role, __postgresql_leaders[0].state] == ['standby_leader', 'running']
+          or __postgresql_this.timeline | default(0) == __postgresql_leaders[0].timeline)
+     and (__postgresql_leads
           or __postgresql_this.state == 'streaming' and __postgresql_this.lag is number and __postgresql_this.lag <= postgresql_health_max_lag) }}
 # Whether all members are present and working. A member checks this before it stops itself.
 __postgresql_complete: >-

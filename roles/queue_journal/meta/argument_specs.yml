@@ -24,6 +24,19 @@ argument_specs:
             type: str
             required: true
             description: Name in the certificate of the node.
+      queue_journal_far_members:
+        type: list
+        elements: dict
+        default: []
+        description: The mail servers of the other site. One of them gets a copy too.
+        options:
+          name: {type: str, required: true, description: Name of the node.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+          fqdn: {type: str, required: true, description: Name in its certificate.}
+      queue_journal_far_required:
+        type: bool
+        default: false
+        description: Whether mail is deferred while the other site takes no copies.
       queue_journal_address:
         type: str
         required: true

@@ -7,3 +7,5 @@ replicator_scrub_days: 7
 replicator_questions_port: 24247
 replicator_backups_port: 24249
 replicator_backup_hosts: []
+replicator_far_members: []
+replicator_far_mbit: 0

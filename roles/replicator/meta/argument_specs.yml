@@ -24,6 +24,19 @@ argument_specs:
             type: str
             required: true
             description: Name in the certificate of the node.
+      replicator_far_members:
+        type: list
+        elements: dict
+        default: []
+        description: The mail servers of the other site.
+        options:
+          name: {type: str, required: true, description: Name of the node.}
+          address: {type: str, required: true, description: IPv4 or IPv6 address.}
+          fqdn: {type: str, required: true, description: Name in its certificate.}
+      replicator_far_mbit:
+        type: float
+        default: 0
+        description: Mbit/s that all mail servers together use to fill the other site or to catch up. 0 is no limit.
       replicator_address:
         type: str
         required: true

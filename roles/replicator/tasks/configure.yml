@@ -1,6 +1,6 @@
 - name: Configure the replicator
   ansible.builtin.copy:
-    content: "{{ __replicator_settings | to_nice_json }}\n"
+    content: "{{ __replicator_settings | combine(__replicator_far_settings if replicator_far_members else {}) | to_nice_json }}\n"
     dest: /etc/ha-mail/replicator.json
     owner: root
     group: root

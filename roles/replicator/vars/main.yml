@@ -13,3 +13,7 @@ __replicator_settings:
   mark: "{{ replicator_mail_path }}/.copy"
   shared: "{{ replicator_shared_path }}"
   further: "{{ replicator_seats | selectattr('further_copies', 'defined') | items2dict(key_name='name', value_name='further_copies') }}"
+# Only with a second site, because an earlier release refuses keys that it does not know.
+__replicator_far_settings:
+  far: "{{ replicator_far_members | map(attribute='name') | list }}"
+  far_bytes_per_second: "{{ replicator_far_mbit | float * 125000 / replicator_members | length }}"

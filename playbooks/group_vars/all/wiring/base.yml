@@ -1,6 +1,7 @@
 base_hostname: "{{ inventory_hostname }}"
 base_domain: "{{ mail_internal_domain }}"
-base_hosts: "{{ __nodes + mail_seats | mail.ha.members_of_seats(mail_internal_domain) }}"
+base_hosts: "{{ __nodes + mail_seats | mail.ha.members_of_seats(mail_internal_domain)
+  + (__far_nodes + __witness_members) | unique | reject('in', __nodes) | list }}"
 # The node's own first (role resolver).
 base_nameservers: "{{ ['127.0.0.1'] + mail_nameservers if mail_nameservers | default([]) else [] }}"
 base_ntp_servers: "{{ mail_ntp_servers | default([]) }}"

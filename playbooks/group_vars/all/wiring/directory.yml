@@ -3,6 +3,9 @@ directory_port: "{{ mail_ports.postgresql }}"
 directory_seats: "{{ mail_seats | mail.ha.members_of_seats(mail_internal_domain) }}"
 directory_reader_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_reader') }}"
 directory_writer_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_writer') }}"
+# Only the active site changes the directory. The passive one has a copy, and a closed one may have anything.
+__directory_access: >-
+  {{ {'active': 'write', 'passive': 'read'}.get(__site_mode | default('closed'), 'none') if __two_sites else 'write' }}
 
 # How Postfix and Dovecot reach the directory: first the replica on this node over the UNIX socket, if there is one, then the
 # other databases over TLS. Every replica can answer reads.
@@ -20,9 +23,12 @@ __directory_registers:
                (SELECT count(*) FROM mail.logins WHERE username = 'a@invalid')"]
         remedy: Look at "journalctl -u patroni".
       - name: directory, as written at the leader
-        argv: [psql, --no-psqlrc, --quiet, --tuples-only, --command=SELECT count(*) FROM mail.schema_migrations,
-               "--dbname=host={{ directory_hosts | join(',') }} port={{ directory_port }} user=mail_writer dbname=mail connect_timeout=5 \
-               target_session_attrs=read-write sslmode=verify-full sslrootcert=/etc/ha-mail/tls/ca.crt"]
+        argv: "{{ (__directory_if_active if __two_sites else []) + __directory_write_check }}"
         environment: {PGPASSWORD: "{{ directory_writer_password }}"}
         remedy: Look at "patronictl list" for a leader.
     drift: {subjects: [directory]}
+__directory_if_active: [sh, -c, 'grep -qs "mode.: .active" /run/ha-mail-site/state.json || exit 0; exec "$@"', sh]
+__directory_write_check:
+  [psql, --no-psqlrc, --quiet, --tuples-only, --command=SELECT count(*) FROM mail.schema_migrations,
+   "--dbname=host={{ directory_hosts | join(',') }} port={{ directory_port }} user=mail_writer dbname=mail connect_timeout=5 \
+   target_session_attrs=read-write sslmode=verify-full sslrootcert=/etc/ha-mail/tls/ca.crt"]

@@ -13,6 +13,8 @@ dovecot_backup_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/dovec
 dovecot_replicator_port: "{{ mail_ports.replicator if __replicated else 0 }}"
 dovecot_seats: "{{ __seats }}"
 dovecot_peers: "{{ __mailservers }}"
+dovecot_far_peers: "{{ __far_mailservers }}"
+dovecot_far_seats: "{{ __far_seats }}"
 dovecot_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
 dovecot_metrics_port: "{{ mail_ports.dovecot_metrics if __monitored else 0 }}"
 dovecot_internet: "{{ __internet }}"

@@ -1,4 +1,6 @@
 queue_journal_members: "{{ __mailservers }}"
+queue_journal_far_members: "{{ __far_mailservers }}"
+queue_journal_far_required: "{{ __two_sites and __objectives.timers.site_copy_required }}"
 queue_journal_address: "{{ mail_address }}"
 queue_journal_port: "{{ mail_ports.queue_journal }}"
 queue_journal_witnesses: >-

@@ -1,4 +1,6 @@
 replicator_members: "{{ __mailservers }}"
+replicator_far_members: "{{ __far_mailservers }}"
+replicator_far_mbit: "{{ mail_site_bandwidth_mbit | default(0) }}"
 replicator_address: "{{ mail_address }}"
 # Further copies begin when all mailboxes have moved from a shared store.
 replicator_seats: "{{ (__seats if __moving else __seat_pairs) | mail.ha.only_keys('name', 'address', 'holders', 'further_copies') }}"

@@ -14,3 +14,11 @@ __witness_members: >-
      | map('mail.ha.named_addresses', mail_internal_domain) | map('first') | list
      + {mail_witness.name: mail_witness.address} | mail.ha.named_addresses(mail_internal_domain)
      if __witnessed else [] }}
+# Digests of what both inventories must have in common.
+__sites_shared:
+  mail_sites: "{{ mail_sites | default([]) | to_json(sort_keys=true) | hash('sha256') }}"
+  mail_witness: "{{ mail_witness | default({}, true) | to_json(sort_keys=true) | hash('sha256') }}"
+  mail_secrets_dir: "{{ mail_secrets_dir | expanduser | realpath | hash('sha256') }}"
+  mail_internal_domain: "{{ mail_internal_domain | hash('sha256') }}"
+  mail_service_name: "{{ mail_service_name | hash('sha256') }}"
+  mail_objectives: "{{ __objectives.objectives | to_json(sort_keys=true) | hash('sha256') }}"

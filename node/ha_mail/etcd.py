@@ -29,8 +29,8 @@ def decode(text: str) -> str:
 class Client:
     """Keeps one connection, and moves to the next host after a failure."""
 
-    def __init__(self, hosts: Sequence[str], tls_dir: str) -> None:
-        self._hosts, self._tls_dir = list(hosts), tls_dir
+    def __init__(self, hosts: Sequence[str], tls_dir: str, timeout_seconds: float = TIMEOUT_SECONDS) -> None:
+        self._hosts, self._tls_dir, self._timeout_seconds = list(hosts), tls_dir, timeout_seconds
         self._context: ssl.SSLContext | None = None
         self._connection: http.client.HTTPSConnection | None = None
 
@@ -61,5 +61,5 @@ class Client:
             context = ssl.create_default_context(cafile=f"{self._tls_dir}/ca.crt")
             context.load_cert_chain(f"{self._tls_dir}/node.crt", f"{self._tls_dir}/node.key")
             self._context = context
-        self._connection = http.client.HTTPSConnection(host, timeout=TIMEOUT_SECONDS, context=self._context)
+        self._connection = http.client.HTTPSConnection(host, timeout=self._timeout_seconds, context=self._context)
         return self._connection

@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: mailservers:databases
+  roles:
+    - role: site_agent

@@ -1,0 +1,2 @@
+scenario:
+  name: site_agent

@@ -1,0 +1,1 @@
+add-site.yml

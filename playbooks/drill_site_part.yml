@@ -1,0 +1,1 @@
+drill-site-part.yml

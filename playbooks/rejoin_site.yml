@@ -1,0 +1,1 @@
+rejoin-site.yml
