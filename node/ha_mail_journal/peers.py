@@ -50,16 +50,16 @@ class Peer:
         self.there = False
         self.room = True
         self.far = member in settings.far
-        self.timeout_seconds, self.bytes_per_second = (
-            (FAR_TIMEOUT_SECONDS, FAR_BYTES_PER_SECOND) if self.far else (PATIENCE, BYTES_A_SECOND)
-        )
+
+    def _timeout_seconds(self, length: int = 0) -> float:
+        return FAR_TIMEOUT_SECONDS + length / FAR_BYTES_PER_SECOND if self.far else PATIENCE + length / BYTES_A_SECOND
 
     def _link(self) -> tuple[Link, bool]:
         """A link, and whether it was used before: the other side may have ended it."""
         with self.lock:
             if self.idle:
                 return self.idle.pop(), True
-        return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, self.timeout_seconds), False
+        return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, self._timeout_seconds()), False
 
     def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None, trailer: bytes = b"") -> bytes:
         """Ask for something.
@@ -69,7 +69,7 @@ class Peer:
         :raises Refused: another answer than expected
         """
         length = 0 if body is None else len(body) if isinstance(body, bytes) else os.fstat(body.fileno()).st_size
-        patience = self.timeout_seconds + length / self.bytes_per_second
+        patience = self._timeout_seconds(length)
         while True:
             link, used = self._link()
             try:

@@ -169,7 +169,7 @@ def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[
 
     :raises Problem: there is no such node, or it is alive and has lost nothing
     """
-    names = [member.name for member in settings.peers + settings.far]
+    names = [member.name for member in (*settings.peers, *settings.far)]
     if node not in names:
         raise Problem(f"found {node!r}, expected another mailserver: {', '.join(names)}.")
     kept = Kept.of(settings)

@@ -192,6 +192,8 @@ def settings(folder, uncopied=0.0):
 class Other:
     """A peer that takes everything, or nothing."""
 
+    far = False
+
     def __init__(self, folder, name="mail2"):
         self.kept, self.there, self.room, self.known = Kept(str(folder / name), 0), True, True, str(folder)
         self.member = type("Member", (), {"name": name})

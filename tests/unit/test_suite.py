@@ -81,6 +81,7 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
         "roles/upgrade/README.md": {"upgrade-goes-wrong"},
         "roles/firewall_pair/README.md": {"firewalls-simulated"},
         "docs/first-site.md": {"playbooks"},
+        "docs/disaster-recovery.md": {"disaster-recovery"},
         "docs/runbooks.md": {"monitoring-local", "runbooks"},
     }
     for name in FILES:
