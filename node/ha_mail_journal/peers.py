@@ -59,7 +59,9 @@ class Peer:
         with self.lock:
             if self.idle:
                 return self.idle.pop(), True
-        return Link(self.member.address, self.settings.port, self.member.fqdn, self.made, self._timeout_seconds()), False
+        return Link(
+            self.member.address, self.settings.port, self.member.fqdn, self.made, self._timeout_seconds()
+        ), False
 
     def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None, trailer: bytes = b"") -> bytes:
         """Ask for something.

@@ -81,7 +81,7 @@ def test_only_bulk_transfers_wait_for_the_bandwidth_limit(tmp_path, monkeypatch)
         ("closed", False, False, 1, False),
     ],
 )
-def test_whether_mail_is_accepted_without_a_far_copy(tmp_path, mode, standby, required, neighbours, accepted):
+def test_whether_mail_is_accepted_without_a_far_copy(tmp_path, *, mode, standby, required, neighbours, accepted):
     path = write_state(tmp_path / "state", mode, standby=standby)
     settings = journal_settings.Settings(
         "a", "", 0, (), (), 0, 900, 0, far_required=required, site_state=path, folder=tmp_path, postfix=tmp_path

@@ -1,4 +1,4 @@
-"""Tries one mailbox through each of two sites twice a second, and prints the attempts. Runs on the node `outside`.
+"""Tries one mailbox through each of two sites once a second, and prints the attempts. Runs on the node `outside`.
 
 The first line of standard input has the settings of the account, and `plan`: for each site its `vips`, and the
 `actions` that take turns there. The probe stops when the input ends.
@@ -15,7 +15,9 @@ from typing import Any
 from . import messages
 from .clients import ERRORS, Account, Imap
 
-INTERVAL_SECONDS = 0.5
+INTERVAL_SECONDS = 1.0
+# For each site. A node that serves fewer logins than it is offered would otherwise never catch up.
+MAX_PENDING = 4
 TIMEOUT_SECONDS = 10
 OUTPUT_LOCK = threading.Lock()
 
@@ -60,10 +62,15 @@ def main() -> None:
     accounts = {site: Account(settings | {"vips": plan["vips"]}) for site, plan in settings["plan"].items()}
     for account in accounts.values():
         account.timeout_seconds = TIMEOUT_SECONDS
+    pending: dict[str, list[threading.Thread]] = {site: [] for site in accounts}
     for number in itertools.count():
         for site, plan in settings["plan"].items():
             action = plan["actions"][number % len(plan["actions"])]
-            threading.Thread(target=attempt, args=(accounts[site], site, action, f"probe-{number}")).start()
+            pending[site] = [thread for thread in pending[site] if thread.is_alive()]
+            if len(pending[site]) < MAX_PENDING:
+                thread = threading.Thread(target=attempt, args=(accounts[site], site, action, f"probe-{number}"))
+                thread.start()
+                pending[site].append(thread)
         if stopping.wait(INTERVAL_SECONDS):
             return
 
