@@ -102,7 +102,7 @@ def is_within(name: str, domain: str) -> bool:
 
 def has_other_hosts(name: str, domains: Iterable[str]) -> bool:
     """Whether a name is a whole domain, so that a CAA record there would bind more than the mail service."""
-    return name.count('.') == 1 or any(is_within(domain, name) for domain in domains)
+    return name.count('.') == 1 or any(is_within(served, name) for served in domains)
 
 
 def ancestors(name: str) -> list[str]:

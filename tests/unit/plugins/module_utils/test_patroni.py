@@ -240,7 +240,7 @@ def test_an_answer_of_another_shape_is_a_problem():
     assert 'no useful answer' in problem
 
 
-def standby_cluster(host, leader_state, members=MEMBERS):
+def standby_cluster(host, leader_state, members=tuple(MEMBERS)):
     """Derived from a real answer as cluster_as_json() and get_postgresql_status() of Patroni 4.0.7 do; mail2 leads."""
     answers = said('healthy_mail1')
     answers['cluster']['members'] = [one for one in answers['cluster']['members'] if one['name'] in members]
@@ -252,7 +252,7 @@ def standby_cluster(host, leader_state, members=MEMBERS):
     return answers
 
 
-def examined(answers, members=MEMBERS):
+def examined(answers, members=tuple(MEMBERS)):
     limits = {'url': '', 'members': members, 'max_lag_bytes': 1000, 'max_lag_seconds': 60, 'max_dcs_age': 20}
     return check.examine(limits, lambda path: answers[path[1:]], answers['patroni']['dcs_last_seen'], lambda _: None)
 
