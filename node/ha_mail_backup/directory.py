@@ -136,6 +136,9 @@ def _thin_log(settings: Settings) -> None:
 
 def _wait_until_active(settings: Settings) -> int:
     """Return the epoch."""
+    # A site that always was a single one must not wait for a base backup, which holds the lock.
+    if not settings.site_agents and not (place(settings) / periods.RECORD).exists():
+        return periods.SINGLE_SITE
     reported = ""
     while True:
         try:
