@@ -71,13 +71,12 @@ class Peer:
         :raises Refused: another answer than expected
         """
         length = 0 if body is None else len(body) if isinstance(body, bytes) else os.fstat(body.fileno()).st_size
-        patience = self._timeout_seconds(length)
         while True:
             link, used = self._link()
             try:
                 if not link.sock:
                     link.connect()
-                link.sock.settimeout(patience)
+                link.sock.settimeout(self._timeout_seconds(length))
                 content = body if body is None or isinstance(body, bytes) else _pieces(body, length, trailer)
                 link.request(
                     method, path, content, {} if body is None else {"Content-Length": str(length + len(trailer))}

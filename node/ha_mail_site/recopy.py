@@ -11,6 +11,7 @@ from typing import Any
 
 from ha_mail import Problem, commands
 from ha_mail.mailboxes import NAME
+from ha_mail_replicator import disk
 from ha_mail_site import database, differences
 from ha_mail_site.permission import Permission
 from ha_mail_site.record import Joined, Step
@@ -22,14 +23,6 @@ SERVICE_TIMEOUT_SECONDS, DUMP_TIMEOUT_SECONDS = 150, 600
 
 def _systemctl(*arguments: str) -> None:
     commands.output("systemctl", *arguments, seconds=SERVICE_TIMEOUT_SECONDS)
-
-
-def _sync(path: str) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 class Steps:
@@ -83,7 +76,7 @@ class Steps:
             with open(f"{path}/changes.txt", "w", encoding="utf-8") as file:
                 file.writelines(f"{line}\n" for line in changes)
             for written in (file.name, path, self._settings.state_dir):
-                _sync(written)
+                disk.sync(written)
         return {"changes": changes, "mailboxes": differences.own_mailboxes(base or active, former), "path": path}
 
     def set_aside(self, epoch: int, mailboxes: list[str]) -> list[str]:
@@ -95,7 +88,7 @@ class Steps:
             if os.path.isdir(f"{root}/{name}") and not os.path.exists(path):
                 os.makedirs(target, 0o700, exist_ok=True)
                 os.rename(f"{root}/{name}", path)
-                _sync(target)
+                disk.sync(target)
             moved += [path] if os.path.exists(path) else []
         return moved
 
@@ -123,7 +116,7 @@ class Steps:
             shutil.rmtree(data, ignore_errors=True)  # a copy of the active site, from an interrupted rejoin
         if os.path.isdir(data):
             os.rename(data, kept)
-        _sync(os.path.dirname(data))
+        disk.sync(os.path.dirname(data))
         for earlier in set(glob.glob(f"{glob.escape(data)}.before-epoch-*")) - {kept}:
             shutil.rmtree(earlier)
 
