@@ -19,6 +19,8 @@ JOURNAL = "/usr/local/lib/ha-mail/queue-journal"
 # Dovecot may ask a replica that gets the new seats a moment later, and would cache the old ones again.
 FLUSH_AFTER_SECONDS = (0, 1, 3, 10)
 REPLAY_TIMEOUT_SECONDS = 3600
+# Dovecot reconnects to a database after 1, 5 and 25 s, and meanwhile lets lookups wait for up to a minute.
+LONG_OUTAGE_SECONDS = 4
 
 
 def _attempt(*command: str) -> None:
@@ -34,6 +36,7 @@ class Mail:
         self._settings, self._permission = settings, permission
         self._connection: Any = None
         self._seats_at: str | None = None  # the site whose seats the directory has; empty without any mailbox
+        self._unreadable_since: float | None = None
         self._flushes_due: list[float] = []
         self._queue_flush_due = False
         self._replayed_file = f"{settings.state_dir}/replayed"
@@ -58,13 +61,17 @@ class Mail:
         except Exception as error:
             if self._connection:
                 self._connection.close()
-            self._connection = None
+            self._connection, self._unreadable_since = None, self._unreadable_since or time.monotonic()
             raise Problem(f"the directory: {' '.join(str(error).split())}") from None
         return "" if not rows else self._settings.other.name if rows[0][0] else self._settings.own.name
 
     def step(self) -> None:
         """Make Dovecot and Postfix forget the seats of the site that was active before."""
         seats_at, previous = self._read_seats(), self._seats_at
+        if self._unreadable_since and time.monotonic() - self._unreadable_since > LONG_OUTAGE_SECONDS:
+            # Dovecot starts new workers, which connect at once.
+            _attempt("pkill", "--uid", "dovecot", "--full", "^dovecot/auth (-w|worker)")
+        self._unreadable_since = None
         if seats_at != previous:
             self._flushes_due = [time.monotonic() + seconds for seconds in FLUSH_AFTER_SECONDS]
         if self._flushes_due and self._flushes_due[0] <= time.monotonic():
