@@ -187,7 +187,7 @@ class Lab:
         settings = max((node.replicator_settings() for node in self.mailservers), key=lambda one: len(_holders(one)))
         self._holders = _holders(settings)
         self.seats: dict[str, list[str]] = settings["seats"]
-        self.further: list[str] = sorted(settings["further"])
+        self.further: dict[str, list[str]] = settings["further"]
         self.began = time.time()
 
     def at_home(self, nodes: Iterable[Node]) -> list[Node]:

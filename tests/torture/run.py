@@ -239,8 +239,8 @@ class Run:
             except LabError as error:
                 return {"error": str(error).strip().splitlines()[-1]}
 
-        names = self.sites.holders(account.seat) if self.sites else self.lab.seats[account.seat] + self.lab.further
-        holders = [self.lab.nodes[name] for name in dict.fromkeys(names) if name in self.lab.nodes]
+        names = self.sites.holders(account.seat) if self.sites else self.lab.seats[account.seat]
+        holders = [self.lab.nodes[name] for name in names + self.lab.further.get(account.seat, [])]
         # Files first: Dovecot may rebuild an index that it finds damaged, and so hide the damage.
         files = {
             f"files on {node.name}": read(node, "read_copy", "files", f"/srv/mail/{account.mailbox}")
