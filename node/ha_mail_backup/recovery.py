@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import json
 import pathlib
 import time
 from collections.abc import Iterator
@@ -50,6 +51,18 @@ def _from_archive(copies: Copies, snapshot: Snapshot | None) -> Iterator[pathlib
         yield pathlib.Path(work)
 
 
+def _require_same_period(copies: Copies, last: Snapshot, when: datetime.datetime) -> None:
+    """A new backup host has no record of when its site was not active, but the last snapshot has its own epoch."""
+    settings = copies.settings
+    if settings.site_agents and copies.systems.of(last) == copies.systems.current:
+        record = json.loads(archive.read(settings, last, f"directory/{periods.RECORD}") or "{}")
+        if record.get("epoch") != periods.active_epoch(settings):
+            raise Problem(
+                f"Found no directory of {when:%Y-%m-%d %H:%M} UTC: the last backup is of {last}, and the other site may "
+                "have been active since. Give that time or an earlier one, or switch to the other site and restore there."
+            )
+
+
 def _source(copies: Copies, when: datetime.datetime) -> contextlib.AbstractContextManager[pathlib.Path]:
     """Here, or for an earlier moment in the first later snapshot that has the same directory."""
     here = directory.copies(periods.folder_of(directory.place(copies.settings), when))
@@ -57,6 +70,8 @@ def _source(copies: Copies, when: datetime.datetime) -> contextlib.AbstractConte
         return contextlib.nullcontext(directory.place(copies.settings))
     earlier = archive.before(copies.snapshots, when.timestamp())
     later = next((snapshot for snapshot in copies.snapshots if snapshot.time >= when), None)
+    if earlier and not later:
+        _require_same_period(copies, earlier, when)
     if earlier and (not later or copies.systems.of(later) != copies.systems.of(earlier)):
         return _from_archive(copies, earlier)
     return _from_archive(copies, later)

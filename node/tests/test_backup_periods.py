@@ -4,6 +4,7 @@ import dataclasses
 import datetime
 import os
 import pathlib
+import shutil
 import time
 from typing import Any
 from unittest import mock
@@ -12,7 +13,7 @@ import pytest
 
 import ha_mail_site_status
 from ha_mail import Problem
-from ha_mail_backup import directory, history, periods, report, words
+from ha_mail_backup import archive, directory, history, periods, recovery, report, words
 from ha_mail_backup.settings import Settings
 
 SEGMENT, START, DAY = "000000020000000000000007", 1_900_000_000, 86400
@@ -104,6 +105,29 @@ def test_a_single_site_keeps_no_record_and_its_archive_is_set_aside_for_a_second
     assert sorted(path.name for path in host.kept.iterdir()) == ["base", "wal"]
     host.enter(500, 1)
     assert host.segment_at(499) == "first" and not (host.kept / "wal").exists()
+
+
+@pytest.mark.parametrize(
+    ("epoch", "system", "is_refused"),
+    [(3, "7", True), (1, "7", False), (3, "8", False)],
+    ids=["after a switch and back", "in the same epoch", "after the directory was lost"],
+)
+def test_a_new_host_does_not_take_the_last_snapshot_for_the_time_of_the_other_site(
+    host: Host, monkeypatch: pytest.MonkeyPatch, epoch: int, system: str, is_refused: bool
+) -> None:
+    last, record = archive.Snapshot(moment(100), "id", "/present", "7"), (host.kept / periods.RECORD).read_text()
+    monkeypatch.setattr(archive, "read", lambda _settings, _snapshot, path: {"directory/period.json": record}[path])
+    monkeypatch.setattr(recovery, "_from_archive", lambda _copies, snapshot: snapshot)
+    shutil.rmtree(host.kept)
+    host.enter(30 * DAY, epoch)
+    host.archive("new host")
+    copies = mock.Mock(settings=host.settings, snapshots=[last], systems=archive.Systems(host.settings, system))
+    assert recovery._source(copies, moment(50)) == last
+    if is_refused:
+        with pytest.raises(Problem, match="the other site may have been active"):
+            recovery._source(copies, moment(20 * DAY))
+    else:
+        assert recovery._source(copies, moment(20 * DAY)) == last
 
 
 def test_a_copy_that_was_made_across_a_switch_is_not_kept(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
