@@ -20,6 +20,13 @@
         site_operation: A restore test
         site_modes: [active]
 
+    # A test that is killed, or that finds its site not active, leaves the result of the one before.
+    - name: Read the previous result
+      ansible.builtin.command: runuser -u ha-mail-backup -- /usr/local/lib/ha-mail/backup show
+      register: __prove_before
+      changed_when: false
+      check_mode: false
+
     - name: Restore and compare, which you can watch there with journalctl -fu ha-mail-prove-restore
       ansible.builtin.command: systemctl start ha-mail-prove-restore.service # noqa: command-instead-of-module
       async: 86400
@@ -72,7 +79,12 @@
       become: false
       vars: &result
         __prove_none: {began: '', seconds: 0, mailboxes: [], problems: [No restore test has run yet.]}
-        __prove_result: "{{ (__prove_shown.stdout | from_json).proof | default(__prove_none) }}"
+        __prove_aborted: {problems: ['The restore test ended without a result. See "journalctl -u ha-mail-prove-restore".']}
+        __prove_previous: "{{ (__prove_before.stdout | from_json).proof | default(__prove_none) }}"
+        __prove_last: "{{ (__prove_shown.stdout | from_json).proof | default(__prove_none) }}"
+        __prove_result: >-
+          {{ __prove_last if ansible_check_mode or __prove_last.began != __prove_previous.began
+             else __prove_none | combine(__prove_aborted) }}
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:
