@@ -95,6 +95,12 @@ def serve_empty(service: Service, force: bool) -> list[str]:
             )
         if filled := [name for name, state in states.items() if state and state.filled]:
             raise Problem(f'{filled[0]} has a copy of {seat}; run "replicator give-back {seat}" there first.')
+        for name in settings.far:
+            if (theirs := service.membership.members[name].states.get(seat)) and theirs.filled:
+                raise Problem(
+                    f"{name} at the other site has a copy of {seat} from {_since(theirs.complete_until)}. Use it with "
+                    "mail.ha.switch_site, or do without it with promote-seat.yml."
+                )
         empty.append(seat)
     for seat in empty if force else ():
         seats.awaiting_restore.add(seat)

@@ -6,10 +6,10 @@ import types
 
 import pytest
 
-from ha_mail import site
+from ha_mail import Problem, site
 from ha_mail_journal import peers
 from ha_mail_journal import settings as journal_settings
-from ha_mail_replicator import election, far
+from ha_mail_replicator import election, far, forcing
 from ha_mail_replicator import settings as replicator_settings
 from ha_mail_replicator.election import Inputs, Role, Standing, State
 
@@ -58,6 +58,19 @@ def test_mailboxes_flow_only_to_the_passive_site_of_the_same_epoch(tmp_path, mod
     path = write_state(tmp_path / "state", mode, valid_seconds=valid_seconds)
     other = far.FarSite(replicator_settings.Settings("a", {}, 0, 1, [], far=["b"], site_state=path))
     assert other.is_linked({"site": theirs}) == linked
+
+
+def test_a_restore_does_not_serve_an_empty_seat_that_the_other_site_has():
+    far_node = types.SimpleNamespace(states={"s1": State()})
+    service = types.SimpleNamespace(
+        settings=replicator_settings.Settings("a", {"s1": ["a"]}, 0, 1, [], far=["b"]),
+        seats=types.SimpleNamespace(states={"s1": State()}),
+        membership=types.SimpleNamespace(heard=lambda _now: {}, members={"b": far_node}),
+    )
+    assert forcing.serve_empty(service, force=False) == ["s1"]
+    far_node.states["s1"] = State(filled=True, complete_until=1000)
+    with pytest.raises(Problem, match="b at the other site has a copy of s1"):
+        forcing.serve_empty(service, force=True)
 
 
 def test_only_bulk_transfers_wait_for_the_bandwidth_limit(tmp_path, monkeypatch):
