@@ -67,3 +67,14 @@
           ansible.builtin.import_tasks: tasks/rejoin-site.yml
           vars:
             __rejoin_site: "{{ __far_site.name }}"
+
+# site.yml only warns of a missing member, and the other site's warnings are only in its log.
+- name: 4. Check the witness, if the two sites have one
+  hosts: databases
+  gather_facts: false
+  tasks:
+    - name: Check that all three members of its etcd work
+      ansible.builtin.include_role:
+        name: witness
+        tasks_from: health
+      when: __is_witness_member and not ansible_check_mode
