@@ -14,6 +14,14 @@
     __drill_status: "{{ __drill_read.stdout | from_json if __drill_read.stdout | default('') is match('{') else {} }}"
     __drill_as_expected: >-
       {{ __drill_status | length > 0 and __drill_status | combine(__drill_expect) == __drill_status }}
+    # A site stays the standby while the line is cut or its copies stall. The limit is that of a planned switch.
+    __drill_max_lag: 10
+    __drill_lags:
+      directory: "{{ __drill_status.directory.lag_seconds | default(none) }}"
+      mailboxes: "{{ __drill_status.mailbox_lag_seconds | default(none) }}"
+    __drill_in_sync: >-
+      {{ drill_part != 'await' or 'standby' not in __drill_expect
+         or __drill_lags.values() | select('number') | select('lt', __drill_max_lag) | list | length == 2 }}
   tasks:
     - name: Check the part
       ansible.builtin.assert:
@@ -48,7 +56,7 @@
     - name: Read the state of the pair, until it is as expected
       ansible.builtin.command: "{{ __drill_status_command }}"
       register: __drill_read
-      until: __drill_as_expected or __drill_read.attempts | default(1) > __drill_wait // 2
+      until: (__drill_as_expected and __drill_in_sync) or __drill_read.attempts | default(1) > __drill_wait // 2
       retries: "{{ __drill_wait // 2 + 1 }}"
       delay: 2
       changed_when: false
@@ -65,6 +73,15 @@
           expected {{ __drill_expect | to_json if __drill_expect else 'one' }}; see mail.ha.show_sites.
         quiet: true
       when: __drill_read is not skipped
+
+    - name: Check that the standby is in sync
+      ansible.builtin.assert:
+        that: __drill_in_sync
+        fail_msg: >-
+          Found the standby's lag in seconds at {{ __drill_lags | to_json }}, expected less than {{ __drill_max_lag }};
+          check the line between the sites, and see mail.ha.show_sites.
+        quiet: true
+      when: drill_part == 'await'
 
     # Every node is closed just after its boot. One that wrongly opened would do so as soon as it found its neighbours.
     - name: Watch the mode while the site comes up

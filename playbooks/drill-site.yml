@@ -7,7 +7,7 @@
 #   -e drill_allowance=5               for line-cut: seconds on top of every budget
 #   -e drill_deadline=600              time limit in seconds of each wait for a site
 #   -e ledger_from=HOST                the host that sends the test mails; by default `outside`
-# The report is in mail_state_dir/drills/<time>-<fault>/. This run holds no cluster lock, because its children take it.
+# The report is in mail_state_dir/drills/<time>-<fault>/. The drill checks the cluster locks, and holds none.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
 
@@ -105,8 +105,10 @@
         - ok: "{{ __drill_fault in __drill_faults }}"
           otherwise: >-
             drill_fault: found '{{ __drill_fault }}', expected one of {{ __drill_faults | join(', ') }}; name one.
-        - ok: "{{ __drill_fault != 'line-cut' or (__drill_line.cut is defined and __drill_line.restore is defined) }}"
-          otherwise: line-cut needs drill_line_commands with the keys cut and restore; give them in JSON with -e.
+        - ok: >-
+            {{ __drill_fault != 'line-cut'
+               or (__drill_line.cut | default('') is truthy and __drill_line.restore | default('') is truthy) }}
+          otherwise: line-cut needs drill_line_commands with a command for each of the keys cut and restore; set both.
         - ok: "{{ drill_prober in groups['all'] }}"
           otherwise: >-
             The inventory has no host {{ drill_prober }} to watch from outside; name one with -e ledger_from=HOST.

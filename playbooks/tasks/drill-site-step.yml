@@ -38,8 +38,7 @@
         __drill_part:
           drill_part: "{{ __drill_step.do }}"
           __drill_expect: "{{ __drill_step.expect | default({}) }}"
-          # Before the fault there is nothing to wait for.
-          __drill_seconds: "{{ __drill_deadline if __drill_fault_step else 0 }}"
+          __drill_seconds: "{{ 0 if __drill_step.do == 'inspect' else __drill_deadline }}"
           __drill_needs_power: "{{ __drill_fault == 'site-powered-off' }}"
           __drill_output: "{{ __drill_path }}.json"
       when: "'playbook' in __drill_step or 'do' in __drill_step"

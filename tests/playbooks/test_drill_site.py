@@ -32,7 +32,7 @@ if command == "status" and pair.get("silent"):
 if command == "status":
     mode = "active" if words[0] == pair["active"] else "passive" if pair["standby"] else pair["old_mode"]
     status = {key: pair[key] for key in ("active", "epoch", "standby", "quorum")}
-    print(json.dumps(status | {"mode": mode, "directory": {"lag_seconds": 0.5}, "mailbox_lag_seconds": 2}))
+    print(json.dumps(status | {"mode": mode, "directory": {"lag_seconds": 0.5}, "mailbox_lag_seconds": pair["lag"]}))
     sys.exit()
 if command == "verify":
     words = [words[words.index("--addresses") + 1]] + ["count"] * ("--before" in words)
@@ -70,7 +70,7 @@ class Pair:
         self.program = f"{sys.executable} {directory}/pair.py"
         (directory / "pair.py").write_text(PAIR)
         self.state = {"active": "site_a", "epoch": 1, "standby": True, "quorum": None, "old_mode": "closed"}
-        self.state |= {"gap": 40, "failing": "", "calls": []}
+        self.state |= {"gap": 40, "lag": 2, "failing": "", "calls": []}
         self.variables = {
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
@@ -217,6 +217,14 @@ def test_a_line_cut(pair):
     assert pair.calls == [*BEFORE, "cut", "restore", "verify 192.0.2.1", *AFTER]
 
 
+@pytest.mark.parametrize("lag", [None, 3600])
+def test_nothing_is_broken_while_the_standby_lags(pair, lag):
+    pair.state["lag"] = lag
+    code, output = pair.drill(drill_fault="site-powered-off", drill_deadline=2)
+    assert code == 2 and "This drill broke nothing." in output and "Found the standby's lag" in output, output
+    assert pair.calls == [*BEFORE, *AFTER]
+
+
 @pytest.mark.parametrize("silent, code", [(2, 0), (9, 2)])
 def test_a_site_is_awaited_until_the_deadline(pair, silent, code):
     pair.state["silent"] = silent
@@ -244,6 +252,7 @@ def test_a_repeat_after_a_kill_says_how_to_restore_the_pair(pair):
         ({"mail_sites": []}, "Found no mail_sites"),
         ({"drill_fault": "flood"}, "drill_fault: found 'flood', expected one of planned-switch,"),
         ({"drill_fault": "line-cut"}, "line-cut needs drill_line_commands"),
+        ({"drill_fault": "line-cut", "drill_line_commands": {"cut": "true", "restore": None}}, "line-cut needs"),
         ({"drill_fault": "site-powered-off", "mail_power_commands": {"off": "true"}}, "off and on for mail1, mail2"),
         ({"drill_fault": "site-powered-off", "ledger_from": "mail2"}, "mail2 would lose its power too"),
     ],

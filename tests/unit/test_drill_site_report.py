@@ -111,6 +111,19 @@ def test_a_failed_step(steps, ledger):
     assert report(steps, ledger)["problems"] == ["Wait: no standby"]
 
 
+def test_after_a_failed_step_no_objective_is_met_and_a_miss_still_shows(steps, ledger):
+    steps[3]["error"] = "Switch back: it broke"
+    result = report(steps, ledger, rto=102)
+    assert {row["met"] for row in json.loads(result["files"]["report.json"])["results"]} == {None, False}
+    assert "<td>met</td>" not in result["files"]["report.html"] and "MISSED" in result["files"]["report.html"]
+
+
+def test_missing_mail_without_an_objective_is_not_called_met(steps, ledger):
+    steps[2]["count"] |= {"missing": 1, "seconds": 500}
+    (row,) = [row for row in json.loads(report(steps, ledger)["files"]["report.json"])["results"] if "count" in row]
+    assert row["met"] is None
+
+
 @pytest.mark.parametrize(
     "service, address, gap, rpo, sentence",
     [

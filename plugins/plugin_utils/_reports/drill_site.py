@@ -36,10 +36,13 @@ def judge(steps: Sequence[Record], drill: Record, ledger: Record) -> dict[str, A
             _row(f'RPO: accepted messages {state} at the end', ledger['messages'][state], 0, unit='')
             for state in ('lost', 'duplicated')
         ]
+    if problems:
+        # The fault may not have happened, or the outage may have outlasted the ledger. A miss is still certain.
+        rows = [row | {'met': None} if row['met'] else row for row in rows]
     problems += [
         f"{row['name']}: found {figure(row, 'measured')}, expected at most {figure(row, 'allowed')}."
         for row in rows
-        if not row['met']
+        if row['met'] is False
     ]
     return {
         **drill,
@@ -64,7 +67,8 @@ def figure(row: Record, key: str) -> str:
 
 
 def _row(name: str, measured: float | None, allowed: float | None, note: str = '', unit: str = 's') -> Row:
-    met = allowed is None or (measured is not None and measured <= allowed)
+    """``met`` is None if the row is not judged."""
+    met = None if allowed is None else measured is not None and measured <= allowed
     return {'name': name, 'measured': measured, 'allowed': allowed, 'unit': unit, 'met': met, 'note': note}
 
 
@@ -113,6 +117,8 @@ def _budgets(drill: Record, ledger: Record) -> Iterator[Row]:
         objective = drill['objectives']['rto'][name]
         allowed = objective + service['resolution'] + drill['allowance']
         note = f"rto.{name} is {objective:g} s, and attempts are {service['resolution']:g} s apart."
+        if drill['allowance']:
+            note += f" An allowance of {drill['allowance']:g} s was added, so this does not verify the objective."
         if name == 'smtp' and drill['objectives']['rpo']['site'] == 0:
             allowed, note = None, 'With an rpo.site of 0, mail is deferred while the line is cut.'
         title = f"Longest time without {words} at an address of {drill['active']['name']}"

@@ -94,7 +94,7 @@ def _objective(row: Record) -> str:
 
 
 def _result(row: Record) -> str:
-    return 'not judged' if row['allowed'] is None else 'met' if row['met'] else 'MISSED'
+    return 'not judged' if row['met'] is None else 'met' if row['met'] else 'MISSED'
 
 
 def _seconds(value: float | str | None) -> str:
