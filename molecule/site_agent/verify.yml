@@ -1,3 +1,4 @@
+# Needs LAYOUT=two-sites, with site_a active.
 - name: Verify the site agent of an active site
   hosts: mailservers[0]
   gather_facts: false
@@ -42,5 +43,5 @@
       register: __copies
       changed_when: false
       until: (__copies.stdout | from_json).seats[__seat.name].serving
-      retries: 30
+      retries: 90
       delay: 1

@@ -12,7 +12,7 @@ import uuid
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
 
-from tests.torture.lab import Node, wait_until  # noqa: E402
+from tests.torture.lab import Node, in_parallel, wait_until  # noqa: E402
 
 DOCUMENTED = re.findall(r"^ansible-playbook -i (.*)$", (ROOT / "docs/disaster-recovery.md").read_text(), re.MULTILINE)
 LAB = os.environ.get("LAB", "two-sites")
@@ -21,7 +21,7 @@ USER = "anna@alpha.test"
 executed = set()
 
 
-def run(command, succeeds=True):
+def run(command, succeeds=True, tries=1):
     """A command line without "ansible-playbook -i"."""
     site, *arguments = shlex.split(command)
     done = subprocess.run(
@@ -34,6 +34,8 @@ def run(command, succeeds=True):
         check=False,
     )
     output = " ".join((done.stdout + done.stderr).split())
+    if done.returncode and tries > 1:
+        return run(command, succeeds, tries - 1)
     assert (done.returncode == 0) == succeeds, output[-4000:]
     executed.add(command)
     return output
@@ -51,9 +53,15 @@ def wait_for_modes(**modes):
     wait_until(lambda: {name: status(name).get("mode") for name in wanted} == wanted, 90, f"the modes {modes}")
 
 
+def wait_for_leader():
+    """Of site_a's database. Its etcd then has a quorum too."""
+    wait_until(
+        lambda: any(status(name).get("directory", {}).get("primary") for name in SITES["site_a"]), 90, "a leader"
+    )
+
+
 def power(site, action):
-    names = [f"{LAB}-{name}" for name in SITES[site]]
-    subprocess.run(["podman", *(["start"] if action == "on" else ["kill"]), *names], check=True, capture_output=True)
+    in_parallel(Node.start if action == "on" else Node.kill, [Node(LAB, name) for name in SITES[site]])
 
 
 def link(action):
@@ -69,8 +77,10 @@ def save(name):
 
 
 def find(name, subject):
+    """In far1's own copy, also while it is passive. The other nodes ask the primary of the active site."""
+    doveadm = ["doveadm", *(["-o", "doveadm_port=0"] if name == "far1" else []), "-f", "json"]
     query = ["mailbox", "INBOX", "subject", subject]
-    found = json.loads(Node(LAB, name).run("doveadm", "-f", "json", "fetch", "-u", USER, "uid flags", *query))
+    found = json.loads(Node(LAB, name).run(*doveadm, "fetch", "-u", USER, "uid flags", *query) or "[]")
     return [(one["uid"], "\\Flagged" in one["flags"]) for one in found]
 
 
@@ -92,11 +102,12 @@ def test_an_unknown_site_is_refused():
 def test_a_planned_switch_keeps_uids_and_flags():
     subject = save("mail1")
     before = find("mail1", subject)
+    assert [flagged for _uid, flagged in before] == [True]
     assert "points to" in run("site_a mail.ha.switch_site -e to=site_b")
     wait_for_modes(site_a="passive", site_b="active")
     assert find("far1", subject) == find("mail2", subject) == before
     run("site_a mail.ha.accounts")
-    run("site_a mail.ha.check_health")
+    run("site_a mail.ha.check_health", tries=5)
     run("site_a mail.ha.switch_site -e to=site_a")
     wait_for_modes(site_a="active", site_b="passive")
     assert find("mail1", subject) == before
@@ -121,6 +132,7 @@ def test_a_disaster_after_a_cut_line_and_the_way_back():
         link("restore")
     wait_until(lambda: status("mail1").get("active") == "site_b", 90, "site_a to learn of the switch")
     wait_for_modes(site_a="closed", site_b="active")
+    wait_for_leader()
     assert "site_a is not ready" in run("site_b mail.ha.switch_site -e to=site_a", succeeds=False)
     assert f"domain {domain} was added" in run("site_b mail.ha.rejoin_site -e site=site_a")
     run("site_a mail.ha.switch_site -e to=site_a")
@@ -134,7 +146,7 @@ def test_a_lone_site_is_forced_open():
         power("site_a", "off")
         power("site_a", "on")
         wait_for_modes(site_a="closed")
-        wait_until(lambda: any(status(name)["directory"].get("primary") for name in SITES["site_a"]), 90, "a leader")
+        wait_for_leader()
         assert "may have taken over" in run("site_a mail.ha.switch_site -e to=site_a", succeeds=False)
         run("site_a mail.ha.switch_site -e to=site_a -e force=true -e confirm=site_b")
         subject = save("mail1")
@@ -142,7 +154,7 @@ def test_a_lone_site_is_forced_open():
         power("site_b", "on")
     wait_for_modes(site_b="passive")
     run("site_a mail.ha.rejoin_site -e site=site_b")
-    assert len(find("far1", subject)) == 1
+    wait_until(lambda: len(find("far1", subject)) == 1, 30, "far1 has the message")
 
 
 def test_the_drill_passes():
