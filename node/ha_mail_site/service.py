@@ -12,7 +12,7 @@ import traceback
 from collections.abc import Callable
 from typing import Any
 
-from ha_mail import Problem, http_server, log, sockets, systemd
+from ha_mail import Problem, http_server, log, systemd
 from ha_mail.etcd import EtcdError
 from ha_mail.site import Mode
 from ha_mail_site import api, database, dns, recopy, status
@@ -35,6 +35,7 @@ class Service:
     def __init__(self, settings: Settings) -> None:
         self.settings, self._switching_at = settings, time.monotonic()
         self._others: dict[str, Status | None] = {}
+        self._witness_members = [Store.of_member(settings, member) for member in settings.witness]
         self._witness_members_up = 0 if settings.witness else None
         self.permission = Permission(settings, self._local(), self._shared(), Gate(settings), self.statuses)
         self._database = database.Database(settings, self.permission, self._local(), self._shared())
@@ -89,8 +90,8 @@ class Service:
         self.permission.other_record = self._other_store.read(once=True).record
 
     def _count_witness_members(self) -> None:
-        members = [member.rpartition(":") for member in self.settings.witness]
-        self._witness_members_up = sum(sockets.answers((host, int(port)), 2) for host, _colon, port in members)
+        """An open port would also count a learner, or a member of another cluster."""
+        self._witness_members_up = sum(bool((seen := one.try_read()) and seen.record) for one in self._witness_members)
 
     def _follow_record(self) -> None:
         systemd.notify("WATCHDOG=1")

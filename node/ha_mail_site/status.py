@@ -52,7 +52,7 @@ def metrics(settings: Settings, status: Status) -> str:
         ("other_active", "Whether a node of the other site is active.", status["other_active"]),
         ("journal_up", "Whether the other site takes copies of accepted mail.", journal_up),
         ("witness_quorum", "Whether this node reaches the quorum with the witness.", status["quorum"]),
-        ("witness_members_up", "Members of that quorum that take connections.", status["witness_members_up"]),
+        ("witness_members_up", "Members of that quorum that answer a read.", status["witness_members_up"]),
         ("directory_lag_seconds", "Age of the passive site's directory.", status["directory"]["lag_seconds"]),
         ("mailbox_lag_seconds", "Age of the passive site's oldest seat.", mailbox_lag),
         ("max_lag_seconds", "The limit for both.", settings.max_lag_seconds),

@@ -69,6 +69,11 @@ class Store:
         """The etcd that both sites share with the witness."""
         return cls(Client(settings.witness, settings.tls_dir, TIMEOUT_SECONDS), len(settings.witness))
 
+    @classmethod
+    def of_member(cls, settings: Settings, member: str) -> Store:
+        """One member of that etcd."""
+        return cls(Client([member], settings.tls_dir, TIMEOUT_SECONDS))
+
     def read(self, *names: str, once: bool = False) -> Snapshot:
         """Our keys and some others, linearizably."""
         request = {"success": [{"request_range": _range(name)} for name in (PREFIX, *names)]}

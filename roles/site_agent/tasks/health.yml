@@ -21,3 +21,11 @@
       ({{ __site_agent_health.stderr | default('no record', true) }}). See "journalctl -u ha-mail-site".
     quiet: true
   vars: *status
+
+- name: Warn if the node does not reach the witness
+  mail.ha.show:
+    text: >-
+      WARNING: {{ inventory_hostname }} does not reach the quorum with the witness, and cannot serve without it. See
+      "journalctl -u ha-mail-site".
+  when: __site_agent_status.quorum is false
+  vars: *status
