@@ -3,6 +3,7 @@ drill_allowed: false
 drill_firewalls: []
 drill_firewall_devices: {}
 drill_power_commands: {}
+drill_line_commands: {}
 drill_runs: 1
 drill_settle: 10
 drill_hold: 0

@@ -79,6 +79,10 @@ argument_specs:
         description: >-
           Shell commands on the control node for each host: `kill` (the machine dies, but its kernel closes open connections), `off` (the power is
           cut), `on`, `pause` and `unpause`.
+      drill_line_commands:
+        type: dict
+        default: {}
+        description: For `line-cut` of the site drill, the shell commands `cut` and `restore`, which run on the control node.
       drill_runs:
         type: int
         default: 1
