@@ -3,6 +3,9 @@ OtherSiteDown:
   - {at: 2, labels: {}, series: {ha_mail_site_other_up: [1 0x2, 1], 'ha_mail_site_mode{mode="active"}': 0}}
   - {at: 1, labels: {}, series: {ha_mail_site_other_up: 0, 'ha_mail_site_other_up{node="m"}': [0, 1]}}
   - {at: 7, labels: {}, series: {ha_mail_site_other_up: [1 0x7, 1 0x3 1x3], 'ha_mail_site_mode{mode="active"}': 1}}
+  - at: 13  # outages that are each too short to page
+    labels: {}
+    series: {ha_mail_site_other_up: [1 0x3 1 0x3 1 0x3, 1 0x3 1x4 0x3], 'ha_mail_site_mode{mode="active"}': 1}
 BothSitesActive:
   - {at: 1, labels: {}, series: {ha_mail_site_other_active: 1, 'ha_mail_site_mode{mode="active"}': [1, 0]}}
   - {at: 1, labels: {}, series: {ha_mail_site_other_active: [1, 0], 'ha_mail_site_mode{mode="active"}': 1}}
@@ -24,6 +27,12 @@ StandbySiteLag:
   - at: 5
     labels: {copy: mailbox}
     series: {ha_mail_site_mailbox_lag_seconds: 61, ha_mail_site_max_lag_seconds: 60, ha_mail_site_other_up: [1, 0]}
+  - at: 5  # the line fails for a moment
+    labels: {copy: mailbox}
+    series:
+      ha_mail_site_mailbox_lag_seconds: 61
+      ha_mail_site_max_lag_seconds: 60
+      ha_mail_site_other_up: [1 1 0 1 1 1, 1 1 0x3]
   - at: 5  # the lag of the directory is unknown
     labels: {copy: directory}
     series: {ha_mail_site_mailbox_lag_seconds: 1, ha_mail_site_max_lag_seconds: 60, ha_mail_site_standby: [1, 0]}
