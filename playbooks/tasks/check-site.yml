@@ -63,6 +63,18 @@
       any_errors_fatal: true
       when: site_modes is defined
 
+    # accept_outage does not apply: the takeover would be that of a disaster, and this site would need a rejoin.
+    - name: Check that the other site would not take over
+      ansible.builtin.assert:
+        that: not (__check_site_status.standby | default(false) and __check_site_status.other_up | default(false))
+        fail_msg: >-
+          {{ __only_machine }} is the only machine of {{ __site.name }}, which is active: while it is down, the witness
+          lets {{ __far_site.name }} take over. Run mail.ha.switch_site with -e to={{ __far_site.name }} first.
+          Nothing was changed.
+        quiet: true
+      any_errors_fatal: true
+      when: __witnessed and __check_site_mode == 'active' and __only_machine in site_stopping | default([])
+
     - name: Check that the service does not depend on this site's only machine
       ansible.builtin.assert:
         that: __check_site_accepted or not (__check_site_serves or __check_site_copies)
@@ -70,10 +82,14 @@
           {{ __only_machine }} is the only machine of {{ __site.name }}, which is {{ __check_site_mode }}:
           {{ 'no mailbox is served while it is down. Run mail.ha.switch_site with -e to=' ~ __far_site.name ~ ' first, or'
              if __check_site_serves else 'rpo.site is 0, so ' ~ __far_site.name ~ ' accepts no mail while it is down. Raise that, or' }}
-          add -e accept_outage=true. Nothing was changed.
+          add -e accept_outage=true.{{ ' After a reboot it stays closed until ' ~ __far_site.name ~ ' answers, or it is forced open.'
+             if __check_site_unconfirmed else '' }} Nothing was changed.
         quiet: true
       any_errors_fatal: true
       vars:
+        __check_site_unconfirmed: >-
+          {{ __check_site_serves and not __witnessed and __check_site_status.standby | default(false)
+             and not __check_site_status.other_up | default(true) }}
         __check_site_serves: "{{ __check_site_mode not in ['passive', 'former', 'closed'] }}"
         __check_site_copies: "{{ __objectives.timers.site_copy_required and __check_site_status.other_active | default(false) }}"
       when: __only_machine in site_stopping | default([])

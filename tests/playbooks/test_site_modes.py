@@ -13,6 +13,7 @@ from replicated_site import ReplicatedSite, plays_of
 Run = Callable[..., tuple[int, str]]
 MODE_PLAY = "With two sites"
 THREE = ["mail1", "mail2", "mail3"]
+FOLLOWED = {"mode": "active", "standby": True, "other_up": True, "witness_members_up": 3}
 WITNESS = {"mail_witness": {"name": "witness1", "address": "192.0.2.9"}}
 
 
@@ -69,6 +70,8 @@ def fixture_run(tmp_path: Path) -> Iterator[Run]:
         ("upgrade-node.yml", MODE_PLAY, ["mail1"], {"mode": "passive", "other_active": True}, {}, ""),
         ("upgrade-node.yml", MODE_PLAY, ["mail1"], {"mode": "active"}, {}, "with -e to=site_b first"),
         ("upgrade-node.yml", MODE_PLAY, ["mail1"], {"mode": "active"}, {"accept_outage": True}, ""),
+        ("upgrade-node.yml", MODE_PLAY, ["mail1"], FOLLOWED, {"accept_outage": True, **WITNESS}, "site_b take over"),
+        ("upgrade-node.yml", MODE_PLAY, ["mail1"], FOLLOWED | {"other_up": False}, {}, "closed until site_b answers"),
         (
             "maintenance.yml",
             MODE_PLAY,
