@@ -190,7 +190,7 @@
       vars:
         cluster_gate_nodes: "{{ __rebuild_gated }}" # noqa: var-naming[no-role-prefix] # for its gates
         maintenance_exit_node: "{{ node }}"
-        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') == 'closed' }}"
+        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') in ['closed', 'former'] }}"
         maintenance_exit_full: "{{ not accept_degraded | default(false) | bool }}"
         maintenance_exit_patience: 900
       when: node in cluster_gate_nodes and not ansible_check_mode
@@ -211,7 +211,8 @@
     - name: Say what was done
       mail.ha.show:
         text: >-
-          {{ node ~ ' is set up, and its site is closed: run mail.ha.rejoin_site.' if not ansible_check_mode and __own_site_mode | default('') == 'closed'
+          {{ node ~ ' is set up, and gets its mailboxes when its site rejoins: run mail.ha.rejoin_site.'
+             if not ansible_check_mode and __own_site_mode | default('') in ['closed', 'former']
              else node ~ ' is in sync and in service again (' ~ (now().timestamp() - __rebuild_began | float) | round | int ~ ' s).'
              if not ansible_check_mode
              else node ~ ' is new, and the others can do without it: it would be installed, get what they have, and then its share of the work.'
