@@ -633,6 +633,11 @@ parts:
     covers: [site_agent, tests/e2e/test_disaster_recovery.py]
     reads: [docs/disaster-recovery.md]
     lab: two-sites
+  site-operations:
+    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
+    covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
+    reads: [tests/e2e/test_disaster_recovery.py]
+    lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
   two-sites-torture:
     run: >-

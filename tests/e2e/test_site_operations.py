@@ -1,0 +1,104 @@
+"""Routine playbooks at the site that is not active, on the lab two-sites without a witness. The tests run in order."""
+
+import contextlib
+import subprocess
+import threading
+
+import pytest
+from test_disaster_recovery import LAB, SITES, find, run, save, status, wait_for_modes
+
+from tests.torture.lab import Node, wait_until
+
+FAR = f"{LAB}-far1"
+
+
+def podman(*arguments):
+    return subprocess.run(["podman", *arguments], capture_output=True, text=True, check=False).stdout.strip()
+
+
+@contextlib.contextmanager
+def restarted_after_reboot():
+    """A reboot ends a container."""
+    ended = threading.Event()
+
+    def watch():
+        while not ended.wait(2):
+            if podman("inspect", "--format={{.State.Status}}", FAR) in ("exited", "stopped"):
+                podman("container", "cleanup", FAR)
+                podman("start", FAR)
+
+    thread = threading.Thread(target=watch)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
+
+
+def is_on_far_disk(subject):
+    """doveadm would ask the active site."""
+    return bool(Node(LAB, "far1").run("grep", "-rlF", "--exclude-dir=.replication", subject, "/srv/mail", check=False))
+
+
+def assert_state(subject, epoch, far_mode, standby):
+    wait_for_modes(site_a="active", site_b=far_mode)
+    for name in SITES["site_a"] + SITES["site_b"]:
+        found = status(name)
+        assert (found["active"], found["epoch"], found["standby"]) == ("site_a", epoch, standby), name
+    assert [flagged for _uid, flagged in find("mail1", subject)] == [True]
+    wait_until(lambda: is_on_far_disk(subject), 60, "the message on the disk of far1")
+    if far_mode == "passive":
+        wait_until(lambda: status("far1")["directory"].get("primary") is False, 60, "a standby database on far1")
+
+
+@pytest.fixture(name="subject", scope="module")
+def fixture_subject():
+    wait_for_modes(site_a="active", site_b="passive")
+    subject = save("mail1")
+    assert_state(subject, status("mail1")["epoch"], "passive", standby=True)
+    return subject
+
+
+def test_an_upgrade_with_a_reboot_leaves_the_site_passive(subject):
+    epoch, pid = status("mail1")["epoch"], Node(LAB, "far1").pid
+    with restarted_after_reboot():
+        run("site_b mail.ha.upgrade -e upgrade=security -e reboot=always")
+    assert Node(LAB, "far1").pid != pid
+    assert_state(subject, epoch, "passive", standby=True)
+
+
+def test_site_yml_leaves_the_site_passive(subject):
+    epoch = status("mail1")["epoch"]
+    run("site_b mail.ha.site")
+    assert_state(subject, epoch, "passive", standby=True)
+
+
+def test_site_yml_leaves_the_site_closed(subject):
+    run("site_a mail.ha.switch_site -e to=site_b")
+    far, epoch = Node(LAB, "far1"), status("far1")["epoch"] + 1
+    far.kill()
+    try:
+        run("site_a mail.ha.switch_site -e to=site_a -e confirm=site_b")
+    finally:
+        far.start()
+    wait_until(lambda: status("far1").get("active") == "site_a", 90, "far1 to learn of the switch")
+    run("site_b mail.ha.site")
+    assert_state(subject, epoch, "closed", standby=False)
+    assert "site_b is closed" in run("site_b mail.ha.upgrade_node -e node=far1", succeeds=False)
+
+
+def test_a_new_machine_becomes_the_standby(subject):
+    epoch, before = status("mail1")["epoch"], find("mail1", subject)
+    podman("rm", "--force", "--time=0", FAR)
+    run("site_b playbooks/lab-up.yml -e lab_only=far1")
+    assert not is_on_far_disk(subject)
+    assert "and then mail.ha.rejoin_site" in run("site_b mail.ha.rebuild_node -e node=far1", succeeds=False)
+    run("site_b mail.ha.site")
+    assert_state(subject, epoch, "passive", standby=False)
+    run("site_b mail.ha.rejoin_site -e site=site_b")
+    assert_state(subject, epoch, "passive", standby=True)
+    run("site_a mail.ha.switch_site -e to=site_b")
+    assert find("far1", subject) == before
+    run("site_a mail.ha.switch_site -e to=site_a")
+    assert_state(subject, epoch + 2, "passive", standby=True)
