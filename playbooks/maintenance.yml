@@ -67,7 +67,7 @@
         maintenance_enter_alone: "{{ node == __only_machine }}"
         maintenance_exit_node: "{{ node }}"
         maintenance_exit_alone: "{{ node == __only_machine }}"
-        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') == 'closed' }}"
+        maintenance_exit_closed: "{{ hostvars['localhost'].__own_site_mode | default('') in ['closed', 'former'] }}"
       when: node not in groups['firewalls'] | default([])
 
 - name: 3. For a firewall, make the other one active

@@ -37,16 +37,18 @@ def _move(settings: Settings) -> None:
         "ADDRESSES": " ".join(settings.own.client_addresses),
     }
     what = "mail_site_dns.command" if command else "nsupdate"
+    # timeout(1) also kills a command's children, which might otherwise move the name after the next switch.
+    limit = ["timeout", "--signal=KILL", str(TIMEOUT_SECONDS)]
     try:
         # Both on standard input, because either may contain a secret.
         done = subprocess.run(
-            ["sh", "-s"] if command else ["nsupdate", "-v", "-t", "10"],
+            limit + (["sh", "-s"] if command else ["nsupdate", "-v", "-t", "10"]),
             input=f"{{ {command}\n}} </dev/null\n" if command else update_script(settings),
             env=os.environ | environment,
             capture_output=True,
             text=True,
             errors="replace",
-            timeout=TIMEOUT_SECONDS,
+            timeout=TIMEOUT_SECONDS + 5,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
@@ -68,7 +70,8 @@ class Name:
         """Move the name unless that was done in this epoch."""
         if self.moved_in_epoch == epoch:
             return
-        seen, wanted = self._local.read(), json.dumps([epoch, self._settings.own.client_addresses])
+        settings, seen = self._settings, self._local.read()
+        wanted = json.dumps([epoch, settings.own.client_addresses, settings.service_name, settings.dns.get("server")])
         if seen[DNS].value != wanted:
             try:
                 _move(self._settings)
