@@ -7,6 +7,14 @@ from ansible_collections.mail.ha.plugins.module_utils._health.model import Clust
 from ha_mail import files, log
 
 
+def joining_nodes(cluster: Cluster) -> list[str]:
+    """The holders of seats that this monitor does not know yet.
+
+    A new mail server gets its seats some minutes before the monitors are configured for it. It starts in maintenance.
+    """
+    return sorted({host for address in cluster.addresses for host in address["holders"]} - cluster.nodes.keys())
+
+
 class Maintenance:
     """The last known state of each node."""
 

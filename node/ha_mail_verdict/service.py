@@ -15,7 +15,7 @@ from ha_mail import Problem, files, log, systemd
 from ha_mail_verdict.changes import changes
 from ha_mail_verdict.collect import Observation, observe
 from ha_mail_verdict.conflicts import CONFLICTS, ConflictFilter
-from ha_mail_verdict.maintenance import Maintenance
+from ha_mail_verdict.maintenance import Maintenance, joining_nodes
 from ha_mail_verdict.settings import Settings, load
 
 INTERVAL_SECONDS = 15
@@ -39,12 +39,13 @@ class Publisher:
         for line in changes(self._previous, verdict):
             log.notice("%s", line)
         self._previous = verdict
-        in_maintenance = self._maintenance.update(cluster)
+        joining = joining_nodes(cluster)
+        in_maintenance = self._maintenance.update(cluster).union(joining)
         additional = [
             Gauge(
                 "node_in_maintenance",
                 "Whether the node was in maintenance when it last reported.",
-                [({"node": host}, host in in_maintenance) for host in cluster.nodes],
+                [({"node": host}, host in in_maintenance) for host in (*cluster.nodes, *joining)],
             ),
             Gauge(
                 "firewall_reachable",

@@ -91,6 +91,16 @@ def test_maintenance_survives_reboots_of_node_and_monitor(tmp_path):
     assert [start(tmp_path)(recorded(case), dead=dead)[series] for case, dead in rounds] == list("1100")
 
 
+def test_a_holder_that_the_monitor_does_not_know_yet_is_in_maintenance(tmp_path):
+    output, cluster = tmp_path / "verdict.prom", cluster_of(recorded("healthy"))
+    cluster.addresses[-1]["holders"].append("mail4")
+    settings = Settings(NODES, [], 0, metrics_file=str(output), state_file=str(tmp_path / "state"))
+    service.Publisher(settings).publish(Observation(cluster, {}, {}), 0)
+    assert 'ha_mail_node_in_maintenance{node="mail4"} 1' in output.read_text()
+    assert 'ha_mail_node_answered{node="mail4"}' not in output.read_text()
+    assert 'node="mail4"' not in "".join(start(tmp_path)(recorded("healthy")))
+
+
 def test_only_changes_are_logged():
     old = {"strength": "degraded", "holders": {"vip1": "lb1"}, "database_leader": "db1", "problems": ["lb1: 9.5 s."]}
     assert not list(changes.changes(old, old | {"problems": ["lb1: 24 s."]}))
