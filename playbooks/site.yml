@@ -135,12 +135,20 @@
   roles:
     - {role: etcd, tags: [etcd]}
   tasks:
-    - name: Set up this site's member of the witness's etcd, or remove it
+    # Two tasks, because Ansible gives all hosts of one include_role the tasks_from of the first.
+    - name: Set up this site's member of the witness's etcd
       ansible.builtin.include_role:
         name: witness
-        tasks_from: "{{ 'main' if inventory_hostname in __witness_members | map(attribute='name') else 'remove' }}"
         apply: {tags: [witness]}
-      when: __witnessed
+      when: __witnessed and __is_witness_member
+      tags: [witness]
+
+    - name: Remove a former member of the witness's etcd
+      ansible.builtin.include_role:
+        name: witness
+        tasks_from: remove
+        apply: {tags: [witness]}
+      when: __witnessed and not __is_witness_member
       tags: [witness]
 
 - name: The active one of two sites
