@@ -461,7 +461,7 @@ parts:
   # and health checks time out. Mitogen's timeout includes the start of Python on all nodes at once.
   fourth-mailserver:
     run: >-
-      ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15, "probe_timeout": 5,
+      ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15,
       "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}'
       lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
