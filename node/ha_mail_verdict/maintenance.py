@@ -6,13 +6,26 @@ import pathlib
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster
 from ha_mail import files, log
 
+JOINING_SECONDS = 3600
 
-def joining_nodes(cluster: Cluster) -> list[str]:
-    """The holders of seats that this monitor does not know yet.
 
-    A new mail server gets its seats some minutes before the monitors are configured for it. It starts in maintenance.
+class JoiningNodes:
+    """A new mail server gets its seats some minutes before the monitors are configured for it.
+
+    A holder that is unknown from the start is not joining: the daemon restarts when a node is deleted from the
+    inventory. Nor is one that stays unknown, because this monitor missed its new configuration.
     """
-    return sorted({host for address in cluster.addresses for host in address["holders"]} - cluster.nodes.keys())
+
+    def __init__(self) -> None:
+        self._deadlines: dict[str, float] | None = None
+
+    def update(self, cluster: Cluster, now: float) -> bool:
+        """Whether a node is joining. ``now`` is monotonic, in seconds."""
+        unknown = {host for address in cluster.addresses for host in address["holders"]} - cluster.nodes.keys()
+        if self._deadlines is None:
+            self._deadlines = dict.fromkeys(unknown, now)
+        self._deadlines = dict.fromkeys(unknown, now + JOINING_SECONDS) | self._deadlines
+        return any(now < self._deadlines[host] for host in unknown)
 
 
 class Maintenance:

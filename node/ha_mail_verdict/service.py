@@ -15,7 +15,7 @@ from ha_mail import Problem, files, log, systemd
 from ha_mail_verdict.changes import changes
 from ha_mail_verdict.collect import Observation, observe
 from ha_mail_verdict.conflicts import CONFLICTS, ConflictFilter
-from ha_mail_verdict.maintenance import Maintenance, joining_nodes
+from ha_mail_verdict.maintenance import JoiningNodes, Maintenance
 from ha_mail_verdict.settings import Settings, load
 
 INTERVAL_SECONDS = 15
@@ -27,6 +27,7 @@ class Publisher:
     def __init__(self, settings: Settings) -> None:
         self._path = settings.metrics_file
         self._maintenance = Maintenance(settings.state_file)
+        self._joining = JoiningNodes()
         self._filters = [ConflictFilter(check) for check in CONFLICTS]
         self._previous: Verdict | None = None
 
@@ -39,13 +40,17 @@ class Publisher:
         for line in changes(self._previous, verdict):
             log.notice("%s", line)
         self._previous = verdict
-        joining = joining_nodes(cluster)
-        in_maintenance = self._maintenance.update(cluster).union(joining)
+        in_maintenance = self._maintenance.update(cluster)
         additional = [
             Gauge(
                 "node_in_maintenance",
                 "Whether the node was in maintenance when it last reported.",
-                [({"node": host}, host in in_maintenance) for host in (*cluster.nodes, *joining)],
+                [({"node": host}, host in in_maintenance) for host in cluster.nodes],
+            ),
+            Gauge(
+                "node_joining",
+                "Whether a new mail server holds seats before this monitor is configured for it.",
+                [({}, self._joining.update(cluster, now))],
             ),
             Gauge(
                 "firewall_reachable",

@@ -91,14 +91,24 @@ def test_maintenance_survives_reboots_of_node_and_monitor(tmp_path):
     assert [start(tmp_path)(recorded(case), dead=dead)[series] for case, dead in rounds] == list("1100")
 
 
-def test_a_holder_that_the_monitor_does_not_know_yet_is_in_maintenance(tmp_path):
-    output, cluster = tmp_path / "verdict.prom", cluster_of(recorded("healthy"))
-    cluster.addresses[-1]["holders"].append("mail4")
-    settings = Settings(NODES, [], 0, metrics_file=str(output), state_file=str(tmp_path / "state"))
-    service.Publisher(settings).publish(Observation(cluster, {}, {}), 0)
-    assert 'ha_mail_node_in_maintenance{node="mail4"} 1' in output.read_text()
-    assert 'ha_mail_node_answered{node="mail4"}' not in output.read_text()
-    assert 'node="mail4"' not in "".join(start(tmp_path)(recorded("healthy")))
+@pytest.mark.parametrize(
+    ("rounds", "expected"),
+    [
+        pytest.param([(0, False), (15, True), (3600, True), (3615, True)], "0110", id="new, and never configured"),
+        pytest.param([(0, False), (15, True), (30, False)], "010", id="gone again"),
+        pytest.param([(0, True), (15, True)], "00", id="deleted from the inventory"),
+    ],
+)
+def test_an_unknown_holder_joins_for_a_limited_time_and_is_not_silenced(tmp_path, rounds, expected):
+    output, found = tmp_path / "verdict.prom", ""
+    publisher = service.Publisher(Settings(NODES, [], 0, metrics_file=str(output), state_file=str(tmp_path / "state")))
+    for now, holds in rounds:
+        cluster = cluster_of(recorded("healthy"))
+        cluster.addresses[-1]["holders"] += ["mail4"] * holds
+        publisher.publish(Observation(cluster, {}, {}), now)
+        found += dict(line.rsplit(" ", 1) for line in output.read_text().splitlines())["ha_mail_node_joining"]
+        assert 'in_maintenance{node="mail4"}' not in output.read_text()
+    assert found == expected
 
 
 def test_only_changes_are_logged():

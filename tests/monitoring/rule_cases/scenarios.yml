@@ -53,6 +53,13 @@ rolling upgrade that is never seen fully redundant:
     ha_mail_check_ok{check="patroni"}: 0
     ha_mail_check_ok{check="mail_store"}: 0
     node_filesystem_avail_bytes: 39x20 30 22x38
+a new mail server holds seats before the monitors know it:
+  alerts: [Heartbeat]
+  series:
+    <<: *idle
+    ha_mail_node_joining: 1
+    ha_mail_healthy: 0
+    ha_mail_node_critical: 1
 one seat is dead for ten minutes:
   alerts: [Heartbeat, SeatDown, ErrorBudgetBurning]
   series:
