@@ -641,7 +641,7 @@ parts:
   site-operations:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
     covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
-    reads: [tests/e2e/test_disaster_recovery.py]
+    reads: [tests/e2e/test_disaster_recovery.py, tests/e2e/reboots.py]
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
   two-sites-torture:
@@ -677,7 +677,7 @@ parts:
     run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
              'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py,
-             tests/e2e/stock_site.py, 'plugins/*new_site*', monitoring, prober, node_monitor]
+             tests/e2e/stock_site.py, tests/e2e/reboots.py, 'plugins/*new_site*', monitoring, prober, node_monitor]
     bare: true
   # From the tarball and from git, as an ordinary user who cannot read the checkout.
   installed-release:

@@ -114,6 +114,9 @@
   ansible.builtin.shell: |
     mkdir -p {{ __lab_wanted | map('regex_replace', '^', lab_processors_group ~ '/') | join(' ') }}
     echo {{ 1024 * __lab_size | default(groups['all'] | length) }} >{{ lab_processors_group }}/cpu.shares
+    {% for node in __lab_wanted %}
+    echo {{ 1024 * hostvars[node].__lab_cpu_weight | default(1) }} >{{ lab_processors_group }}/{{ node }}/cpu.shares
+    {% endfor %}
   changed_when: false
   when: lab_shares
 

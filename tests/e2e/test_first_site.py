@@ -3,16 +3,15 @@
 The tests build on each other. They make and remove the machines of LAYOUT=hoster themselves; KEEP=1 leaves them.
 """
 
-import contextlib
 import os
 import re
 import secrets
 import shutil
-import threading
 import time
 
 import pytest
 from hoster_lab import LAB, NODES, ROOT, on, public, run, until
+from reboots import restarting_nodes
 from stock_site import (
     LAB_SECRETS,
     USER,
@@ -77,28 +76,6 @@ def wait_until_healthy():
 
 def boots():
     return [run("podman", "inspect", "--format={{.State.Pid}}", f"{LAB}-{node}").stdout for node in NODES]
-
-
-@contextlib.contextmanager
-def firmware():
-    """A reboot ends a container, and this starts it again."""
-    ended = threading.Event()
-
-    def watch():
-        while not ended.wait(2):
-            for name in run(
-                "podman", "ps", "--format={{.Names}}", "--filter=status=exited", f"--filter=label=ha-mail-lab={LAB}"
-            ).stdout.split():
-                run("podman", "container", "cleanup", name, check=False)
-                run("podman", "start", name, check=False)
-
-    thread = threading.Thread(target=watch)
-    thread.start()
-    try:
-        yield
-    finally:
-        ended.set()
-        thread.join()
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -170,7 +147,7 @@ def test_a_test_page_arrives_and_no_other():
 
 def test_upgrade_with_reboots_and_certificates_that_are_due():
     before = boots()
-    with firmware():
+    with restarting_nodes(LAB):
         screen = playbook("upgrade", "-e", "reboot=always", "-e", "certificates_renew_days=398").stdout
     assert not set(before) & set(boots())
     assert all(f"Renewing on {node}" in screen for node in NODES)
@@ -179,7 +156,7 @@ def test_upgrade_with_reboots_and_certificates_that_are_due():
 
 def test_reboot_of_all_three():
     before = boots()
-    with firmware():
+    with restarting_nodes(LAB):
         for node in NODES:
             on(node, "systemctl reboot", check=False)
         until(lambda: not {*before, "0\n"} & set(boots()), 300, "all three have started again")

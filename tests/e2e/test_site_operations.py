@@ -1,39 +1,12 @@
 """Routine playbooks at the site that is not active, on the lab two-sites without a witness. The tests run in order."""
 
-import contextlib
-import subprocess
-import threading
-
 import pytest
+from reboots import podman, restarting_nodes
 from test_disaster_recovery import LAB, SITES, find, run, save, status, wait_for_modes
 
 from tests.torture.lab import Node, wait_until
 
 FAR = f"{LAB}-far1"
-
-
-def podman(*arguments):
-    return subprocess.run(["podman", *arguments], capture_output=True, text=True, check=False).stdout.strip()
-
-
-@contextlib.contextmanager
-def restarted_after_reboot():
-    """A reboot ends a container."""
-    ended = threading.Event()
-
-    def watch():
-        while not ended.wait(2):
-            if podman("inspect", "--format={{.State.Status}}", FAR) in ("exited", "stopped"):
-                podman("container", "cleanup", FAR)
-                podman("start", FAR)
-
-    thread = threading.Thread(target=watch)
-    thread.start()
-    try:
-        yield
-    finally:
-        ended.set()
-        thread.join()
 
 
 def is_on_far_disk(subject):
@@ -62,7 +35,7 @@ def fixture_subject():
 
 def test_an_upgrade_with_a_reboot_leaves_the_site_passive(subject):
     epoch, pid = status("mail1")["epoch"], Node(LAB, "far1").pid
-    with restarted_after_reboot():
+    with restarting_nodes(LAB):
         run("site_b mail.ha.upgrade -e upgrade=security -e reboot=always")
     assert Node(LAB, "far1").pid != pid
     assert_state(subject, epoch, "passive", standby=True)

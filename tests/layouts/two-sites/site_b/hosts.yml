@@ -7,6 +7,8 @@ all:
           ansible_host: "{{ lab_management_prefix }}.61"
           mail_address: "{{ lab_rent1_prefix }}.61"
           lab_routes: ["{{ lab_range }} via {{ lab_rent1_prefix }}.2"]
+          # It serves the same load as the three machines of site_a, so it gets as much CPU time as they do together.
+          __lab_cpu_weight: 3
     loadbalancers:
       hosts: {far1: {}}
     mailservers:

@@ -1,11 +1,12 @@
 # What both inventories have in common; site_b links to this file. In the environment:
-#   SITES=1     site_a is a single site, as before add-site.yml
-#   WITNESS=1   witness1 is the witness
+#   SITES=1        site_a is a single site, as before add-site.yml
+#   WITNESS=1      witness1 is the witness
+#   MONITORING=0   no monitoring, which leaves more CPU time for faults under load
 mail_sites: "{{ __lab_sites if __lab_paired else [] }}"
 mail_witness: "{{ __lab_witness if __lab_paired and lookup('ansible.builtin.env', 'WITNESS') == '1' else {} }}"
 mail_site_dns: "{{ __lab_site_dns if __lab_paired else {} }}"
 mail_secrets_dir: "{{ __lab_layout }}/secrets/{{ lab_name }}"
-mail_monitoring: true
+mail_monitoring: "{{ lookup('ansible.builtin.env', 'MONITORING') != '0' }}"
 mail_firewall: {zones: []}
 
 # site_a is in the network dmz, site_b in rent1, and the witness in rent2.
