@@ -3,8 +3,9 @@
 # LAB=name chooses the lab (default "lab"); FAST=1 uses mitogen instead of plain ssh; LAYOUT=split takes the inventory of
 # tests/layouts/split instead of the lab's; SHARES=0 lets nodes take processors from each other (lab/vars.yml).
 # LAYOUT=two-sites builds site_a alone and then adds site_b: QUICK=1 builds site_a as half of a pair at once, SITES=1
-# leaves it single, WITNESS=1 adds the witness, and LAB_SITE=site_b chooses that site's inventory. Give SITES and
-# WITNESS to every later command too. lab/site-link cuts the link between the sites.
+# leaves it single, WITNESS=1 adds the witness, MONITORING=0 leaves monitoring out, and LAB_SITE=site_b chooses that
+# site's inventory. Give SITES, WITNESS and MONITORING to every later command too.
+# lab/site-link cuts the link between the sites.
 export LAB ?= $(or $(LAYOUT),lab)
 export LAYOUT
 # `make lab` and `make test` use mitogen unless FAST=0.
