@@ -22,6 +22,7 @@ labs:
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab, snapshots: true}
   three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}
+  internet: {environment: {LAB: internet-test, LAYOUT: internet}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
   # Three machines, a second site of one machine, and a host for the witness.
@@ -457,22 +458,12 @@ parts:
     covers: [new_machine, etcd, mail_store, postgresql, playbooks/rebuild-node.yml, tests/e2e/test_nodes_come_and_go.py]
     alters: true
     lab: cluster
-  # A light ledger: four mailservers, Ansible and the usual one saturate two slow cores, so that logins take over 2 s
-  # and health checks time out. Mitogen's timeout includes the start of Python on all nodes at once.
-  fourth-mailserver:
-    run: >-
-      ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15,
-      "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}'
-      lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
-    covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
-                             playbooks/tasks/resume-database-removal.yml, roles/etcd/tasks/check_member.yml,
-                             tests/e2e/test_nodes_come_and_go.py, inventories/lab/files/*]
-    alters: true
-    lab: cluster
   # Two parts, because together they may exceed the timeout on slow cores.
   third-loadbalancer:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k third-loadbalancer
-    covers: *add_and_remove
+    covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
+                             playbooks/tasks/resume-database-removal.yml, roles/etcd/tasks/check_member.yml,
+                             tests/e2e/test_nodes_come_and_go.py, inventories/lab/files/*]
     alters: true
     lab: cluster
   five-databases:
@@ -608,6 +599,19 @@ parts:
              tests/e2e/test_nodes_come_and_go.py]
     alters: true
     lab: three
+
+  # ---- three machines with Internet mail ----
+  # Not in the lab `cluster`, and with a light ledger: there, four mail servers and Ansible saturate two slow cores, so
+  # that logins and health checks time out. Mitogen's timeout includes the start of Python on all nodes at once.
+  fourth-mailserver:
+    run: >-
+      ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15,
+      "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}'
+      lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
+    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
+             tests/e2e/test_nodes_come_and_go.py, 'tests/layouts/internet/*']
+    alters: true
+    lab: internet
 
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [overlay, host_firewall], lab: hoster}

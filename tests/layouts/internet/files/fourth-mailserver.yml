@@ -1,0 +1,1 @@
+../../shared/files/fourth-mailserver.yml

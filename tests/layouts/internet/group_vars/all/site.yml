@@ -1,0 +1,1 @@
+../../../three/group_vars/all/site.yml
