@@ -610,6 +610,7 @@ parts:
       lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
              tests/e2e/test_nodes_come_and_go.py, 'tests/layouts/internet/*']
+    reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
     alters: true
     lab: internet
 

@@ -23,6 +23,9 @@ class JoiningNodes:
         """Whether a node is joining. ``now`` is monotonic, in seconds."""
         unknown = {host for address in cluster.addresses for host in address["holders"]} - cluster.nodes.keys()
         if self._deadlines is None:
+            # Until a mail server reports the stored placement, the holders are those of the configuration.
+            if cluster.results.keys().isdisjoint(cluster.hosts_in("mailservers")):
+                return False
             self._deadlines = dict.fromkeys(unknown, now)
         self._deadlines = dict.fromkeys(unknown, now + JOINING_SECONDS) | self._deadlines
         return any(now < self._deadlines[host] for host in unknown)

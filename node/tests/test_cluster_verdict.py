@@ -97,14 +97,15 @@ def test_maintenance_survives_reboots_of_node_and_monitor(tmp_path):
         pytest.param([(0, False), (15, True), (3600, True), (3615, True)], "0110", id="new, and never configured"),
         pytest.param([(0, False), (15, True), (30, False)], "010", id="gone again"),
         pytest.param([(0, True), (15, True)], "00", id="deleted from the inventory"),
+        pytest.param([(0, None), (15, True)], "00", id="deleted, and no node answers at first"),
     ],
 )
 def test_an_unknown_holder_joins_for_a_limited_time_and_is_not_silenced(tmp_path, rounds, expected):
     output, found = tmp_path / "verdict.prom", ""
     publisher = service.Publisher(Settings(NODES, [], 0, metrics_file=str(output), state_file=str(tmp_path / "state")))
     for now, holds in rounds:
-        cluster = cluster_of(recorded("healthy"))
-        cluster.addresses[-1]["holders"] += ["mail4"] * holds
+        cluster = cluster_of({} if holds is None else recorded("healthy"))
+        cluster.addresses[-1]["holders"] += ["mail4"] * bool(holds)
         publisher.publish(Observation(cluster, {}, {}), now)
         found += dict(line.rsplit(" ", 1) for line in output.read_text().splitlines())["ha_mail_node_joining"]
         assert 'in_maintenance{node="mail4"}' not in output.read_text()

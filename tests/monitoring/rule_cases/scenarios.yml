@@ -60,6 +60,14 @@ a new mail server holds seats before the monitors know it:
     ha_mail_node_joining: 1
     ha_mail_healthy: 0
     ha_mail_node_critical: 1
+the only verdict daemon stops while a mail server joins:
+  alerts: [Heartbeat, VerdictStale, RedundancyExhausted, ClusterDegraded]
+  series:
+    <<: *idle
+    ha_mail_check_time_seconds: 0
+    ha_mail_node_joining: 1
+    ha_mail_healthy: 0
+    ha_mail_node_critical: 1
 one seat is dead for ten minutes:
   alerts: [Heartbeat, SeatDown, ErrorBudgetBurning]
   series:
