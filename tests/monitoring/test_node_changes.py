@@ -28,6 +28,8 @@ def run(directory, playbook, steps, groups, child="true", **variables):
         "mail_state_dir": str(directory),
         "__monitored": True,
         "__replicated": False,
+        "__two_sites": False,
+        "__only_machine": "",
         "__mailserver_order": [],
         "__rebuild_began": 0,
     } | variables
