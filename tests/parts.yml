@@ -223,7 +223,7 @@ parts:
     lab: cluster
     makes: true
   again:
-    run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
+    run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*',
              node_programs, node_records, 'plugins/*/*_playbook.py']
     core: true

@@ -29,7 +29,9 @@ options:
     type: dict
     required: true
   deadline:
-    description: Time limit of a check in seconds. After that it counts as failed.
+    description:
+      - Time limit of a check in seconds. After that it counts as failed.
+      - Each of O(commands) gets two thirds of it, and at least 15 seconds.
     type: float
     default: 25
   placement:
@@ -171,7 +173,9 @@ def main():
     unknown = [name for name in wanted['checks'] if name not in CHECKS]
     if unknown:
         module.fail_json(msg='checks: found %s, expected only %s; correct the name.' % (', '.join(unknown), ', '.join(CHECKS)))
-    options = dict(wanted['questions'], node={'commands': wanted['commands']})
+    # The commands share the CPU with all other checks, below the daemons' priority. A busy node is not a broken one.
+    timeout = max(node.ARGUMENTS['timeout']['default'], wanted['deadline'] * 2 / 3)
+    options = dict(wanted['questions'], node={'commands': wanted['commands'], 'timeout': timeout})
     report = NodeReport(
         round=wanted['round'],
         checks=ask_all({check: options.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS),

@@ -75,6 +75,15 @@ def test_they_are_asked_side_by_side():
     assert node_report_info.ask_all({'a': {}, 'b': {}}, 15, {'a': meet, 'b': meet}) == {'a': {'place': True}, 'b': {'place': True}}
 
 
+@pytest.mark.parametrize('deadline, timeout', [(6, 15), (45, 30)])
+def test_the_timeout_of_the_commands_grows_with_the_deadline(capsys, monkeypatch, deadline, timeout):
+    monkeypatch.setattr(node_report_info.node, 'answer', lambda options: options)
+    arguments = {'round': '1', 'checks': ['node'], 'commands': [], 'questions': {}, 'deadline': deadline}
+    with patch_module_args(arguments), pytest.raises(SystemExit):
+        node_report_info.main()
+    assert json.loads(capsys.readouterr().out)['checks']['node']['timeout'] == timeout
+
+
 def test_a_secret_of_a_command_stays_secret(capsys):
     command = {'name': 'login', 'argv': ['sh', '-c', 'test "$PGPASSWORD" = Thursday1 && echo "$PGPASSWORD"'], 'environment': {'PGPASSWORD': 'Thursday1'}}
     with patch_module_args({'round': '1', 'checks': ['node'], 'commands': [command], 'questions': {}}), pytest.raises(SystemExit):
