@@ -28,7 +28,12 @@
     __drill_ready: "{{ {'standby': true} | combine({'quorum': true} if __witnessed else {}) }}"
     __drill_active: "{{ __drill_ready | combine({'mode': 'active'}) }}"
     __drill_passive: "{{ __drill_ready | combine({'mode': 'passive'}) }}"
-    __drill_ledger: {ledger_name: "{{ __drill_name }}", ledger_from: "{{ drill_prober }}"}
+    # After a power loss, mail to other systems may arrive twice, which the ledger would count as a failure.
+    __drill_outbound: {site-powered-off: {foreign_domain: null, foreign_maildir: null}}
+    __drill_ledger:
+      ledger_name: "{{ __drill_name }}"
+      ledger_from: "{{ drill_prober }}"
+      ledger_overrides: "{{ ledger_overrides | default({}) | combine(__drill_outbound[__drill_fault] | default({})) }}"
 
     # tasks/drill-site-step.yml describes the keys of a step.
     __drill_before:

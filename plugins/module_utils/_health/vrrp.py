@@ -131,6 +131,8 @@ def _judge(entry, text, reports, owners):
             place, said, ', and no host answers for it' if witnesses else '')
     if macs and owners.get(macs[0]) != claims[0]:
         return '%s: %s, but %s answers for it. Look at: ip address, on both.' % (place, said, seen)
+    if not witnesses and list(reports) == list(entry['holders']):
+        return None  # a site of one machine has no other node to ask
     if not witnesses:
         return '%s: %s, but no other host was asked who answers. Run vrrp_info with arp on one, too.' % (place, said)
     if not macs:

@@ -151,6 +151,13 @@ def test_derived_nobody_but_the_holder_asked(reports):
         'seat01 (10.77.1.201): mail1 says that it holds it, but no other host was asked who answers. Run vrrp_info with arp on one, too.']
 
 
+def test_derived_the_only_machine_of_a_site_needs_no_neighbour(reports):
+    alone = {'mail1': reports['mail1']}
+    seat = next(entry for entry in EXPECTED if entry['name'] == 'seat01')
+    assert vrrp.verdict(alone, [dict(seat, holders=['mail1'])])['problems'] == []
+    assert 'no other host was asked' in vrrp.verdict(alone, [seat])['problems'][-1]
+
+
 def test_derived_a_holder_that_does_not_know_the_seat(reports):
     reports['mail3']['instances'] = [entry for entry in reports['mail3']['instances'] if entry['name'] != 'seat01']
     assert vrrp.verdict(reports, EXPECTED)['problems'] == [
