@@ -87,7 +87,7 @@ class Refill:
         self.deferred_at: dict[str, float] = {}
         # {queue: when its node was first heard after the request had settled}
         self.first_heard: dict[str, float] = {}
-        self.exemptions = Exemptions(settings, request.until)
+        self.exemptions = Exemptions(settings, request.first_loss_at)
 
     def _copies(self) -> Iterator[tuple[str, str, str]]:
         """``(kind, queue, name)``, in the order in which copies move, so that none is missed."""
@@ -207,7 +207,7 @@ class Refill:
     def run(self, directory: Directory, store: Store, seconds: float = math.inf) -> Result:
         """Replay what has not been replayed yet, for about so many seconds."""
         result, live = Result(), queue_file.waiting(self.settings.postfix)
-        self.exemptions = Exemptions(self.settings, self.request.until)
+        self.exemptions = Exemptions(self.settings, self.request.first_loss_at)
         # Each node begins with its own queue, so that two seldom work on the same message.
         copies = sorted(
             self._copies(), key=lambda copy: (self.deferred_at.get(copy[2], 0), copy[1] != self.own_queue, copy[2])

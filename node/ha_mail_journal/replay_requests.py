@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+from collections.abc import Iterable
 
 from ha_mail import Problem, files
 from ha_mail_journal.settings import Settings
@@ -22,6 +23,34 @@ class Request:
     since: float
     until: float
     mailbox: str = ""  # only this one of the seat's mailboxes
+    parts: tuple[Request, ...] = ()  # the replicator's requests, if this one was merged from several
+
+    @property
+    def originals(self) -> tuple[Request, ...]:
+        """The replicator's requests that this one stands for."""
+        return self.parts or (self,)
+
+    @property
+    def first_loss_at(self) -> float:
+        """The earliest end of a request."""
+        return min(request.until for request in self.originals)
+
+
+def merged(requests: Iterable[Request]) -> list[Request]:
+    """Join requests for the same mailboxes whose times overlap; the result covers exactly the same deliveries.
+
+    A seat that moves again and again leaves hundreds, and each would read every copy and repeat the same deliveries.
+    """
+    joined: list[Request] = []
+    for request in sorted(requests, key=lambda request: (request.seat, request.mailbox, request.since, request.id)):
+        last = joined[-1] if joined else None
+        if last and (last.seat, last.mailbox) == (request.seat, request.mailbox) and request.since <= last.until:
+            parts = (*last.originals, request)
+            name = f"{parts[0].id} with {len(parts) - 1} more"
+            joined[-1] = dataclasses.replace(last, id=name, until=max(last.until, request.until), parts=parts)
+        else:
+            joined.append(request)
+    return sorted(joined, key=lambda request: request.first_loss_at)
 
 
 def _completed(settings: Settings) -> list[str]:
@@ -60,5 +89,5 @@ def pending(settings: Settings) -> list[Request]:
 
 def complete(settings: Settings, request: Request) -> None:
     """Record that a request needs no more work."""
-    ids = [*_completed(settings), request.id][-REMEMBERED_IDS:]
+    ids = [*_completed(settings), *(one.id for one in request.originals)][-REMEMBERED_IDS:]
     files.replace(f"{settings.folder}/completed.json", json.dumps(ids), durable=True)

@@ -68,8 +68,13 @@ class Replayer:
                 jobs[queue, frozenset(lost)] = functools.partial(tending.replay_lost, self.settings, queue)
         # "queue-journal status" reports a list that cannot be read.
         with contextlib.suppress(Problem):
-            requests = replay_requests.pending(self.settings)
-            self.refills = {request: refill for request, refill in self.refills.items() if request in requests}
+            pending = set(replay_requests.pending(self.settings))
+            # Work that has begun is not merged again, or new requests could keep it from ever completing.
+            self.refills = {
+                request: refill for request, refill in self.refills.items() if pending.issuperset(request.originals)
+            }
+            begun = {original for request in self.refills for original in request.originals}
+            requests = [*self.refills, *replay_requests.merged(pending - begun)]
             self.idle = {
                 request
                 for request in self.idle & self.refills.keys()

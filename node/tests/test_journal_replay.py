@@ -6,6 +6,7 @@ import io
 import json
 import os
 import pathlib
+import random
 import socketserver
 import threading
 import time
@@ -285,6 +286,54 @@ def test_a_request_is_retried_until_complete_and_refusals_are_reported(ours, mon
     assert attempts == [ANNA, BEN, ANNA] and not replay_requests.pending(ours)
     (report,) = Kept.of(ours).refusals()
     assert f"to <{BEN}> was refused: Mailbox is full" in report and os.path.exists(report.split()[-1])
+
+
+def test_overlapping_requests_are_served_together_and_a_later_one_by_itself(ours, monkeypatch):
+    attempts, first = [], replay_requests.pending(ours)[0]
+
+    def store(_name, _message, recipient, _target):
+        attempts.append(recipient.address)
+        if len(attempts) == 1:
+            raise Problem("not now")
+
+    def request(count):
+        entries = [dataclasses.asdict(first) | {"id": f"r{number}"} for number in range(count)]
+        pathlib.Path(ours.requests).write_text(json.dumps(entries))
+
+    monkeypatch.setattr(replayer, "RETRY_SECONDS", (0, 0))
+    monkeypatch.setattr(replayer, "Storing", lambda _socket: store)
+    monkeypatch.setattr(Directory, "read", lambda: DIRECTORY)
+    service = replayer.Replayer(ours)
+    request(50)
+    service.step()
+    assert attempts == [ANNA, BEN] and len(replay_requests.pending(ours)) == 50
+    # Ben's delivery was repeated before this loss, so it is repeated again.
+    request(51)
+    service.step()
+    assert attempts == [ANNA, BEN, ANNA, ANNA, BEN] and not replay_requests.pending(ours)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_merged_requests_cover_the_same_deliveries(seed):
+    chance = random.Random(seed)
+    starts = [chance.randrange(30) for _ in range(12)]
+    requests = [
+        Request(str(number), chance.choice("ab"), since, since + chance.randrange(8), chance.choice(["", "", "m"]))
+        for number, since in enumerate(starts)
+    ]
+
+    def covered(listed):
+        return {
+            (one.seat, one.mailbox, arrived, delivered)
+            for one in listed
+            for arrived in range(one.until + 1)
+            for delivered in range(max(arrived, one.since), 40)
+        }
+
+    joined = replay_requests.merged(requests)
+    assert covered(joined) == covered(requests)
+    assert sorted(int(part.id) for one in joined for part in one.originals) == list(range(12))
+    assert all(one.first_loss_at <= part.until for one in joined for part in one.originals)
 
 
 def test_copies_stay_for_open_requests_and_degraded_nodes(ours, monkeypatch):
