@@ -10,6 +10,7 @@ from collections.abc import Callable
 from ha_mail import Problem
 from ha_mail_journal import replay_requests, tending
 from ha_mail_journal.directory import Directory
+from ha_mail_journal.exemptions import Exemptions
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.refill import Refill
 from ha_mail_journal.replay_requests import Request
@@ -61,6 +62,20 @@ class Replayer:
             self.idle.add(request)
         return result.deferred
 
+    def _batches(self, pending: set[Request]) -> list[Request]:
+        """What has begun is not merged again, or new requests could keep it from ever completing."""
+        ids = {request.id for request in pending}
+        self.refills = {
+            request: refill
+            for request, refill in self.refills.items()
+            # The replicator drops its oldest requests; the other parts of a merged one keep their progress.
+            if (listed := [one for one in request.originals if one.id in ids]) and pending.issuperset(listed)
+        }
+        waiting = pending - {original for request in self.refills for original in request.originals}
+        # Merged with an earlier request, these would lose their exemption and revive purged mail.
+        exempt = {request for request in waiting if Exemptions(self.settings, request.until).converted_at}
+        return [*self.refills, *replay_requests.merged(waiting - exempt), *replay_requests.merged(exempt)]
+
     def _jobs(self) -> dict[object, Callable[[], list[str]]]:
         jobs = dict[object, Callable[[], list[str]]]()
         for queue in self.kept.queues():
@@ -68,13 +83,7 @@ class Replayer:
                 jobs[queue, frozenset(lost)] = functools.partial(tending.replay_lost, self.settings, queue)
         # "queue-journal status" reports a list that cannot be read.
         with contextlib.suppress(Problem):
-            pending = set(replay_requests.pending(self.settings))
-            # Work that has begun is not merged again, or new requests could keep it from ever completing.
-            self.refills = {
-                request: refill for request, refill in self.refills.items() if pending.issuperset(request.originals)
-            }
-            begun = {original for request in self.refills for original in request.originals}
-            requests = [*self.refills, *replay_requests.merged(pending - begun)]
+            requests = self._batches(set(replay_requests.pending(self.settings)))
             self.idle = {
                 request
                 for request in self.idle & self.refills.keys()

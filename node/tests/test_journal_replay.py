@@ -313,6 +313,28 @@ def test_overlapping_requests_are_served_together_and_a_later_one_by_itself(ours
     assert attempts == [ANNA, BEN, ANNA, ANNA, BEN] and not replay_requests.pending(ours)
 
 
+def served(ours, monkeypatch, *lists):
+    """For each list of requests in turn, the ids in each open batch after a step that defers everything."""
+    monkeypatch.setattr(refill.Refill, "run", lambda *_: refill.Result(deferred=["not now"]))
+    monkeypatch.setattr(Directory, "read", lambda: DIRECTORY)
+    service = replayer.Replayer(ours)
+    for requests in lists:
+        pathlib.Path(ours.requests).write_text(json.dumps([dataclasses.asdict(one) for one in requests]))
+        service.step()
+        yield [[one.id for one in batch.originals] for batch in service.refills]
+
+
+def test_a_request_that_exempts_mail_from_before_the_conversion_is_not_merged_with_an_earlier_one(ours, monkeypatch):
+    pathlib.Path(ours.folder, "conversion.json").write_text('{"started": 100, "synced": 200}')
+    requests = [Request("a", "seat01", 150, 190), Request("b", "seat01", 0, 300), Request("c", "seat01", 250, 400)]
+    assert list(served(ours, monkeypatch, requests)) == [[["a"], ["b", "c"]]]
+
+
+def test_a_batch_keeps_its_progress_when_the_replicator_drops_its_oldest_request(ours, monkeypatch):
+    a, b, c = (Request(name, "seat01", 0, 100) for name in "abc")
+    assert list(served(ours, monkeypatch, [a, b], [b, c], [c])) == [[["a", "b"]], [["a", "b"], ["c"]], [["c"]]]
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_merged_requests_cover_the_same_deliveries(seed):
     chance = random.Random(seed)
