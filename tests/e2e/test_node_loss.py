@@ -92,11 +92,9 @@ def test_loss_of(node, capsys):
     finally:
         run("podman", "start", f"{LAB}-{node}")
         # Also after a failure, or the next case would take away a second node.
-        started = asked = time.monotonic()
+        started = time.monotonic()
         while (result := healthy()).returncode != 0:
-            # A check takes over a minute on slow CPUs, and what it has found may be that old.
-            assert asked - started < REJOIN, result.stdout[-3000:]
-            asked = time.monotonic()
+            assert time.monotonic() - started < REJOIN, result.stdout[-3000:]
     with capsys.disabled():
         print(
             f"\n{node}: {survived.stdout.strip()}; whole again {time.monotonic() - started:.0f} s after the return (checks included)"
