@@ -20,6 +20,7 @@ _IMPLICIT_TLS_PORT = 465
 _TITLE = (
     '{{ if eq .Status "resolved" }}resolved{{ else }}{{ .CommonLabels.severity }}{{ end }}: '
     "{{ .CommonLabels.alertname }}{{ with .CommonLabels.node }} on {{ . }}{{ end }}"
+    "{{ with .CommonLabels.site }} at {{ . }}{{ end }}"
 )
 _SUMMARY = "{{ or .CommonAnnotations.summary .CommonLabels.alertname }}"
 _RUNBOOK = "{{ with .CommonAnnotations.runbook_url }}\nRunbook: {{ . }}{{ end }}"

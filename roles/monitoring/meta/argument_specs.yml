@@ -75,6 +75,10 @@ argument_specs:
         type: bool
         required: true
         description: Whether the site runs drills, so that one can be overdue.
+      monitoring_site:
+        type: str
+        default: ""
+        description: With two sites, the name of this one. Each alert gets it as the label C(site).
       monitoring_retention_days:
         type: int
         default: 30

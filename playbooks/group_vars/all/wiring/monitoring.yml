@@ -14,6 +14,7 @@ monitoring_thresholds: "{{ __objectives | mail.ha.alert_thresholds(monitoring_th
 monitoring_receivers: "{{ mail_alert_receivers | default([], true) }}"
 monitoring_heartbeat_url: "{{ mail_alert_heartbeat_url | default('', true) }}"
 monitoring_drills_expected: "{{ mail_drills_allowed | default(false) }}"
+monitoring_site: "{{ __site.name if __two_sites else '' }}"
 monitoring_firewalls: >-
   {{ dict(groups['firewalls'] | default([]) | zip(
        groups['firewalls'] | default([]) | map('extract', hostvars) | map(attribute='mail_firewall_addresses', default={})
