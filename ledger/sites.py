@@ -29,7 +29,7 @@ def successes(records: Sequence[Record], addresses: Collection[str]) -> dict[str
 
 
 def resolution(site: Record) -> dict[str, float]:
-    """Seconds between two attempts at one address. A gap may be longer than the outage by this much."""
+    """Seconds between two attempts at one address. A gap may be longer than the outage by twice this."""
     # As in plan.py, the services take turns, and each turn is one message for every address.
     turns = [index for index, (protocol, _port) in enumerate(site["services"]) if protocol == "smtp"] or [0]
     apart = max(

@@ -57,8 +57,9 @@
 
         - name: Power off {{ __switch_old.name }}
           ansible.builtin.command:
-            argv: [sh, -s]
-            stdin: "{{ __switch_old.fence_command }}"
+            argv: [sh, -es]
+            # Without the redirection, an ssh in the first line would read the other lines as its input.
+            stdin: "{ {{ __switch_old.fence_command }}\n} </dev/null"
           register: __switch_fence
           changed_when: true
           failed_when: false

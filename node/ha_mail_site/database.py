@@ -25,6 +25,10 @@ OPTIONS = "-csynchronous_commit=local -cstatement_timeout=20s -clock_timeout=5s"
 TABLES = """
 CREATE TABLE IF NOT EXISTS ha_mail_site_beat (one boolean PRIMARY KEY DEFAULT true, site text, at float8);
 CREATE TABLE IF NOT EXISTS ha_mail_site_base (epoch bigint PRIMARY KEY, directory text)"""
+# No backup host reads the WAL of a passive site. Its slot would fill up and be invalid after the next promotion.
+ADVANCE_BACKUP_SLOTS = """
+SELECT pg_replication_slot_advance(slot_name, pg_last_wal_replay_lsn()) FROM pg_replication_slots
+WHERE starts_with(slot_name, 'backup_') AND NOT active AND pg_last_wal_replay_lsn() - restart_lsn > 16 * 1024 * 1024"""
 
 
 class Connection:
@@ -173,6 +177,8 @@ class Database:
             if self._main.has("ha_mail_site_beat"):
                 for written_by, written_at in self._main.query("SELECT site, at FROM ha_mail_site_beat"):
                     report |= {"written_by": written_by, "written_at": written_at}
+            if state.mode is Mode.PASSIVE and not primary:
+                self._main.query(ADVANCE_BACKUP_SLOTS)
         except Problem:
             self._prepared = self._blocked_at = None
             raise

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import subprocess
@@ -15,11 +16,14 @@ TIMEOUT_SECONDS = 60
 
 def update_script(settings: Settings) -> str:
     """For nsupdate: one update, so that the name is never without an address."""
-    dns, name = settings.dns, settings.service_name.rstrip(".") + "."
+    dns = {key: value for key, value in settings.dns.items() if value is not None}
+    name = settings.service_name.rstrip(".") + "."
     lines = [
         f"server {dns['server']} {dns.get('port', 53)}",
         f"key {dns.get('key_algorithm', 'hmac-sha256')}:{dns['key_name']} {dns['key_secret']}",
         *([f"zone {dns['zone']}"] if dns.get("zone") else []),
+        # A server ignores addresses for an alias, and reports success (RFC 2136, 3.4.2.2).
+        f"prereq nxrrset {name} CNAME",
         *(f"update delete {name} {kind}" for kind in ("A", "AAAA")),
         *(
             f"update add {name} {dns.get('ttl', 60)} {'AAAA' if ':' in address else 'A'} {address}"
@@ -42,7 +46,7 @@ def _move(settings: Settings) -> None:
     try:
         # Both on standard input, because either may contain a secret.
         done = subprocess.run(
-            limit + (["sh", "-s"] if command else ["nsupdate", "-v", "-t", "10"]),
+            limit + (["sh", "-es"] if command else ["nsupdate", "-v", "-t", "10"]),
             input=f"{{ {command}\n}} </dev/null\n" if command else update_script(settings),
             env=os.environ | environment,
             capture_output=True,
@@ -55,6 +59,8 @@ def _move(settings: Settings) -> None:
         raise Problem(f"{what}: {error}") from None
     if done.returncode:
         message = " ".join((done.stderr or done.stdout).split())[-300:]
+        if "YXRRSET" in message:
+            message += f". {settings.service_name} is a CNAME, expected address records; remove the CNAME"
         secret = settings.dns.get("key_secret")
         raise Problem(f"{what}: exit code {done.returncode}, {message.replace(secret, '***') if secret else message}")
 
@@ -67,11 +73,13 @@ class Name:
         self.moved_in_epoch, self.error = 0, ""
 
     def step(self, epoch: int) -> None:
-        """Move the name unless that was done in this epoch."""
+        """Move the name unless that was done in this epoch, with these settings."""
         if self.moved_in_epoch == epoch:
             return
         settings, seen = self._settings, self._local.read()
-        wanted = json.dumps([epoch, settings.own.client_addresses, settings.service_name, settings.dns.get("server")])
+        # Hashed, because the settings have a secret.
+        digest = hashlib.sha256(json.dumps(settings.dns, sort_keys=True).encode()).hexdigest()[:8]
+        wanted = json.dumps([epoch, settings.own.client_addresses, settings.service_name, digest])
         if seen[DNS].value != wanted:
             try:
                 _move(self._settings)

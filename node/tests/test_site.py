@@ -218,3 +218,23 @@ def test_a_failed_command_for_dns_is_reported_and_repeated(manual, tmp_path):
     for _again in range(2):
         name.step(1)
     assert output.read_text() == "a mail.test 192.0.2.0\n" * 2
+
+
+def test_the_name_is_published_again_only_when_its_settings_change(manual, tmp_path):
+    node, output = manual.nodes["a1"], tmp_path / "moved"
+    for ttl in (300, 300, 60):
+        settings = dataclasses.replace(node.settings, dns={"command": f"echo moved >>{output}", "ttl": ttl})
+        dns.Name(settings, node.store("a")).step(1)
+    assert output.read_text() == "moved\n" * 2
+
+
+def test_any_failed_line_fails_a_command_for_dns(manual):
+    node = manual.nodes["a1"]
+    with pytest.raises(Problem, match="exit code 1"):
+        dns.Name(dataclasses.replace(node.settings, dns={"command": "false\ntrue"}), node.store("a")).step(1)
+
+
+def test_an_update_has_defaults_for_empty_settings_and_refuses_an_alias(manual):
+    given = {"server": "192.0.2.53", "key_name": "k", "key_secret": "c2VjcmV0", "ttl": None, "port": None}
+    lines = dns.update_script(dataclasses.replace(manual.nodes["a1"].settings, dns=given)).splitlines()
+    assert {"server 192.0.2.53 53", "prereq nxrrset mail.test. CNAME", "update add mail.test. 60 A 192.0.2.0"} < {*lines}

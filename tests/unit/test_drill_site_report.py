@@ -74,7 +74,7 @@ def test_the_rto(steps, ledger, rto, missed):
 @pytest.mark.parametrize(
     "fault, rpo, seconds, passed",
     [
-        ("site-powered-off", "returns_with_site", 500, True),
+        ("site-powered-off", "returns_with_site", 1, False),
         ("site-powered-off", 60, 60, True),
         ("site-powered-off", 60, 61, False),
         ("site-powered-off", 0, 0, False),

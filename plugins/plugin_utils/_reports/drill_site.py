@@ -76,7 +76,7 @@ def _recovery(drill: Record, ledger: Record, fault: Record) -> Iterator[Row]:
     allowed = drill['objectives']['rto']['site']
     for name, words in SERVICES.items():
         service = ledger['sites']['services'][name]
-        note = f"At either site, switch back included. Up to {service['resolution']:g} s longer than the outage."
+        note = f"At either site, switch back included. Up to {2 * service['resolution']:g} s longer than the outage."
         yield _row(f'RTO: longest time without {words}', (service['longest_gap'] or {}).get('seconds'), allowed, note)
     name = 'RTO: time until DNS named the other site'
     if ledger['sites']['dns'] is None:
@@ -104,7 +104,8 @@ def _exposure(steps: Sequence[Record], drill: Record) -> Row:
         'RPO: age of the oldest accepted message that the other site lacked',
         # A missing message must not show as 0 s, nor meet an objective of 0.
         (max(count['seconds'], 0.1) if count['missing'] else 0) if count else None,
-        None if isinstance(allowed, str) else allowed,
+        # The line is up during the drill, and then every accepted message has a copy at the other site.
+        0 if isinstance(allowed, str) else allowed,
         f"{count['missing']} of {count['accepted']} messages were missing." if count else '',
     )
     return row | {'count': count}

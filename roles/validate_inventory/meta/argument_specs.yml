@@ -519,7 +519,8 @@ argument_specs:
             no_log: true
             description: >-
               Shell command on the control node that powers off all machines of the site. It must exit with 0 only when
-              all of them are off. Without it and without a witness, an operator confirms that a lost site is off.
+              all of them are off, and runs with C(sh -e). Without it and without a witness, an operator confirms that a
+              lost site is off.
       mail_first_site:
         type: str
         description: >-
