@@ -25,8 +25,11 @@ labs:
   internet: {environment: {LAB: internet-test, LAYOUT: internet}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
-  # Three machines, a second site of one machine, and a host for the witness.
-  two-sites: {environment: {LAB: two-sites-test, LAYOUT: two-sites}, make: lab/make-lab, snapshots: true}
+  # Three machines, a backup host, a second site of one machine, and a host for the witness.
+  two-sites:
+    environment: {LAB: two-sites-test, LAYOUT: two-sites, MONITORING: "0"}
+    make: lab/make-lab
+    snapshots: true
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -640,13 +643,18 @@ parts:
   role-site_agent: {run: lab/enter molecule verify -s site_agent, covers: [site_agent], lab: two-sites}
   disaster-recovery:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_disaster_recovery.py
-    covers: [site_agent, tests/e2e/test_disaster_recovery.py]
+    covers: [site_agent, tests/e2e/test_disaster_recovery.py, tests/e2e/two_sites.py]
     reads: [docs/disaster-recovery.md]
+    lab: two-sites
+  site-backups:
+    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_backups.py
+    covers: [node/ha_mail_backup/periods.py, tests/e2e/test_site_backups.py]
+    reads: [tests/e2e/two_sites.py]
     lab: two-sites
   site-operations:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
     covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
-    reads: [tests/e2e/test_disaster_recovery.py, tests/e2e/reboots.py]
+    reads: [tests/e2e/two_sites.py, tests/e2e/reboots.py]
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
   two-sites-torture:
@@ -656,19 +664,33 @@ parts:
       both-sites-written"
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
     lab: two-sites
-  # Adds the witness to the lab, so parts that expect none belong above it.
+  # These add the witness to the lab, so parts that expect none belong above them.
+  role-witness:
+    run: export WITNESS=1 && lab/site-witness && lab/enter molecule verify -s witness
+    covers: [witness]
+    alters: true
+    lab: two-sites
   two-sites-torture-witness:
     run: >-
-      export WITNESS=1 && lab/make-lab &&
+      export WITNESS=1 && lab/site-witness &&
       lab/enter python -m tests.torture --seed 2 --minutes 0 --faults
-      "$(echo site-{switch,switch-killed,powered-off,powered-off,destroyed,line-cut,frozen,back-without-line})
-      witness-lost"
+      "$(echo site-{line-cut,powered-off,powered-off,frozen,destroyed,powered-off}) witness-lost"
     covers: *site_faults
     alters: true
     lab: two-sites
-  role-witness:
-    run: export WITNESS=1 && lab/make-lab && lab/enter molecule verify -s witness
-    covers: [witness]
+  site-drills:
+    run: >-
+      export WITNESS=1 && lab/site-witness &&
+      lab/enter ansible-playbook mail.ha.drill_site -e drill_fault=site-powered-off &&
+      lab/enter ansible-playbook mail.ha.drill_site -e drill_fault=line-cut
+    covers: ['playbooks/drill-site*', plugins/plugin_utils/_reports/drill_site.py, ledger/sites.py]
+    alters: true
+    lab: two-sites
+  # Adds monitoring, and removes the witness if there is one.
+  site-alerts:
+    run: export MONITORING=1 && lab/make-lab && lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_site_alerts.py
+    covers: [tests/e2e/test_site_alerts.py]
+    reads: [tests/e2e/two_sites.py]
     alters: true
     lab: two-sites
 

@@ -1,92 +1,25 @@
-"""Runs every command of docs/disaster-recovery.md on the lab two-sites, without a witness, in the order of a disaster."""
+"""The commands of docs/disaster-recovery.md on the lab two-sites, without a witness, in the order of a disaster."""
 
-import json
-import os
-import pathlib
 import re
-import shlex
-import subprocess
-import sys
 import uuid
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
-
-from tests.torture.lab import Node, in_parallel, wait_until  # noqa: E402
+from two_sites import (
+    ROOT,
+    SITES,
+    executed,
+    find,
+    link,
+    power,
+    run,
+    save,
+    sql,
+    status,
+    wait_for_leader,
+    wait_for_modes,
+    wait_until,
+)
 
 DOCUMENTED = re.findall(r"^ansible-playbook -i (.*)$", (ROOT / "docs/disaster-recovery.md").read_text(), re.MULTILINE)
-LAB = os.environ.get("LAB", "two-sites")
-SITES = {"site_a": ["mail1", "mail2", "mail3"], "site_b": ["far1"]}
-USER = "anna@alpha.test"
-executed = set()
-
-
-def run(command, succeeds=True, tries=1):
-    """A command line without "ansible-playbook -i"."""
-    site, *arguments = shlex.split(command)
-    done = subprocess.run(
-        ["lab/enter", "ansible-playbook", *arguments],
-        cwd=ROOT,
-        env=os.environ | {"LAB_SITE": site},
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    output = " ".join((done.stdout + done.stderr).split())
-    if done.returncode and tries > 1:
-        return run(command, succeeds, tries - 1)
-    assert (done.returncode == 0) == succeeds, output[-4000:]
-    executed.add(command)
-    return output
-
-
-def status(name):
-    try:
-        return json.loads(Node(LAB, name).run("/usr/local/lib/ha-mail/site", "status", "--json"))
-    except Exception:  # it boots
-        return {}
-
-
-def wait_for_modes(**modes):
-    wanted = {name: mode for site, mode in modes.items() for name in SITES[site]}
-    wait_until(lambda: {name: status(name).get("mode") for name in wanted} == wanted, 90, f"the modes {modes}")
-
-
-def wait_for_leader():
-    """Of site_a's database. Its etcd then has a quorum too."""
-    wait_until(
-        lambda: any(status(name).get("directory", {}).get("primary") for name in SITES["site_a"]), 90, "a leader"
-    )
-
-
-def power(site, action):
-    in_parallel(Node.start if action == "on" else Node.kill, [Node(LAB, name) for name in SITES[site]])
-
-
-def link(action):
-    subprocess.run([ROOT / "lab/site-link", action], check=True)
-
-
-def save(name):
-    """Store a flagged message through a node, and return its subject."""
-    subject = uuid.uuid4().hex
-    Node(LAB, name).run("sh", "-c", f"printf 'Subject: {subject}\\n\\ntext\\n' | doveadm save -u {USER}")
-    Node(LAB, name).run("doveadm", "flags", "add", "-u", USER, "\\Flagged", "mailbox", "INBOX", "subject", subject)
-    return subject
-
-
-def find(name, subject):
-    """In far1's own copy, also while it is passive. The other nodes ask the primary of the active site."""
-    doveadm = ["doveadm", *(["-o", "doveadm_port=0"] if name == "far1" else []), "-f", "json"]
-    query = ["mailbox", "INBOX", "subject", subject]
-    found = json.loads(Node(LAB, name).run(*doveadm, "fetch", "-u", USER, "uid flags", *query) or "[]")
-    return [(one["uid"], "\\Flagged" in one["flags"]) for one in found]
-
-
-def sql(name, statement):
-    databases = "host=/run/postgresql user=postgres dbname=mail"
-    return Node(LAB, name).run("psql", "-At", databases, "-c", statement).strip()
 
 
 def test_adding_the_site_again_changes_nothing():

@@ -1,17 +1,12 @@
 """Routine playbooks at the site that is not active, on the lab two-sites without a witness. The tests run in order."""
 
+import time
+
 import pytest
 from reboots import podman, restarting_nodes
-from test_disaster_recovery import LAB, SITES, find, run, save, status, wait_for_modes
-
-from tests.torture.lab import Node, wait_until
+from two_sites import LAB, SITES, Node, find, is_on_far_disk, link, run, save, status, wait_for_modes, wait_until
 
 FAR = f"{LAB}-far1"
-
-
-def is_on_far_disk(subject):
-    """doveadm would ask the active site."""
-    return bool(Node(LAB, "far1").run("grep", "-rlF", "--exclude-dir=.replication", subject, "/srv/mail", check=False))
 
 
 def assert_state(subject, epoch, far_mode, standby):
@@ -33,6 +28,16 @@ def fixture_subject():
     return subject
 
 
+def test_the_bandwidth_limit_delays_a_large_message_and_no_small_one():
+    """The lab's 48 Mbit/s are 2 MB/s for each of three nodes. Base64 makes 27 MB of these 20."""
+    began = time.monotonic()
+    large = save("mail1", "ben@alpha.test", megabytes=20)
+    small = save("mail1")
+    wait_until(lambda: is_on_far_disk(small), 5, "the small message on the disk of far1")
+    wait_until(lambda: is_on_far_disk(large), 60, "the large message on the disk of far1")
+    assert time.monotonic() - began > 12
+
+
 def test_an_upgrade_with_a_reboot_leaves_the_site_passive(subject):
     epoch, pid = status("mail1")["epoch"], Node(LAB, "far1").pid
     with restarting_nodes(LAB):
@@ -47,14 +52,24 @@ def test_site_yml_leaves_the_site_passive(subject):
     assert_state(subject, epoch, "passive", standby=True)
 
 
-def test_site_yml_leaves_the_site_closed(subject):
+def test_a_fenced_site_stays_closed_through_site_yml(subject, monkeypatch):
     run("site_a mail.ha.switch_site -e to=site_b")
     far, epoch = Node(LAB, "far1"), status("far1")["epoch"] + 1
-    far.kill()
+    link("cut")
     try:
-        run("site_a mail.ha.switch_site -e to=site_a -e confirm=site_b")
+        monkeypatch.setenv("FENCE_COMMAND", "(exit 3)\ntrue")
+        assert "ended with exit code 3" in run("site_a mail.ha.switch_site -e to=site_a", succeeds=False)
+        assert status("far1")["mode"] == "active"
+        assert "active" not in [status(name)["mode"] for name in SITES["site_a"]]
+        monkeypatch.setenv("FENCE_COMMAND", f"podman kill {FAR}")
+        run("site_a mail.ha.switch_site -e to=site_a")
+        assert not Node(LAB, "far1").pid
     finally:
-        far.start()
+        monkeypatch.delenv("FENCE_COMMAND")
+        link("restore")
+        far.inspect()
+        if not far.pid:
+            far.start()
     wait_until(lambda: status("far1").get("active") == "site_a", 90, "far1 to learn of the switch")
     run("site_b mail.ha.site")
     assert_state(subject, epoch, "closed", standby=False)

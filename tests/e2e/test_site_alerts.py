@@ -1,0 +1,42 @@
+"""Each site pages when the line is cut, on the lab two-sites with monitoring. Takes about eight minutes."""
+
+import json
+import time
+
+from two_sites import LAB, Node, link, wait_for_modes, wait_until
+
+# The active site first waits for as long as a reboot of the other one may take.
+PAGE_SECONDS = {"site_b": 150, "site_a": 450}
+MONITORS = {"site_a": "mail3", "site_b": "far1"}
+
+
+def pages(since, status):
+    """The sites whose OtherSiteDown has reached the receiver, and after how many seconds."""
+    alerts = map(json.loads, Node(LAB, "outside").run("cat", "/var/log/alerts.jsonl").splitlines())
+    found = {}
+    for alert in alerts:
+        labels = alert["labels"]
+        if alert["received"] > since and (alert["status"], labels["alertname"]) == (status, "OtherSiteDown"):
+            assert labels["severity"] == "page"
+            found.setdefault(labels["site"], round(alert["received"] - since))
+    return found
+
+
+def is_firing(site):
+    return bool(json.loads(Node(LAB, MONITORS[site]).run("amtool", "alert", "query", "-o", "json", "OtherSiteDown")))
+
+
+def test_a_cut_line_pages_at_both_sites():
+    wait_for_modes(site_a="active", site_b="passive")
+    wait_until(lambda: not any(map(is_firing, MONITORS)), 180, "the end of earlier alerts")
+    since = time.time()
+    link("cut")
+    try:
+        wait_until(lambda: len(pages(since, "firing")) == 2, max(PAGE_SECONDS.values()), "a page from each site")
+        seconds = pages(since, "firing")
+        print(f"seconds until the page: {seconds}")
+        assert all(seconds[site] < limit for site, limit in PAGE_SECONDS.items())
+        wait_for_modes(site_a="active", site_b="passive")
+    finally:
+        link("restore")
+    wait_until(lambda: not any(map(is_firing, MONITORS)), 180, "the end of both alerts")
