@@ -237,4 +237,5 @@ def test_any_failed_line_fails_a_command_for_dns(manual):
 def test_an_update_has_defaults_for_empty_settings_and_refuses_an_alias(manual):
     given = {"server": "192.0.2.53", "key_name": "k", "key_secret": "c2VjcmV0", "ttl": None, "port": None}
     lines = dns.update_script(dataclasses.replace(manual.nodes["a1"].settings, dns=given)).splitlines()
-    assert {"server 192.0.2.53 53", "prereq nxrrset mail.test. CNAME", "update add mail.test. 60 A 192.0.2.0"} < {*lines}
+    for line in ("server 192.0.2.53 53", "prereq nxrrset mail.test. CNAME", "update add mail.test. 60 A 192.0.2.0"):
+        assert line in lines

@@ -1,7 +1,10 @@
 """The nodes of a running lab, as seen from the control host (inside lab/enter)."""
 
 import concurrent.futures
+import contextlib
+import ctypes
 import functools
+import http.client
 import json
 import os
 import pathlib
@@ -111,6 +114,26 @@ class Node:
         result = run(*self.enter(), "timeout", str(timeout), *command, timeout=timeout + 5, check=False)
         output = (result.stdout + result.stderr).strip()[-1000:]
         return f"{self.name}: {output or f'exit code {result.returncode}'}" if result.returncode else ""
+
+    def status(self, port: int) -> dict[str, Any] | None:
+        """What a daemon reports on the node's loopback interface; None without an answer.
+
+        Starting its command for each poll would take a third of a saturated lab's CPU time, and delay the recovery.
+        """
+
+        def ask() -> dict[str, Any] | None:
+            with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
+                with open(f"/proc/{self.pid}/ns/net", "rb") as namespace:
+                    if ctypes.CDLL(None).setns(namespace.fileno(), 0):
+                        raise LabError(f"cannot enter the network of {self.name}; run this as root, inside lab/enter")
+                with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=5)) as connection:
+                    connection.request("GET", "/")
+                    return dict(json.load(connection.getresponse()))
+            return None
+
+        # A thread of its own, because it stays in that namespace.
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            return pool.submit(ask).result()
 
     def program(self, name: str) -> list[str]:
         """The command for a module of this package, after `install_programs`."""

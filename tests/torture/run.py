@@ -74,10 +74,8 @@ class Run:
 
     def replicators(self) -> list[Record]:
         """The status of each replicator that answers."""
-        answers = in_parallel(
-            lambda node: node.run(REPLICATOR, "status", "--json", check=False, timeout=10), self.lab.mailservers
-        )
-        return [json.loads(answer) for answer in answers if answer.startswith("{")]
+        answers = in_parallel(lambda node: node.status(node.replicator_settings()["port"]), self.lab.mailservers)
+        return [answer for answer in answers if answer]
 
     def wait_for_redundancy(self) -> None:
         """Wait until each seat is served once and both of its copies are complete, and those at the other site."""

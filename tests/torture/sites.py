@@ -18,6 +18,7 @@ from .report import clock
 
 SITE = "/usr/local/lib/ha-mail/site"
 STATE = "run/ha-mail-site/state.json"
+STATUS_PORT = 10104
 COMMAND_SECONDS = 600
 MODE_SECONDS = 120
 # A passive site that has just booted is closed until it has been confirmed.
@@ -149,11 +150,7 @@ class Sites:
 
     def statuses(self) -> list[Record]:
         """The status of each agent that answers."""
-        answers = in_parallel(
-            lambda node: node.run(SITE, "status", "--json", check=False, timeout=20),
-            [node for node in self.nodes if node.pid],
-        )
-        return [json.loads(answer) for answer in answers if answer.startswith("{")]
+        return [answer for answer in in_parallel(lambda node: node.status(STATUS_PORT), self.nodes) if answer]
 
     def record(self) -> Record:
         """The status with the latest record, once all agents answer."""
