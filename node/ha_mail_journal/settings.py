@@ -6,9 +6,10 @@ import contextlib
 import dataclasses
 import json
 import os
+import re
 import secrets
 
-from ha_mail import site
+from ha_mail import Problem, site
 
 CONFIGURATION = "/etc/ha-mail/queue-journal.json"
 
@@ -76,8 +77,14 @@ class Settings:
             with contextlib.suppress(FileExistsError):
                 os.link(mine, path)
             os.unlink(mine)
-        with open(path, encoding="ascii") as file:
-            return f"{self.node}.{file.read().strip()}"
+        with open(path, encoding="ascii", errors="replace") as file:
+            token = file.read().strip()
+        if not re.fullmatch("[0-9a-f]{16}", token):
+            raise Problem(
+                f"{path} holds {token[:40]!r}, expected 16 hexadecimal digits. Check that disk, then remove the file: "
+                "the queue gets a new name, and the other nodes replay their copies of its messages."
+            )
+        return f"{self.node}.{token}"
 
 
 def read(path: str = CONFIGURATION) -> Settings:

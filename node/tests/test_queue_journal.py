@@ -455,3 +455,13 @@ def test_the_content_filter_of_a_second_pass_is_not_part_of_the_message():
     data = written("SRS0=hash=AB=far.test=a@mail.test", [("b@far.test", "b@far.test")], lines)
     data = record(b"L", b"smtp:") + data.removesuffix(record(b"E")) + record(b"L", b"smtp:") + record(b"E")
     assert queue_file.parse(data).content == b"\r\n".join([*lines, b""])
+
+
+@pytest.mark.parametrize("content", [b"", b"\0" * 16, b"\xff"])
+def test_a_damaged_name_of_the_queue_is_reported_with_its_repair(tmp_path, content):
+    ours, mark = settings(tmp_path), tmp_path / "spool/ha-mail-queue"
+    mark.write_bytes(content)
+    with pytest.raises(Problem, match="remove the file"):
+        assert ours.queue
+    mark.unlink()
+    assert ours.queue == f"mail1.{mark.read_text()}"

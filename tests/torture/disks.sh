@@ -37,6 +37,12 @@ make_disk() {
     rmdir $state/new/lost+found
 }
 
+# umount writes nothing while a sandboxed service has a copy of the mount, and a power cut would then empty the files.
+release_disk() {
+    sync --file-system $state/new
+    umount $state/new
+}
+
 attach() {
     ! grep -q $tag /etc/fstab || return 0
     mkdir -p $state/new $state/queue
@@ -44,11 +50,11 @@ attach() {
     stop_services
     make_disk "$mail_image" $mail
     cp -a $mail/. $state/new/
-    umount $state/new
+    release_disk
     make_disk "$queue_image" $postfix $journal
     cp -a $postfix $state/new/postfix
     cp -a $journal $state/new/journal
-    umount $state/new
+    release_disk
     cat >>/etc/fstab <<FSTAB
 $mail_image $mail ext4 loop,noinit_itable,$tag 0 0
 $queue_image $state/queue ext4 loop,noinit_itable,$tag 0 0
