@@ -25,9 +25,11 @@ labs:
   internet: {environment: {LAB: internet-test, LAYOUT: internet}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
-  # Three machines, a backup host, a second site of one machine, and a host for the witness.
-  two-sites:
-    environment: {LAB: two-sites-test, LAYOUT: two-sites, MONITORING: "0"}
+  # Three machines and a backup host, and a second site of one machine.
+  two-sites: {environment: {LAB: two-sites-test, LAYOUT: two-sites}, make: lab/make-lab, snapshots: true}
+  # The same without monitoring, which leaves CPU time for faults under load.
+  site-faults:
+    environment: {LAB: site-faults-test, LAYOUT: two-sites, MONITORING: "0", QUICK: "1"}
     make: lab/make-lab
     snapshots: true
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
@@ -641,6 +643,11 @@ parts:
     lab: two-sites
     makes: true
   role-site_agent: {run: lab/enter molecule verify -s site_agent, covers: [site_agent], lab: two-sites}
+  site-alerts:
+    run: lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_site_alerts.py
+    covers: [tests/e2e/test_site_alerts.py]
+    reads: [tests/e2e/two_sites.py]
+    lab: two-sites
   disaster-recovery:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_disaster_recovery.py
     covers: [site_agent, tests/e2e/test_disaster_recovery.py, tests/e2e/two_sites.py]
@@ -663,13 +670,13 @@ parts:
       "$(echo site-{switch,switch,switch-killed,switch-killed,powered-off,destroyed,line-cut,frozen,back-without-line})
       both-sites-written"
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
-    lab: two-sites
+    lab: site-faults
   # These add the witness to the lab, so parts that expect none belong above them.
   role-witness:
     run: export WITNESS=1 && lab/site-witness && lab/enter molecule verify -s witness
     covers: [witness]
     alters: true
-    lab: two-sites
+    lab: site-faults
   two-sites-torture-witness:
     run: >-
       export WITNESS=1 && lab/site-witness &&
@@ -677,7 +684,7 @@ parts:
       "$(echo site-{line-cut,powered-off,powered-off,frozen,destroyed,powered-off}) witness-lost"
     covers: *site_faults
     alters: true
-    lab: two-sites
+    lab: site-faults
   site-drills:
     run: >-
       export WITNESS=1 && lab/site-witness &&
@@ -685,14 +692,7 @@ parts:
       lab/enter ansible-playbook mail.ha.drill_site -e drill_fault=line-cut
     covers: ['playbooks/drill-site*', plugins/plugin_utils/_reports/drill_site.py, ledger/sites.py]
     alters: true
-    lab: two-sites
-  # Adds monitoring, and removes the witness if there is one.
-  site-alerts:
-    run: export MONITORING=1 && lab/make-lab && lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_site_alerts.py
-    covers: [tests/e2e/test_site_alerts.py]
-    reads: [tests/e2e/two_sites.py]
-    alters: true
-    lab: two-sites
+    lab: site-faults
 
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----
   layout-split:

@@ -1,4 +1,5 @@
-# Two sites, 30 ms apart: three machines here, and one in site_b/hosts.yml.   make lab LAYOUT=two-sites
+# Two sites, 30 ms apart: three machines and a backup host here, and one machine in site_b/hosts.yml.
+#   make lab LAYOUT=two-sites
 # What is the same as in the lab comes from there: lab/enter names inventories/lab/shared.yml first.
 all:
   children:
@@ -7,6 +8,7 @@ all:
         mail1: {ansible_host: "{{ lab_management_prefix }}.21", mail_address: "{{ lab_dmz_prefix }}.21"}
         mail2: {ansible_host: "{{ lab_management_prefix }}.22", mail_address: "{{ lab_dmz_prefix }}.22"}
         mail3: {ansible_host: "{{ lab_management_prefix }}.23", mail_address: "{{ lab_dmz_prefix }}.23"}
+        ops1: {ansible_host: "{{ lab_management_prefix }}.31", mail_address: "{{ lab_dmz_prefix }}.31"}
       vars:
         lab_routes: ["{{ lab_range }} via {{ lab_dmz_prefix }}.2"]
     loadbalancers:
@@ -17,6 +19,8 @@ all:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     monitors:
       hosts: {mail2: {}, mail3: {}}
+    backups:
+      hosts: {ops1: {}}
     # Unused without WITNESS=1.
     witnesses:
       hosts:

@@ -2,9 +2,11 @@
 #   SITES=1        site_a is a single site, as before add-site.yml
 #   WITNESS=1      witness1 is the witness
 #   MONITORING=0   no monitoring, which leaves more CPU time for faults under load
+#   FENCE_COMMAND  the fence_command of site_b
 mail_sites: "{{ __lab_sites if __lab_paired else [] }}"
 mail_witness: "{{ __lab_witness if __lab_paired and lookup('ansible.builtin.env', 'WITNESS') == '1' else {} }}"
 mail_site_dns: "{{ __lab_site_dns if __lab_paired else {} }}"
+mail_site_bandwidth_mbit: 48
 mail_secrets_dir: "{{ __lab_layout }}/secrets/{{ lab_name }}"
 mail_monitoring: "{{ lookup('ansible.builtin.env', 'MONITORING') != '0' }}"
 mail_firewall: {zones: []}
@@ -19,7 +21,7 @@ __lab_layout: >-
   {{ ansible_inventory_sources | select('search', '/two-sites/') | last | regex_replace('^(.*/two-sites)/.*', '\1') }}
 __lab_shared_inventory: "{{ __lab_layout | dirname | dirname | dirname }}/inventories/lab/shared.yml"
 # The containers of both inventories.
-__lab_size: 7
+__lab_size: 8
 __lab_sites:
   - name: site_a
     inventory: ["{{ __lab_shared_inventory }}", "{{ __lab_layout }}/hosts.yml"]
@@ -47,6 +49,7 @@ __lab_sites:
     mailservers: &site_b_nodes
       far1: "{{ lab_rent1_prefix }}.61"
     databases: *site_b_nodes
+    fence_command: "{{ lookup('ansible.builtin.env', 'FENCE_COMMAND') }}"
     client_addresses: ["{{ lab_rent1_prefix }}.101"]
     seats:
       seat01: "{{ lab_rent1_prefix }}.201"
