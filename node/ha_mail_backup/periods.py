@@ -99,6 +99,16 @@ def enter(settings: Settings, kept: pathlib.Path) -> int:
     return epoch
 
 
+def catch_up(settings: Settings, kept: pathlib.Path) -> None:
+    """For a restore just after a switch back, when nothing has recorded yet that the other site was active.
+
+    It takes the lock only then, because a base backup holds that for long.
+    """
+    if settings.site_agents and state.read_json(str(kept / RECORD)).get("epoch") != active_epoch(settings):
+        with state.lock(settings, "directory"):
+            enter(settings, kept)
+
+
 def note_copy(settings: Settings, kept: pathlib.Path, complete: datetime.datetime) -> None:
     """A period can be restored from its first base backup on. Needs the lock "directory"."""
     record = state.read_json(str(kept / RECORD))

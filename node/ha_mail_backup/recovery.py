@@ -117,10 +117,7 @@ def changes(
 
     :param when: None for the directory that was lost, if one was
     """
-    if settings.site_agents:
-        # Just after a switch back, nothing else may have recorded the time in which the other site was active.
-        with state.lock(settings, "directory"):
-            periods.enter(settings, directory.place(settings))
+    periods.catch_up(settings, directory.place(settings))
     if directory.torn(settings) or not directory.copies(directory.place(settings)):
         with state.lock(settings, "directory"):
             directory.refresh(settings)

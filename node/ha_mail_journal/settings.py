@@ -82,7 +82,7 @@ class Settings:
         if not re.fullmatch("[0-9a-f]{16}", token):
             raise Problem(
                 f"{path} holds {token[:40]!r}, expected 16 hexadecimal digits. Check that disk, then remove the file: "
-                "the queue gets a new name, and the other nodes replay their copies of its messages."
+                "the queue gets a new name, and the messages that wait in it may arrive twice."
             )
         return f"{self.node}.{token}"
 

@@ -28,7 +28,8 @@ CREATE TABLE IF NOT EXISTS ha_mail_site_base (epoch bigint PRIMARY KEY, director
 # No backup host reads the WAL of a passive site. Its slot would fill up and be invalid after the next promotion.
 ADVANCE_BACKUP_SLOTS = """
 SELECT pg_replication_slot_advance(slot_name, pg_last_wal_replay_lsn()) FROM pg_replication_slots
-WHERE starts_with(slot_name, 'backup_') AND NOT active AND pg_last_wal_replay_lsn() - restart_lsn > 16 * 1024 * 1024"""
+WHERE starts_with(slot_name, 'backup_') AND NOT active AND pg_last_wal_replay_lsn() - restart_lsn > 16 * 1024 * 1024
+AND slot_name NOT IN (SELECT translate(lower(member), '-.', '__') FROM unnest(%s::text[]) member)"""
 
 
 class Connection:
@@ -178,7 +179,7 @@ class Database:
                 for written_by, written_at in self._main.query("SELECT site, at FROM ha_mail_site_beat"):
                     report |= {"written_by": written_by, "written_at": written_at}
             if state.mode is Mode.PASSIVE and not primary:
-                self._main.query(ADVANCE_BACKUP_SLOTS)
+                self._main.query(ADVANCE_BACKUP_SLOTS, list(self._settings.own.databases))
         except Problem:
             self._prepared = self._blocked_at = None
             raise

@@ -13,7 +13,7 @@ import pytest
 
 import ha_mail_site_status
 from ha_mail import Problem
-from ha_mail_backup import archive, directory, history, periods, recovery, report, words
+from ha_mail_backup import archive, directory, history, periods, recovery, report, words, state
 from ha_mail_backup.settings import Settings
 
 SEGMENT, START, DAY = "000000020000000000000007", 1_900_000_000, 86400
@@ -73,6 +73,15 @@ def test_each_period_keeps_its_own_file_of_the_same_name(host: Host) -> None:
     for seconds in (101, 499, 700):
         with pytest.raises(Problem, match="this site was not active"):
             host.segment_at(seconds)
+
+
+def test_a_restore_records_a_switch_back_and_otherwise_takes_no_lock(host: Host) -> None:
+    with state.lock(host.settings, "directory"):
+        periods.catch_up(host.settings, host.kept)
+    host.now, host.status = 500, {"mode": "active", "epoch": 3}
+    periods.catch_up(host.settings, host.kept)
+    with pytest.raises(Problem, match="this site was not active"):
+        host.segment_at(300)
 
 
 def test_a_crash_while_a_period_is_set_aside_splits_nothing(host: Host) -> None:

@@ -519,8 +519,8 @@ argument_specs:
             no_log: true
             description: >-
               Shell command on the control node that powers off all machines of the site. It must exit with 0 only when
-              all of them are off, and runs with C(sh -e). Without it and without a witness, an operator confirms that a
-              lost site is off.
+              all of them are off. It runs with C(sh -e), which ignores a failure to the left of C(&&) or of a pipe.
+              Without it and without a witness, an operator confirms that a lost site is off.
       mail_first_site:
         type: str
         description: >-
@@ -560,7 +560,7 @@ argument_specs:
             type: str
             description: >-
               Shell command that runs as root on a database node of the new active site, with SITE, NAME and ADDRESSES
-              in its environment.
+              in its environment, and with C(sh -e).
       mail_site_bandwidth_mbit:
         type: int
         default: 0
