@@ -13,7 +13,7 @@ import pytest
 
 import ha_mail_site_status
 from ha_mail import Problem
-from ha_mail_backup import archive, directory, history, periods, recovery, report, words, state
+from ha_mail_backup import archive, directory, history, periods, recovery, report, state, words
 from ha_mail_backup.settings import Settings
 
 SEGMENT, START, DAY = "000000020000000000000007", 1_900_000_000, 86400

@@ -118,10 +118,10 @@ def test_after_a_failed_step_no_objective_is_met_and_a_miss_still_shows(steps, l
     assert "<td>met</td>" not in result["files"]["report.html"] and "MISSED" in result["files"]["report.html"]
 
 
-def test_missing_mail_without_an_objective_is_not_called_met(steps, ledger):
+def test_missing_mail_without_a_numeric_objective_is_a_miss(steps, ledger):
     steps[2]["count"] |= {"missing": 1, "seconds": 500}
     (row,) = [row for row in json.loads(report(steps, ledger)["files"]["report.json"])["results"] if "count" in row]
-    assert row["met"] is None
+    assert (row["allowed"], row["met"]) == (0, False)
 
 
 @pytest.mark.parametrize(
