@@ -681,7 +681,8 @@ parts:
     run: >-
       export WITNESS=1 && lab/site-witness &&
       lab/enter python -m tests.torture --seed 2 --minutes 0 --faults
-      "$(echo site-{line-cut,powered-off,powered-off,frozen,destroyed,powered-off}) witness-lost"
+      "$(echo site-{switch,switch-killed,powered-off,powered-off,powered-off,destroyed,line-cut,frozen})
+      site-back-without-line witness-lost"
     covers: *site_faults
     alters: true
     lab: site-faults

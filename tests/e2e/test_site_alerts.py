@@ -10,13 +10,13 @@ PAGE_SECONDS = {"site_b": 150, "site_a": 450}
 MONITORS = {"site_a": "mail3", "site_b": "far1"}
 
 
-def pages(since, status):
+def pages(since):
     """The sites whose OtherSiteDown has reached the receiver, and after how many seconds."""
     alerts = map(json.loads, Node(LAB, "outside").run("cat", "/var/log/alerts.jsonl").splitlines())
     found = {}
     for alert in alerts:
         labels = alert["labels"]
-        if alert["received"] > since and (alert["status"], labels["alertname"]) == (status, "OtherSiteDown"):
+        if alert["received"] > since and (alert["status"], labels["alertname"]) == ("firing", "OtherSiteDown"):
             assert labels["severity"] == "page"
             found.setdefault(labels["site"], round(alert["received"] - since))
     return found
@@ -32,8 +32,8 @@ def test_a_cut_line_pages_at_both_sites():
     since = time.time()
     link("cut")
     try:
-        wait_until(lambda: len(pages(since, "firing")) == 2, max(PAGE_SECONDS.values()), "a page from each site")
-        seconds = pages(since, "firing")
+        wait_until(lambda: len(pages(since)) == 2, max(PAGE_SECONDS.values()), "a page from each site")
+        seconds = pages(since)
         print(f"seconds until the page: {seconds}")
         assert all(seconds[site] < limit for site, limit in PAGE_SECONDS.items())
         wait_for_modes(site_a="active", site_b="passive")

@@ -37,7 +37,7 @@ make_disk() {
     rmdir $state/new/lost+found
 }
 
-# umount writes nothing while a sandboxed service has a copy of the mount, and a power cut would then empty the files.
+# umount may not flush while a sandboxed service has a copy of the mount, and a power cut could then empty the files.
 release_disk() {
     sync --file-system $state/new
     umount $state/new

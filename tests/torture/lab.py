@@ -118,7 +118,7 @@ class Node:
     def status(self, port: int) -> dict[str, Any] | None:
         """What a daemon reports on the node's loopback interface; None without an answer.
 
-        Starting its command for each poll would take a third of a saturated lab's CPU time, and delay the recovery.
+        Starting its command for each poll would take CPU time from the recovery that is being measured.
         """
 
         def ask() -> dict[str, Any] | None:
