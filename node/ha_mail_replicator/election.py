@@ -301,7 +301,12 @@ def _weight(state: State, inputs: Inputs) -> int:  # noqa: PLR0911 - one line fo
         return READY if state.confirmed_at == inputs.now else BEHIND
     if state.weight == READY and inputs.now - state.confirmed_at < WEIGHT_HOLD_SECONDS:
         return READY
-    idle = others and all(view.state.role is Role.REPLICA for view in others.values())
+    # A node whose permission has expired still advertises the address, and keeps it against an equal priority.
+    stranded = any(
+        view.direct and view.state.master_since and not view.state.eligible and view.state.role is Role.REPLICA
+        for view in inputs.views.values()
+    )
+    idle = (others or stranded) and all(view.state.role is Role.REPLICA for view in others.values())
     newest = state.epoch != NO_EPOCH and not state.successor and not veto(state, inputs)
     return READY if idle and newest else BEHIND
 

@@ -34,6 +34,16 @@ def test_a_site_that_is_not_active_neither_serves_nor_calls_an_empty_disk_filled
     assert steps(steps(State()), standing=standing).role is Role.REPLICA
 
 
+def test_a_replica_claims_the_address_from_a_node_whose_permission_has_expired():
+    copy = State(epoch=(5000, "b"), filled=True)
+    for master_since, weight in ((1, election.READY), (0, election.BEHIND)):
+        barred = election.View(
+            State(epoch=copy.epoch, own=True, filled=True, eligible=False, master_since=master_since)
+        )
+        inputs = election.Inputs("a", ("b", "a"), now=100, wall=100, views={"b": barred})
+        assert election.step(copy, inputs).weight == weight
+
+
 def test_the_first_election_after_a_promotion_outranks_later_ones_at_the_former_site():
     copy = State(epoch=(5000, "a"), filled=True)
     assert steps(copy, site_epoch=2).epoch > steps(copy, site_epoch=1, wall=2e9).epoch
