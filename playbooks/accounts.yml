@@ -5,6 +5,7 @@
 # deliveries are put off, for some seconds. So no two nodes write to a mailbox. A pause ends by itself within two minutes, even if this run dies; then
 # run it again.
 #   -e accounts_without=mail3        this mailserver is switched off, so nobody is logged in there
+#   -e reason=... -e person=NAME     for the audit trail of the archive
 #
 # For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS.
 - name: Check the command line
@@ -54,7 +55,12 @@
     __accounts_modes: "{{ __accounts_nodes | map('extract', hostvars, '__site_mode') | list if __two_sites else ['active'] }}"
     # A site that is not active writes to the one that is.
     __accounts_hosts: "{{ directory_hosts if 'active' in __accounts_modes else __far_databases | map(attribute='fqdn') | list }}"
-    __directory_writer: {hosts: "{{ __accounts_hosts }}", port: "{{ directory_port }}", password: "{{ directory_writer_password }}"}
+    __directory_writer:
+      hosts: "{{ __accounts_hosts }}"
+      port: "{{ directory_port }}"
+      password: "{{ directory_writer_password }}"
+      person: "{{ person | default('', true) or __audit_person }}"
+      reason: "{{ reason | default('') }}"
     __directory_domains: "{{ mail_domains | default([]) | mail.ha.only_keys('name', 'catch_all', 'enabled', 'state') }}"
     __directory_replicated: "{{ __replicated }}"
     __directory_aliases: "{{ mail_aliases | default([]) }}"

@@ -10,6 +10,7 @@
 #   -e what=learnt      what the spam filter had learnt; with a time, what it has learnt since is discarded
 #   -e what=all         everything, after site.yml has set up empty machines or empty mail disks
 #   -e at=2026-02-28T10:00      as it was then, in UTC
+#   -e reason=... -e person=NAME      for the audit trail of the archive
 # Times of backups: playbooks/show-backups.yml
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -135,6 +136,21 @@
         that: what != 'account' or __restore_lists.changes > 0 or __restore_lists.to_restore | length > 0
         fail_msg: "{{ address | default(domain | default('')) }} is there, and nothing of it is missing. Its mail comes back with -e what=mail."
         quiet: true
+
+    # Through the directory, so that it also works while the archive is down, or is at the other site.
+    - name: Record the restore for the audit trail
+      ansible.builtin.command:
+        argv: [psql, --no-psqlrc, --quiet, --set=ON_ERROR_STOP=1, --dbname=service=writer,
+               "--set=person={{ person | default('', true) or __audit_person }}",
+               "--set=reason={{ reason | default('', true) or 'none given' }}",
+               "--set=request={{ (['--what=' ~ what] + __restore_common + __restore_whose
+                                  + (__restore_mail if what == 'mail' else [])) | to_json }}"]
+        stdin: SELECT mail.log_restore(:'person', :'reason', :'request')
+        expand_argument_vars: false
+      environment: {PGSERVICEFILE: /etc/ha-mail/backup/pg_service.conf, PGCLIENTENCODING: UTF8}
+      changed_when: true
+      delegate_to: "{{ __restore_host }}"
+      when: __archived and not ansible_check_mode
 
 - name: 3. Change the directory
   ansible.builtin.import_playbook: accounts.yml

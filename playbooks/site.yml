@@ -317,6 +317,15 @@
   hosts: backups:!mailservers:!databases
   roles:
     - {role: backup, tags: [backup]}
+    - {role: archive, tags: [archive], when: __is_archive_host}
+  tasks:
+    - name: Stop the archive where it is no longer wanted
+      ansible.builtin.include_role:
+        name: archive
+        tasks_from: remove
+        apply: {tags: [archive]}
+      when: not __is_archive_host
+      tags: [archive]
 
 # The last roles, with node_monitor first: rebuild-node.yml goes on if only these fail.
 - name: Monitoring

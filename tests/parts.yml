@@ -110,6 +110,8 @@ areas:
   upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
   backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*', 'node/ha_mail_site_status/*']
+  archive: [node/bin/archive, 'node/ha_mail_archive/*', 'playbooks/*archive*', 'playbooks/legal?hold.yml',
+            'playbooks/show?audit?trail.yml', 'plugins/*/archive.py', node/ha_mail_journal/archive_spool.py]
   base: [node/bin/check-clock]
   acme: [node/bin/acme, 'node/ha_mail_acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
   clamav: [node/bin/check-clamav]
@@ -658,6 +660,11 @@ parts:
     covers: [node/ha_mail_backup/periods.py, tests/e2e/test_site_backups.py]
     reads: [tests/e2e/two_sites.py]
     lab: two-sites
+  role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
+  archive-use:
+    run: lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_archive.py
+    covers: [archive, tests/e2e/test_archive.py]
+    lab: two-sites
   site-operations:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
     covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
@@ -670,6 +677,12 @@ parts:
       "$(echo site-{switch,switch,switch-killed,switch-killed,powered-off,destroyed,line-cut,frozen,back-without-line})
       both-sites-written"
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
+    lab: site-faults
+  torture-archive:
+    run: >-
+      lab/enter python -m tests.torture --seed 5 --minutes 0
+      --faults "site-switch site-destroyed archiver-killed archiver-frozen archive-destroyed empty-disk journal-killed"
+    covers: [archive, 'tests/torture/*archive.py']
     lab: site-faults
   # These add the witness to the lab, so parts that expect none belong above them.
   role-witness:

@@ -7,7 +7,7 @@ from tests.torture.lab import ROOT
 
 TEXT = (ROOT / "docs/runbooks.md").read_text(encoding="utf-8")
 RUNBOOKS = dict(re.findall(r"(?ms)^### (\w+)\n(.*?)(?=^##|\Z)", TEXT))
-COMMAND = re.compile(r"(control\$|(?:node|loadbalancers|mailservers|databases|monitors)#) (.+)")
+COMMAND = re.compile(r"(control\$|(?:node|loadbalancers|mailservers|databases|monitors|backups)#) (.+)")
 
 
 def steps(alert: str) -> dict[str, str]:

@@ -53,6 +53,39 @@
   ansible.builtin.include_tasks: site-dns.yml
   when: __lab_sites is defined
 
+- name: Create the user that has the second copy of the archive
+  ansible.builtin.user:
+    name: archive
+    shell: /bin/sh
+    password: '*'
+  when: __archived
+
+# The archive's key does not exist yet, so any key is accepted, for this directory alone.
+- name: Let the archive write its second copy
+  ansible.builtin.copy:
+    content: |
+      Match User archive
+          AuthorizedKeysCommand /usr/bin/printf "restrict,command=\\42rrsync %%s\\42 %%s %%s\\n" %h/copy %t %k
+          AuthorizedKeysCommandUser nobody
+    dest: /etc/ssh/sshd_config.d/zz-archive.conf
+    mode: '0644'
+  register: __lab_archive
+  when: __archived
+
+- name: Create the directory of the second copy
+  ansible.builtin.file:
+    path: /home/archive/copy
+    state: directory
+    owner: archive
+    mode: '0700'
+  when: __archived
+
+- name: Reload sshd # noqa: no-handler
+  ansible.builtin.systemd_service:
+    name: ssh
+    state: reloaded
+  when: __lab_archive is changed
+
 - name: Use the lab's name server on this host as well
   ansible.builtin.copy:
     content: |

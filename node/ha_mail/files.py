@@ -12,6 +12,15 @@ def read_word(path: str) -> str:
         return ""
 
 
+def sync(path: str) -> None:
+    """Make a file's content, or the names in a directory, survive a power cut."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
 def replace(path: str, text: str, durable: bool = False) -> None:
     """Put a text into a file that everybody may read, so that whoever reads it finds the old or the new one and nothing else.
 
@@ -26,6 +35,4 @@ def replace(path: str, text: str, durable: bool = False) -> None:
             os.fsync(file.fileno())
     os.replace(new, path)
     if durable:
-        directory = os.open(os.path.dirname(path), os.O_RDONLY | os.O_DIRECTORY)
-        os.fsync(directory)
-        os.close(directory)
+        sync(os.path.dirname(path))

@@ -10,4 +10,6 @@ departures   for which there has to be evidence.
 replay       What vanished from a queue, or was in the queue of a lost mailserver, is delivered from the copies.
 refill       So is what the serving copy of a seat may lack after an unplanned promotion,
 retention    for which copies stay after their delivery.
+
+archive_spool keeps each message until the archive has confirmed it.
 """

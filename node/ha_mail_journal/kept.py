@@ -11,6 +11,7 @@ lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, wh
 refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
 awaited/NODE.MARK/ID      the same, while a peer has a copy that it has yet to replay
 times/NODE.MARK/ID        when recipients had the message at the latest, where that is before the date of the copy (exemptions.py)
+archive/NODE.MARK/ID      a link to a copy, until the archive has confirmed it (archive_spool.py)
 redundant/NODE            when all seats of that node were last known to have two copies
 replayed/NODE.MARK/ID     what became of its recipients, where this node or another one delivered it
 """
@@ -48,15 +49,6 @@ class Full(Exception):
     """There is no room for another copy."""
 
 
-def _sync(folder: str) -> None:
-    """A new name in a folder survives a power cut."""
-    opened = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(opened)
-    finally:
-        os.close(opened)
-
-
 def _owners(path: str) -> Owners:
     with (
         contextlib.suppress(FileNotFoundError, ValueError),
@@ -70,14 +62,15 @@ def _owners(path: str) -> Owners:
 class Kept:
     """The folder of copies."""
 
-    def __init__(self, folder: str, reserve: int, keep: float = 0) -> None:
+    def __init__(self, folder: str, reserve: int, keep: float = 0, archived: bool = False) -> None:
         self.folder, self.reserve, self.keep = folder, reserve, keep
+        self.copies_own_mail = bool(keep) or archived
         self.lock = threading.Lock()
 
     @classmethod
     def of(cls, settings: Settings) -> Kept:
         """The one that the configuration names."""
-        return cls(settings.folder, settings.reserve, settings.keep)
+        return cls(settings.folder, settings.reserve, settings.keep, bool(settings.archive))
 
     def _place(self, queue: str, kind: str = "copies") -> str:
         if not QUEUE.fullmatch(queue):
@@ -178,7 +171,7 @@ class Kept:
                 os.fsync(file.fileno())
             if target != path:
                 os.replace(target, path)
-            _sync(place)
+            files.sync(place)
         except BaseException as error:
             with contextlib.suppress(OSError):
                 os.unlink(target)
@@ -215,7 +208,7 @@ class Kept:
                     os.unlink(f"{place}/{name}")
         # A copy that a power cut brought back might be replayed.
         if kind == "copies" and os.path.isdir(place):
-            _sync(place)
+            files.sync(place)
 
     def remove(self, queue: str, name: str, kind: str = "copies") -> None:
         """Delete a copy, if it is there."""
@@ -265,7 +258,7 @@ class Kept:
 
     def sync(self, queue: str, kind: str) -> None:
         """Make the names of these files survive a power cut."""
-        _sync(self._place(queue, kind))
+        files.sync(self._place(queue, kind))
 
     def note_vanished(self, queue: str, name: str) -> None:
         """Move an accepted message to lost/, if it is on record."""
@@ -284,7 +277,7 @@ class Kept:
         """What the administrator is told about a message in lost/."""
         own_copy = (
             f'Its own copy is {self.path(queue, name, "lost")} ("postcat" reads it)'
-            if self.keep
+            if self.copies_own_mail
             else f'{self.path(queue, name, "lost")} names its local recipients'
         )
         return (
@@ -331,10 +324,10 @@ class Kept:
                 raise OSError(errno.ENOSPC, "the disk has less free space than the journal's reserve")
             os.makedirs(os.path.dirname(path), exist_ok=True)
             with open(path, "wb") as file:
-                if self.keep:
+                if self.copies_own_mail:
                     shutil.copyfileobj(source, file, PIECE)
                 file.write(trailer)
-                if self.keep:
+                if self.copies_own_mail:
                     file.flush()
                     os.fsync(file.fileno())
                     self.sync(queue, "accepted")

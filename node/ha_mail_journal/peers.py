@@ -14,6 +14,7 @@ from typing import BinaryIO
 
 from ha_mail import site
 from ha_mail_journal import queue_file
+from ha_mail_journal.archive_spool import Spool
 from ha_mail_journal.departures import Departures
 from ha_mail_journal.kept import PIECE, Kept
 from ha_mail_journal.links import Link
@@ -124,6 +125,7 @@ class Copies:
         self.settings, self.peers, self.lookup, self.far_peers = settings, peers, lookup, list(far_peers)
         self.queue = settings.queue
         self.kept = Kept.of(settings)
+        self.spool = Spool(settings)
         self.departures = Departures(settings.postfix, self.queue, self.kept)
         # {message: when its copy was sent, and how many recipients were pending then}
         self.sent: dict[str, tuple[float, int]] = {}
@@ -185,8 +187,29 @@ class Copies:
         state = site.load(self.settings.site_state) if self.far_peers else None
         if state and state.mode is site.Mode.CLOSED:
             return False
+        if self.settings.archive and self.spool.is_full():
+            print(f"<4>{name} is deferred: the space for mail that waits for the archive is used up", flush=True)
+            return False
         self.departures.watch(name, path)
         near_name, far_name = self._copy(name, path, arriving=True, near=True)
+        accepted = self._has_enough_copies(name, state, near_name, far_name)
+        return self._settle_archive(name, accepted, (near_name, far_name)) if self.settings.archive else accepted
+
+    def _settle_archive(self, name: str, accepted: bool, holders: tuple[str, str]) -> bool:
+        """Keep an accepted message for the archive, or withdraw a refused one -> whether it is still accepted."""
+        if accepted:
+            try:
+                self.spool.add(self.queue, name, "accepted")
+                return True
+            except OSError as error:
+                print(f"<3>{name} is deferred: it cannot be kept for the archive: {error}", flush=True)
+        for peer in self.peers + self.far_peers:
+            if peer.member.name in holders:
+                with contextlib.suppress(Away):
+                    peer.announce(f"/refused/{self.queue}", {name: {}})
+        return False
+
+    def _has_enough_copies(self, name: str, state: site.State | None, near_name: str, far_name: str) -> bool:
         if state and state.standby and not far_name:
             # A single machine has no other copy. If it is passive, senders can still turn to the active site.
             required = self.settings.far_required or (not self.peers and state.mode is site.Mode.PASSIVE)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import io
 import json
 import mmap
 import os
@@ -24,6 +25,10 @@ COMPLETE = 0o100
 # Of a larger file that has recipients before its content, no more are looked for after it.
 WALKED_BYTES = 100_000
 TRAILER_MARK = b"ha-mail-owners-1"
+# Precedes the original's key in the sender's full name, which Postfix records, and with "sendmail -G" never uses.
+REPLAY_MARK = "ha-mail replay of "
+# In the envelope, L names a content filter, as the second pass of a forward has one.
+ATTRIBUTE_PREFIXES = {b"A": "", b"L": "content_filter=", b"F": "full_name="}
 DOT_STRING = re.compile(r'[^\x00-\x20\x7f()<>@,;:\\".\[\]]+(\.[^\x00-\x20\x7f()<>@,;:\\".\[\]]+)*')
 
 # {account: (mailbox, seat)} of the recipients, at the time of arrival.
@@ -52,6 +57,8 @@ class Message:
     content: bytes
     arrived: float = dataclasses.field(default=0, compare=False)
     owners: Owners = dataclasses.field(default_factory=dict, compare=False)
+    # Postfix's attributes, such as sasl_username; also content_filter and full_name.
+    attributes: dict[str, str] = dataclasses.field(default_factory=dict, compare=False)
 
     @property
     def pending(self) -> int:
@@ -139,8 +146,8 @@ def _envelope_records(data: mmap.mmap) -> Iterator[tuple[bytes, bytes]]:
 
 
 def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content: bool) -> Message:
-    sender, original, arrived, recipients, lines = "", "", 0, list[Recipient](), list[bytes]()
-    in_content = False
+    sender, original, arrived, recipients, content = "", "", 0, list[Recipient](), io.BytesIO()
+    in_content, attributes = False, dict[str, str]()
     for kind, text in found:
         if kind == b"S":
             sender = text.decode("utf-8", "surrogateescape")
@@ -155,10 +162,21 @@ def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content:
             original = ""
         elif kind in (b"M", b"X"):
             in_content = kind == b"M"
-        # In the envelope, L names a content filter, as the second pass of a forward has one.
-        elif with_content and in_content and kind in (b"N", b"L"):
-            lines += [text, b"\r\n"] if kind == b"N" else [text]
-    return Message(sender, tuple(recipients), b"".join(lines), arrived, owners)
+        elif in_content:
+            if with_content and kind in (b"N", b"L"):
+                content.write(text + b"\r\n" if kind == b"N" else text)
+        elif kind in ATTRIBUTE_PREFIXES:
+            name, _equals, value = (ATTRIBUTE_PREFIXES[kind] + text.decode("utf-8", "replace")).partition("=")
+            attributes.setdefault(name, value)
+    return Message(sender, tuple(recipients), content.getvalue(), arrived, owners, attributes)
+
+
+def parse_whole(data: bytes) -> Message:
+    """Read a queue file or a copy, with all recipients.
+
+    :raises Torn: it is not whole
+    """
+    return _message(records(data), owners_in(data), with_content=True)
 
 
 def parse(data: bytes) -> Message:
@@ -166,7 +184,7 @@ def parse(data: bytes) -> Message:
 
     :raises Torn: it is not whole
     """
-    message = _message(records(data), owners_in(data), with_content=True)
+    message = parse_whole(data)
     return dataclasses.replace(message, recipients=tuple(one for one in message.recipients if not one.done))
 
 

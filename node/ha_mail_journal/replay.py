@@ -16,7 +16,7 @@ from ha_mail_journal.directory import Directory, Undeliverable
 from ha_mail_journal.kept import STORED, Kept
 from ha_mail_journal.peers import Away, Peer, Refused
 from ha_mail_journal.postfix_log import was_delivered
-from ha_mail_journal.queue_file import Message, Recipient, Torn, parse, quoted
+from ha_mail_journal.queue_file import REPLAY_MARK, Message, Recipient, Torn, parse, quoted
 from ha_mail_journal.settings import Settings
 from ha_mail_journal.storing import Storing
 
@@ -32,12 +32,14 @@ PATIENCE = 60
 Deliver = Callable[[str, Message, Recipient], str]
 
 
-def _submit(message: Message, address: str) -> None:
+def _submit(message: Message, address: str, replay_of: str = "") -> None:
+    """:param replay_of: QUEUE/ID of the original, so that the archive does not store the message twice"""
     mail_filter.require()
+    mark = ["-F", REPLAY_MARK + replay_of] if replay_of else []
     try:
         done = subprocess.run(
             # -G: Postfix neither adds nor rewrites headers, which would break the message's signatures.
-            ["sendmail", "-G", "-i", "-B8BITMIME", "-f", quoted(message.sender), "--", quoted(address)],
+            ["sendmail", "-G", "-i", "-B8BITMIME", *mark, "-f", quoted(message.sender), "--", quoted(address)],
             input=message.content.replace(b"\r\n", b"\n"),
             capture_output=True,
             timeout=PATIENCE,
@@ -57,16 +59,17 @@ def delivery(settings: Settings, queue: str) -> Deliver:
     store, directory = Storing(settings.dovecot), Directory.read()
 
     def deliver(name: str, message: Message, recipient: Recipient) -> str:
+        original = f"{queue}/{name}" if settings.archive else ""
         try:
             if target := directory.target(message, recipient.address):
                 store(name, message, recipient, target)
                 return STORED
         except Undeliverable as refusal:
             # Not to the address itself, which may have a new owner.
-            _submit(message, f"{recipient.address.replace('@', '=')}@{BOUNCING}")
+            _submit(message, f"{recipient.address.replace('@', '=')}@{BOUNCING}", original)
             print(f"<3>{Kept.of(settings).refuse(queue, name, 'copies', recipient.address, str(refusal))}", flush=True)
             return REFUSED
-        _submit(message, recipient.address)
+        _submit(message, recipient.address, original)
         return QUEUED
 
     return deliver

@@ -7,10 +7,12 @@ import resource
 import signal
 import sys
 import threading
+import time
 import traceback
 
 from ha_mail import systemd
 from ha_mail_journal import answers, exemptions, far, links, milter, retention
+from ha_mail_journal.archive_spool import Spool
 from ha_mail_journal.directory import OwnerLookup
 from ha_mail_journal.following import Following
 from ha_mail_journal.kept import Kept
@@ -28,6 +30,13 @@ def _keep_disk_free(settings: Settings, ending: threading.Event) -> None:
             retention.evict(settings)
 
 
+def _measure_spool(spool: Spool, ending: threading.Event) -> None:
+    while spool.settings.archive and not ending.is_set():
+        began = time.thread_time()
+        spool.measure()
+        ending.wait(max(DISK_POLL_SECONDS, 50 * (time.thread_time() - began)))
+
+
 def run(settings: Settings) -> None:
     """Until it is ended."""
 
@@ -39,10 +48,10 @@ def run(settings: Settings) -> None:
     # Each message in the queue takes a file descriptor (departures.py).
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     ending = threading.Event()
-    server = answers.Server(settings, Kept.of(settings))
     client = links.context(settings, server=False)
     far_peers = [Peer(member, settings, client) for member in settings.far]
     copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup(), far_peers)
+    server = answers.Server(settings, Kept.of(settings), copies.spool)
     for peer in far_peers:
         threading.Thread(target=far.probe, args=(peer, settings, ending), daemon=True).start()
     milter_server = milter.Server(systemd.listener(), copies)
@@ -58,6 +67,7 @@ def run(settings: Settings) -> None:
         milter_server.serve_forever,
         lambda: Following(copies).run(ending),
         lambda: _keep_disk_free(settings, ending),
+        lambda: _measure_spool(copies.spool, ending),
         lambda: exemptions.note_start(settings),
     ):
         threading.Thread(target=work, daemon=True).start()

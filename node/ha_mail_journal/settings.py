@@ -45,6 +45,9 @@ class Settings:
     # The mail servers of the other site, and whether nothing is accepted without a copy there.
     far: tuple[Member, ...] = ()
     far_required: bool = False
+    # The name in the archive host's certificate, if there is one, and the space for mail that it has not confirmed.
+    archive: str = ""
+    archive_bytes: int = 0
     site_state: str = site.STATE
     folder: str = "/var/lib/ha-mail-queue-journal"
     tls: str = "/etc/ha-mail/tls"

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ha_mail import Problem, commands, sockets
-from ha_mail_journal import far, links, postfix_log, queue_file, replay, replay_requests, retention
+from ha_mail_journal import archive_spool, far, links, postfix_log, queue_file, replay, replay_requests, retention
 from ha_mail_journal.directory import Directory
 from ha_mail_journal.kept import Kept
 from ha_mail_journal.peers import Away, Peer, Refused
@@ -222,6 +222,8 @@ def replay_node(settings: Settings, node: str, gone: bool) -> list[str]:
 def tend(settings: Settings) -> None:
     """Each minute."""
     kept = Kept.of(settings)
+    with contextlib.suppress(OSError):  # metrics must not hold up a replay
+        archive_spool.write_metrics(settings)
     if cut_off(settings):
         # The others may deliver what this node has in its queue, so it has to stop before they begin.
         if not os.path.exists(CUT_OFF):
@@ -357,6 +359,7 @@ def state(settings: Settings) -> dict[str, Any]:
             f"{disk.f_bavail * disk.f_frsize // 1000000} MB are free below {settings.folder}, expected {2 * settings.reserve // 1000000} or more: "
             "copies are refused soon."
         )
+    problems += archive_spool.problems(settings)
     requests = list[Request]()
     try:
         requests = replay_requests.pending(settings)

@@ -7,6 +7,8 @@ argument_specs:
       accounts_without:
         type: str
         description: Mailservers that are switched off, with commas between them, so that nobody is logged in there.
+      reason: &reason {type: str, description: "Why, for the audit trail of the archive."}
+      person: &person {type: str, description: "Who, for the audit trail of the archive. By default the user."}
   check-certificates:
     short_description: Which certificates are served, and when do they end?
     options:
@@ -478,6 +480,8 @@ argument_specs:
       before:
         type: str
         description: Only messages that arrived before this day.
+      reason: *reason
+      person: *person
   acknowledge:
     short_description: Stop the escalation of open alerts for some time
     options:
@@ -535,3 +539,9 @@ argument_specs:
       show_availability_html:
         type: str
         description: File on the control node to which the report is also written as one HTML page.
+  check-archive:
+    short_description: Is the archive complete and unchanged?
+    options:
+      head: {type: path, description: A signed head that was kept elsewhere.}
+      repair: {type: bool, default: false, description: Replace damaged files from the other copy.}
+      reindex: {type: bool, default: false, description: Rebuild the search index first.}

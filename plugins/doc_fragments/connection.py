@@ -45,6 +45,12 @@ options:
           - A host that does not accept a connection within 5 seconds is skipped.
         type: int
         default: 30
+      person:
+        description: Who makes the change, for the audit trail. By default the database role.
+        type: str
+      reason:
+        description: Why the change is made, for the audit trail.
+        type: str
 requirements:
   - python3-psycopg2
 """

@@ -1,6 +1,6 @@
 """Returns a lab to normal service from any state that a run may leave, without knowing what the run did."""
 
-from . import disks, remedies
+from . import archive, disks, remedies
 from .accounts import PARENT_DOMAIN, queued, remove_from_directory
 from .faults import INJECTORS, PacketFilter, remove_filter
 from .lab import PROGRAMS, Lab, Node, in_parallel, wait_until
@@ -35,6 +35,10 @@ def heal_everything(lab: Lab) -> None:
             node.run("systemctl", "start", "--no-block", UNITS["replicator"])
 
     in_parallel(heal, {node for unit in UNITS.values() for node in lab.having(unit)})
+    for node in archive.hosts(lab):
+        node.freeze(False)
+        node.start()
+        archive.revive(node)
     in_parallel(_heal_monitoring, [node for node in lab.having(remedies.UNIT) if node.pid])
 
 

@@ -7,7 +7,7 @@ import subprocess
 import threading
 import time
 
-from . import disks, messages, remedies
+from . import archive, disks, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
@@ -71,6 +71,16 @@ class Observer(Daemon):
             RESTART_SECONDS,
             f"{self.unit} runs again on {self.node.name}",
         )
+
+
+class ArchiveDestroyed(Injector):
+    """The archive loses its disk, with whatever the second copy does not have yet."""
+
+    def inject(self) -> None:
+        archive.destroy(self.node)
+
+    def heal(self) -> None:
+        self.details["text"] = archive.revive(self.node)
 
 
 class Hung(Daemon):
@@ -414,7 +424,8 @@ class NewOwner(Playbook):
 
 INJECTORS: dict[str, type[Injector]] = {
     **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS, Daemon),
-    **dict.fromkeys(OBSERVER_KINDS, Observer),
+    **dict.fromkeys((*OBSERVER_KINDS, "archiver-killed", "archiver-frozen"), Observer),
+    "archive-destroyed": ArchiveDestroyed,
     **dict.fromkeys(("dovecot-hung", "postfix-hung", "haproxy-hung"), Hung),
     "postfix-drained": Drained,
     "link-cut": LinkCut,

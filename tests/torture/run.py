@@ -7,7 +7,7 @@ import json
 import time
 from collections.abc import Iterator, Sequence
 
-from . import cleanup, disks, report, schedule, site_restore, site_rules, verdict
+from . import archive, cleanup, disks, report, schedule, site_restore, site_rules, verdict
 from .accounts import Account, Accounts
 from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
@@ -217,7 +217,7 @@ class Run:
         nodes = {
             daemon: [node.name for node in self.lab.at_home(self.lab.having(unit))]
             for daemon, unit in schedule.ALL_UNITS.items()
-        }
+        } | {"archiver": [node.name for node in archive.hosts(self.lab)]}
         time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
         for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
             if self.sites and steps[0].fault.kind in SITE_INJECTORS:
@@ -289,6 +289,16 @@ class Run:
                 with self.noting_problems():
                     self.lab.wait_for_replays(self.recovery_seconds)
 
+    def judge_archive(self) -> None:
+        """Compare the archive, if there is one, with what the senders were told."""
+        for node in archive.hosts(self.lab):
+            with self.noting_problems():
+                copies = archive.read(self.lab, node, self.recovery_seconds)
+                summary, problems = archive.judge(self.results.history(), copies)
+                self.note("measured", summary)
+                for problem in problems:
+                    self.note("problem", problem)
+
     def restore_site(self) -> None:
         """Lose all mail and restore it. The verdict then judges the restored mailboxes."""
         before = self.results.views()
@@ -337,6 +347,7 @@ class Run:
                         injector.abort()
                     self.heal_everything()
                 self.settle_and_read()
+                self.judge_archive()
                 if self.restore:
                     self.restore_site()
         finally:

@@ -88,7 +88,8 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 # `limit` limits new connections of one source, and `words` replace addresses in its report.
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
   + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
-  + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else []) }}"
+  + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else [])
+  + (__flows_of_the_archive if __archived else []) }}"
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.
@@ -117,6 +118,23 @@ __flows_of_internet_mail:
   - {name: valkey, from: [mailservers, databases], to: [mailservers, databases],
      ports: ["{{ mail_ports.valkey }}", "{{ mail_ports.valkey_sentinel }}"]}
   - {name: backups of valkey, from: [backups], to: [mailservers], ports: ["{{ mail_ports.valkey }}"]}
+__flows_of_the_archive: >-
+  {{ __flows_from_the_archive + (__flows_from_the_archive_to_the_other_site if __two_sites else [])
+     if __archive_host in groups['backups'] | default([]) else __flows_from_the_other_archive }}
+__flows_from_the_archive:
+  - {name: mail for the archive, from: [backups], to: [mailservers], ports: ["{{ mail_ports.queue_journal }}"]}
+  - name: copies and heads of the archive
+    from: [backups]
+    to: [any]
+    ports: >-
+      {{ ([archive_second_copy.port | default(22, true) | int, 443]
+          + ([archive_forward.port | default(25, true) | int] if archive_forward else [])) | unique }}
+__flows_from_the_archive_to_the_other_site:
+  - {name: mail of the other site for the archive, from: [backups], to: "{{ __flows_far_mailservers }}",
+     ports: ["{{ mail_ports.queue_journal }}"], words: {to: the other site's mailservers}}
+__flows_from_the_other_archive:
+  - {name: mail for the archive, from: ["{{ __archive_site.address }}"], to: [mailservers],
+     ports: ["{{ mail_ports.queue_journal }}"], words: {from: the archive at the other site}}
 __flows_of_two_sites: >-
   {{ __flows_of_sites + (__flows_of_the_witness if __witnessed else [])
      + (__flows_of_dns_updates if (mail_site_dns | default({}, true)).get('server') else []) }}

@@ -8,6 +8,7 @@ __settable:
   mail_state_dir: all
   # Passwords. Set them before the first run of site.yml, because the databases are created with them.
   acme_account_key: all
+  archive_secret: all
   backup_archive_key: all
   directory_reader_password: all
   directory_writer_password: all

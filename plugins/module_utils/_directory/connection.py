@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import select
 import time
 import traceback
@@ -40,6 +41,8 @@ ARGUMENT = {
         'password': {'type': 'str', 'no_log': True},
         'ca_file': {'type': 'path', 'default': '/etc/ha-mail/tls/ca.crt'},
         'timeout': {'type': 'int', 'default': 30},
+        'person': {'type': 'str'},
+        'reason': {'type': 'str'},
     },
 }
 
@@ -73,6 +76,10 @@ def parameters(options):
         'application_name': 'mail.ha',
         'sslmode': 'verify-full',  # libpq does not apply it to UNIX sockets
     }
+    for name in ('person', 'reason'):
+        if options.get(name):
+            # The server splits its options at white space, and refuses a startup packet of over 10 kB.
+            result['options'] += f' -c mail.{name}=' + re.sub(r'([\s\\])', r'\\\1', options[name].replace('\0', '')[:1000])
     if options.get('ca_file'):
         result['sslrootcert'] = options['ca_file']
     if options.get('password'):

@@ -13,6 +13,7 @@ import os.path
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     accounts as inventory_accounts,
     addresses as inventory_addresses,
+    archive as inventory_archive,
     backups as inventory_backups,
     firewall as inventory_firewall,
     host_order as inventory_host_order,
@@ -145,6 +146,7 @@ def check_inventory(data):
     protected = {name: [name, f"{name}.{values.get('mail_internal_domain')}", *filter(None, (
         hosts[name].get(key) for key in ('ansible_host', 'mail_address', 'mail_address6', 'mail_public_address')))] for name in sorted(holding & set(hosts))}
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
+    result += inventory_archive.check_archive(values, set(groups.get('backups', [])) - holding, protected)
     if not two_sites:
         result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                                   set(groups.get('backups', [])) - holding)

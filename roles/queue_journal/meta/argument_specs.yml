@@ -81,3 +81,11 @@ argument_specs:
         type: int
         default: 500000000
         description: Bytes that copies leave free on the disk.
+      queue_journal_archive:
+        type: str
+        default: ""
+        description: The name in the certificate of the archive's host; empty if there is no archive.
+      queue_journal_archive_mb:
+        type: int
+        default: 10000
+        description: Space for mail that the archive has not confirmed. When it is used up, this node defers mail.

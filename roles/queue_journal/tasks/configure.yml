@@ -1,6 +1,9 @@
 - name: Configure the queue replication service
   ansible.builtin.copy:
-    content: "{{ __queue_journal_settings | combine(__queue_journal_far_settings if queue_journal_far_members else {}) | to_nice_json }}\n"
+    content: |
+      {{ __queue_journal_settings | combine(__queue_journal_far_settings if queue_journal_far_members else {},
+                                            __queue_journal_archive_settings if queue_journal_archive else {})
+         | to_nice_json }}
     dest: /etc/ha-mail/queue-journal.json
     owner: root
     group: root

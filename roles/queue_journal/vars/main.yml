@@ -19,10 +19,13 @@ __queue_journal_units:
   - ha-mail-queue-replay.service
   - ha-mail-queue-tending.service
   - ha-mail-queue-tending.timer
-# Only with a second site, because an earlier release refuses keys that it does not know.
+# These only with a second site or an archive, because an earlier release refuses keys that it does not know.
 __queue_journal_far_settings:
   # Each begins with another one, so that the copies spread.
   far: >-
     {{ (queue_journal_far_members * (queue_journal_members | length + 1))[__queue_journal_place | int:]
        [:queue_journal_far_members | length] }}
   far_required: "{{ queue_journal_far_required | bool }}"
+__queue_journal_archive_settings:
+  archive: "{{ queue_journal_archive }}"
+  archive_bytes: "{{ queue_journal_archive_mb | int * 1000000 }}"

@@ -827,6 +827,56 @@ argument_specs:
             description: >-
               Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without
               any it is not backed up.
+      mail_archive:
+        type: dict
+        description: A compliance archive; see docs/archive.md. None by default. With two sites, the same in both.
+        options:
+          enabled: {type: bool, required: true, description: Whether mail is archived. Turning it off deletes nothing.}
+          host: {type: str, description: "The backup host that has it. Required with several, or with two sites."}
+          address: {type: str, description: "That host's mail_address. Required with two sites."}
+          path: {type: path, default: /srv/mail-archive, description: Directory on that host.}
+          spool_mb:
+            type: int
+            default: 10000
+            description: Space on each mail server for mail that waits for the archive. At this size mail is deferred.
+          retention:
+            type: dict
+            default: {}
+            description: For each domain, or "*" for all others, a period such as 90d or 10y. Without one mail stays.
+          second_copy:
+            type: dict
+            description: A mirror at another place.
+            options:
+              location:
+                type: str
+                required: true
+                description: USER@HOST:/PATH for rsync over SSH, or a mounted path. The directory has to exist.
+              port: {type: int, default: 22, description: SSH port.}
+              host_key: {type: str, description: "Public SSH key of that host. By default the first one is trusted."}
+          head_command:
+            type: str
+            no_log: true
+            description: Shell command on the archive's host that gets each signed head on standard input.
+          auditors:
+            type: list
+            elements: dict
+            default: []
+            description: People with read-only access by SSH.
+            options:
+              name: {type: str, required: true, description: For the audit trail.}
+              key: {type: str, required: true, description: Public SSH key.}
+          forward:
+            type: dict
+            description: Another archive product, which gets each message with its envelope by SMTP.
+            options:
+              host: {type: str, required: true, description: Name or address of its SMTP server.}
+              port: {type: int, default: 25, description: Its port.}
+              address: {type: str, required: true, description: The recipient of the journal reports.}
+              tls:
+                type: str
+                choices: [verify, encrypt, none]
+                default: verify
+                description: STARTTLS with a trusted certificate, with any certificate, or not at all.
       mail_internet:
         type: bool
         default: false

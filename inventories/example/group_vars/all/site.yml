@@ -188,3 +188,9 @@ mail_accepted_single_points: [site_a]
 # With a witness the other site takes over automatically, and with mail_site_dns it points mail_service_name to itself.
 # mail_witness: {name: witness1, address: 192.0.2.209}
 # mail_site_dns: {server: 192.0.2.253, zone: example.org, key_name: sites, key_secret: "{{ vault_dns_key }}"}
+
+# A compliance archive on the backup host (docs/archive.md).
+# mail_archive:
+#   enabled: true
+#   second_copy: {location: "archive@vault.example.net:/srv/mail-archive"}
+#   retention: {example.org: 10y}

@@ -8,6 +8,8 @@ queue_journal_witnesses: >-
 queue_journal_witness_port: "{{ mail_ports.node_agent }}"
 # On a shared store mail is on three disks when it is delivered.
 queue_journal_keep: "{{ 14400 if __replicated else 0 }}"
+queue_journal_archive: "{{ __archive_host ~ '.' ~ mail_internal_domain if __archived else '' }}"
+queue_journal_archive_mb: "{{ __archive_site.spool_mb | default(10000, true) | int }}"
 queue_journal_uncopied: "{{ __queue_uncopied if __queue_copied else 0 }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).

@@ -6,6 +6,11 @@
 mail_sites: "{{ __lab_sites if __lab_paired else [] }}"
 mail_witness: "{{ __lab_witness if __lab_paired and lookup('ansible.builtin.env', 'WITNESS') == '1' else {} }}"
 mail_site_dns: "{{ __lab_site_dns if __lab_paired else {} }}"
+mail_archive:
+  enabled: true
+  host: ops1
+  address: "{{ lab_dmz_prefix }}.31"
+  second_copy: {location: "archive@{{ lab_management_prefix }}.41:/"}
 mail_site_bandwidth_mbit: 48
 mail_secrets_dir: "{{ __lab_layout }}/secrets/{{ lab_name }}"
 mail_monitoring: "{{ lookup('ansible.builtin.env', 'MONITORING') != '0' }}"

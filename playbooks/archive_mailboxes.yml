@@ -1,0 +1,1 @@
+archive-mailboxes.yml

@@ -1,0 +1,1 @@
+check-archive.yml

@@ -1,0 +1,1 @@
+erase-archive.yml

@@ -1,0 +1,1 @@
+expire-archive.yml

@@ -1,0 +1,1 @@
+show-audit-trail.yml

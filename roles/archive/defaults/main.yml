@@ -1,0 +1,8 @@
+archive_packages: [python3-cryptography, python3-psycopg2, openssh-client, rsync]
+archive_path: /srv/mail-archive
+archive_probe_domain: ""
+archive_retention: {}
+archive_second_copy: {}
+archive_head_command: ""
+archive_auditors: []
+archive_forward: {}

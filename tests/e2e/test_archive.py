@@ -1,0 +1,289 @@
+"""docs/archive.md on a lab that has an archive on ops1. The tests run in this order, and share its contents."""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tarfile
+import time
+import uuid
+
+import pytest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT))
+
+from mail_clients import PASSWORD, new_mark, submit  # noqa: E402
+
+from lab.game_day import runbooks  # noqa: E402
+from tests.torture import archive  # noqa: E402
+from tests.torture.lab import Lab, Node, run, wait_until  # noqa: E402
+
+DOMAIN = f"d{uuid.uuid4().hex[:8]}.test"
+HELD, RENAMED, OTHER, ALIAS = (f"{name}@{DOMAIN}" for name in ("held", "renamed", "other", "team"))
+LAB = Lab(ROOT / ".cache")
+SETTINGS = "/etc/ha-mail/archive/settings.json"
+
+
+def host():
+    return Node(LAB.name, "ops1")
+
+
+def play(name, *arguments, succeeds=True, **variables):
+    command = ["ansible-playbook", f"mail.ha.{name}", *arguments, *(["-e", json.dumps(variables)] * bool(variables))]
+    done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    output = " ".join((done.stdout + done.stderr).split())
+    assert (done.returncode == 0) == succeeds, output[-4000:]
+    return output
+
+
+def ask(command, **options):
+    arguments = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+    return json.loads(host().run(archive.PROGRAM, command, "--json", *arguments, check=False))
+
+
+def found(**criteria):
+    return ask("search", reason="test", **criteria).get("messages", [])
+
+
+def one(**criteria):
+    wait_until(lambda: found(**criteria), 60, f"the archive has {criteria}")
+    [message] = found(**criteria)
+    return message
+
+
+def text(subject, to=OTHER, author=OTHER):
+    return f"From: {author}\r\nTo: {to}\r\nSubject: {subject}\r\n\r\ntext\r\n".encode()
+
+
+def save_old(account, subject):
+    message = text(subject, account, "x@foreign.test").decode()
+    LAB.nodes["mail1"].run("doveadm", "save", "-u", account, "-r", "2015-01-01", stdin=message)
+
+
+def accounts(*entries, **variables):
+    play("accounts", mail_domains=[{"name": DOMAIN}], mail_accounts=list(entries), **{"mail_aliases": []} | variables)
+
+
+def configure(**changes):
+    """Returns the former values. Not through the inventory, because site.yml takes minutes."""
+    before = json.loads(host().run("cat", SETTINGS))
+    host().run("tee", SETTINGS, stdin=json.dumps(before | changes, indent=4, sort_keys=True) + "\n")
+    return {name: before[name] for name in changes}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def domain():
+    entries = [{"address": HELD, "password": PASSWORD}, {"address": OTHER, "password": PASSWORD}]
+    accounts(
+        *entries, mail_aliases=[{"address": ALIAS, "destinations": [OTHER]}], person="Zoë", reason="a 'new' \\team"
+    )
+    yield
+    absent = [{"address": address, "state": "absent"} for address in (HELD, RENAMED, OTHER)]
+    gone = {
+        "mail_domains": [{"name": DOMAIN, "state": "absent"}],
+        "mail_aliases": [{"address": ALIAS, "state": "absent"}],
+    }
+    play("accounts", mail_accounts=absent, **gone)
+
+
+def test_the_mailboxes_from_before_were_taken_in():
+    def done():
+        events = ask("audit", limit=10_000)["events"]
+        return any(event["type"] == "mailbox" and event["data"]["mailbox"] == "alpha.test/anna" for event in events)
+
+    wait_until(done, 180, "anna's mailbox was taken in")
+
+
+def test_a_message_is_found_with_its_envelope_and_exported(tmp_path):
+    mark = new_mark()
+    assert submit(text(f"{mark} {{{{ 7*6 }}}} $HOME", ALIAS, HELD), HELD, ALIAS, "hidden@foreign.test").startswith(
+        "250"
+    )
+    message = one(subject=mark)
+    assert (message["login"], message["bcc"]) == (HELD, "hidden@foreign.test")
+    assert message["accounts"] == f"{DOMAIN}/held {DOMAIN}/other"
+    output = play("search_archive", "-e", "subject='$HOME \"7 6\"'", address=OTHER, reason="{{ x }}")
+    assert f"{mark} {{{{ 7*6 }}}} $HOME" in output
+    assert "YEAR-MONTH-DAY" in play("search_archive", succeeds=False, since="03/04/2026", reason="test")
+    target = {"subject": mark, "reason": "test", "to": str(tmp_path / "out.tar.gz")}
+    assert "1 messages" in play("export_archive", "--check", **target) and not list(tmp_path.iterdir())
+    play("export_archive", **target)
+    with tarfile.open(target["to"]) as packed:
+        packed.extractall(tmp_path)
+    assert "OK: 1 messages" in run(sys.executable, str(tmp_path / "archive-export/verify.py")).stdout
+    assert "expected a new file" in play("export_archive", succeeds=False, **target)
+    assert not host().run("find", f"{archive.ROOT}/work", "-name", "*.tar.gz")
+
+
+def test_a_forward_is_stored_once():
+    mark = new_mark()
+    accounts({"address": OTHER, "password": PASSWORD, "forward": ["far@foreign.test"]})
+    LAB.nodes["mail1"].run("sendmail", "-f", "x@elsewhere.test", OTHER, stdin=f"Subject: {mark}\n\ntext\n")
+    wait_until(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 90, "it is forwarded")
+    archive.wait_until_confirmed(LAB, 120)
+    assert "far@foreign.test" in one(subject=mark)["recipients"]
+
+
+def test_a_replay_to_another_server_is_not_stored_again():
+    mark, node = new_mark(), LAB.nodes["mail1"]
+    chain = "chain output { type filter hook output priority 0; tcp dport 25 reject with tcp reset; }"
+    node.run("nft", "-f", "-", stdin=f"table inet archive {{\n{chain}\n}}\n")
+    try:
+        node.run("sendmail", "-f", OTHER, "far@foreign.test", stdin=f"Subject: {mark}\n\ntext\n")
+        one(subject=mark)
+        [path] = node.run("grep", "-rl", mark, "/var/spool/postfix/deferred").split()
+        node.run("mv", path, "/var/spool/postfix/corrupt/")
+    finally:
+        node.run("nft", "delete table inet archive")
+    wait_until(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 120, "it is replayed")
+    node.run("rm", f"/var/spool/postfix/corrupt/{os.path.basename(path)}")
+    archive.wait_until_confirmed(LAB, 120)
+    one(subject=mark)
+
+
+def test_a_hold_follows_a_rename_and_unheld_mail_leaves_all_places():
+    held, unheld, case = new_mark(), new_mark(), new_mark()
+    save_old(HELD, held)
+    save_old(OTHER, unheld)
+    assert "1 messages were taken in" in play("legal_hold", state="place", case=case, address=HELD, reason="test")
+    assert "1 messages were taken in" in play("archive_mailboxes", address=OTHER, reason="test")
+    accounts({"address": RENAMED, "renamed_from": HELD, "password": PASSWORD})
+    later = new_mark()
+    save_old(RENAMED, later)
+    host().run("systemctl", "start", "ha-mail-archive-nightly")
+    assert one(subject=later, address=HELD)["source"] == "mailbox"
+    name = f"{int(one(subject=unheld)['number']):010}.gz"
+    in_index = ("grep", "-c", unheld[4:], f"{archive.ROOT}/index/index.sqlite")
+    assert LAB.outside.run("find", "/home/archive/copy", "-name", name) and not host().failure_of(*in_index)
+    before = configure(retention={DOMAIN: "5y"})
+    try:
+        assert "keeps 2. Confirm that with -e confirm=1" in play("expire_archive", succeeds=False, reason="test")
+        play("expire_archive", reason="test", confirm=1)
+    finally:
+        configure(**before)
+    assert found(subject=held) and found(subject=later) and not found(subject=unheld)
+    assert not LAB.outside.run("find", "/home/archive/copy", "-name", name) and host().failure_of(*in_index)
+    assert not host().run("find", archive.ROOT, "-name", name)
+    assert "Held messages were not erased" in play("erase_archive", succeeds=False, subject=held, reason="test")
+    assert RENAMED in play("legal_hold")
+    for person in ("dana", "eli"):
+        play("legal_hold", state="release", case=case, reason="test", person=person)
+    assert "1 messages were erased" in play("erase_archive", subject=held, reason="test", confirm=1)
+
+
+def test_account_changes_and_restores_are_in_the_audit_trail():
+    play("backup")
+    play("restore", what="mail", address=OTHER, reason="it's lost", person="dana")
+    wait_until(lambda: "restore  dana: it's lost" in ask("audit")["text"], 60, "the restore is recorded")
+    output = play("show_audit_trail", limit=200)
+    assert "account Zoë: a 'new' \\team" in output and "{{ x }}" in output and "ARGON" not in output
+
+
+def test_an_auditor_reads_with_a_key_and_can_do_nothing_else(tmp_path):
+    run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(tmp_path / "key"))
+    address = host().run("hostname", "-I").split()[0]
+    options = [
+        "-i",
+        tmp_path / "key",
+        "-oStrictHostKeyChecking=no",
+        "-oUserKnownHostsFile=/dev/null",
+        "-oBatchMode=yes",
+    ]
+
+    def ssh(command, **more):
+        return subprocess.run(
+            ["ssh", *options, f"ha-mail-archive@{address}", command],
+            capture_output=True,
+            check=False,
+            **{"input": b""} | more,
+        )
+
+    settings = {"enabled": True, "host": "ops1", "address": host().run("getent", "hosts", "ops1").split()[0]}
+    settings["second_copy"] = {"location": json.loads(host().run("cat", SETTINGS))["second_copy"]}
+    limited = ("--tags", "archive", "--limit", "ops1")
+    auditors = [{"name": "dana", "key": (tmp_path / "key.pub").read_text().strip()}]
+    play("site", *limited, mail_archive=settings | {"auditors": auditors})
+    try:
+        assert b" messages." in ssh(f"search --address {OTHER} --reason 'case 17'").stdout
+        (tmp_path / "key.txt").write_bytes(ssh("key").stdout)
+        (tmp_path / "out.tar.gz").write_bytes(ssh(f"export --address {OTHER} --reason x --format mbox").stdout)
+        run("tar", "-C", str(tmp_path), "-xf", str(tmp_path / "out.tar.gz"))
+        run(sys.executable, str(tmp_path / "archive-export/verify.py"), "--key", str(tmp_path / "key.txt"))
+        assert ssh("check --head", input=ssh("head").stdout).returncode == 0
+        assert b"auditor dana: case 17" in ssh("audit").stdout
+        for command in ("id", f"erase --address {OTHER} --reason x"):
+            assert b"invalid choice" in ssh(command).stderr
+        play("site", *limited, mail_archive={"enabled": False})
+        assert ssh("status").returncode == 255 and host().failure_of("systemctl", "cat", archive.UNIT)
+    finally:
+        play("site", *limited)
+    assert ssh("status").returncode == 255 and found(address=OTHER)
+
+
+def test_damage_is_named_and_repaired():
+    name = f"{int(found(address=OTHER)[0]['number']):010}.gz"
+    host().run("find", archive.ROOT, "-name", name, "-exec", "truncate", "--size=-1", "{}", "+")
+    assert f"{name} was changed" in play("check_archive", succeeds=False)
+    assert name in host().failure_of(archive.PROGRAM, "status")
+    assert "1 files were repaired" in play("check_archive", repair=True)
+
+
+def test_a_stopped_archive_pages_early_and_defers_mail_only_at_the_limit():
+    node, mark, began = LAB.nodes["mail1"], new_mark(), time.time()
+    filler, labels = f"{archive.SPOOL}/filler.{'0' * 16}", {"alertname": "ArchiveSpoolFilling"}
+    limit = json.loads(node.run("cat", "/etc/ha-mail/queue-journal.json"))["archive_bytes"]
+
+    def send():
+        return submit(text(mark), OTHER, OTHER, node="mail1")
+
+    def fill(share):
+        """With links to one file, which count like as many messages."""
+        links = f"for n in $(seq {int(share * limit / 10**8)}); do ln -f FILLER FILLER$n; done"
+        node.run("sh", "-ec", f"mkdir -p {filler}; cd {filler}; fallocate -l 100MB FILLER; {links}")
+        time.sleep(7)  # the journal measures every 5 s
+
+    def pages():
+        lines = LAB.outside.run("cat", "/var/log/alerts.jsonl").splitlines()
+        return [line for line in lines[known:] if labels["alertname"] in line]
+
+    known = len(LAB.outside.run("cat", "/var/log/alerts.jsonl").splitlines())
+    host().run("systemctl", "stop", archive.UNIT)
+    try:
+        fill(0.3)
+        assert send().startswith("250")
+        wait_until(pages, 360, "it pages")
+        print(f"paged after {time.time() - began:.0f} s")
+        fill(1)
+        assert send().startswith("451")
+        assert "wait for the archive" in node.failure_of("/usr/local/lib/ha-mail/queue-journal", "status")
+    finally:
+        node.run("rm", "-rf", filler)
+        for step in ("Diagnosis", "Repair", "Verify"):
+            for where, command in runbooks.commands(step, labels):
+                if where == "control":
+                    play(command.rpartition(".")[2])
+                else:
+                    (host() if where == "backups" else node).run("sh", "-c", command, check=step == "Repair")
+    one(subject=mark)
+    wait_until(lambda: send().startswith("250"), 30, "mail is accepted again")
+
+
+def test_a_destroyed_host_is_rebuilt_by_one_command(tmp_path):
+    (tmp_path / "head.txt").write_text(ask("head")["text"])
+    host().run(archive.PROGRAM, "check")
+    before, mark = found(address=OTHER), new_mark()
+    run("podman", "rm", "--force", "--time=0", host().container)
+    assert submit(text(mark), OTHER, OTHER).startswith("250")
+    subprocess.run(
+        ["ansible-playbook", "playbooks/lab-up.yml", "-e", "lab_only=ops1"],
+        cwd=ROOT,
+        check=True,
+        stdin=subprocess.DEVNULL,
+    )
+    began = time.monotonic()
+    play("rebuild_node", node="ops1")
+    print(f"rebuild_node took {time.monotonic() - began:.0f} s")
+    play("check_archive", head=str(tmp_path / "head.txt"))
+    assert one(subject=mark) and all(message in found(address=OTHER) for message in before)

@@ -1,0 +1,71 @@
+"""The archive of a lab: its faults, and whether it has each accepted message once."""
+
+import collections
+import json
+
+from .exceptions import Record
+from .lab import PROGRAMS, Lab, Node, wait_until
+
+PROGRAM, UNIT, ROOT = "/usr/local/lib/ha-mail/archive", "ha-mail-archive.service", "/srv/mail-archive"
+SPOOL = "/var/lib/ha-mail-queue-journal/archive"
+
+
+def hosts(lab: Lab) -> list[Node]:
+    """The node that has the archive, if any."""
+    return [node for node in lab.nodes.values() if (node.layer / "etc/ha-mail/archive/settings.json").exists()]
+
+
+def destroy(node: Node) -> None:
+    """Kill the daemon, and empty its directory."""
+    node.run("systemctl", "kill", "--signal", "KILL", UNIT, check=False)
+    node.run("systemctl", "stop", UNIT)
+    node.run("find", ROOT, "-mindepth", "1", "-delete")
+
+
+def revive(node: Node) -> str:
+    """Undo any fault; returns what the restore says, if one was needed."""
+    node.run("systemctl", "kill", "--signal", "CONT", UNIT, check=False)
+    said = node.run(PROGRAM, "init", timeout=600)
+    node.run("systemctl", "start", UNIT)
+    return said
+
+
+def wait_until_confirmed(lab: Lab, seconds: float) -> None:
+    """Until nothing that waits now is left on a mail server. The prober's mail keeps arriving."""
+    now = lab.mailservers[0].run("date", "+%s.%N").strip()
+    command = f"[ ! -d {SPOOL} ] || find {SPOOL} -type f ! -newermt @{now}"
+    wait_until(
+        lambda: not any(node.run("sh", "-c", command, check=False) for node in lab.mailservers),
+        seconds,
+        "the archive has confirmed all mail",
+    )
+
+
+def read(lab: Lab, node: Node, seconds: float) -> list[Record]:
+    """The messages of this run, once the archive has them all and has passed its own check."""
+    wait_until_confirmed(lab, seconds)
+    node.run(PROGRAM, "check", timeout=seconds)
+    node.install_programs()
+    try:
+        return list(json.loads(node.run(*node.program("read_archive"), ROOT, str(int(lab.began)))))
+    finally:
+        node.run("rm", "-rf", PROGRAMS)
+
+
+def judge(history: list[Record], copies: list[Record]) -> tuple[str, list[str]]:
+    """A summary, and the problems. Pure."""
+    by_token = collections.defaultdict[str, list[Record]](list)
+    for copy in copies:
+        by_token[copy["token"]].append(copy)
+    problems, accepted, others = list[str](), 0, 0
+    for delivery in (record for record in history if record["op"] == "deliver"):
+        token, is_accepted = delivery["messages"][0]["token"], delivery["outcome"] == "ok"
+        found = by_token[token]
+        accepted, others = accepted + is_accepted, others + bool(found and not is_accepted)
+        if len(found) > 1 or (is_accepted and not found):
+            problems.append(f"the archive has {token} {len(found)} times, expected once")
+        for copy in found:
+            envelope = copy["envelope"]
+            if not copy["intact"] or not envelope["accounts"] or bool(envelope["login"]) != delivery["submission"]:
+                problems.append(f"the archive has {token} damaged, or with a wrong envelope: {copy}")
+    return f"archive: {accepted} accepted messages were looked for; it also has {others} that got no 250", problems
