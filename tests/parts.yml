@@ -681,7 +681,8 @@ parts:
   torture-archive:
     run: >-
       lab/enter python -m tests.torture --seed 5 --minutes 0
-      --faults "site-switch site-destroyed archiver-killed archiver-frozen archive-destroyed empty-disk journal-killed"
+      --faults "site-switch site-destroyed archive-destroyed empty-disk journal-killed" &&
+      lab/enter python -m tests.torture --seed 6 --minutes 0 --faults "archiver-killed archiver-frozen"
     covers: [archive, 'tests/torture/*archive.py']
     lab: site-faults
   # These add the witness to the lab, so parts that expect none belong above them.

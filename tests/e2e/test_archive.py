@@ -58,7 +58,8 @@ def text(subject, to=OTHER, author=OTHER):
 
 
 def save_old(account, subject):
-    message = text(subject, account, "x@foreign.test").decode()
+    """Its text has the subject backwards, a word that no search puts into the audit trail."""
+    message = text(subject, account, "x@foreign.test").decode() + subject[::-1]
     LAB.nodes["mail1"].run("doveadm", "save", "-u", account, "-r", "2015-01-01", stdin=message)
 
 
@@ -80,12 +81,12 @@ def domain():
         *entries, mail_aliases=[{"address": ALIAS, "destinations": [OTHER]}], person="Zoë", reason="a 'new' \\team"
     )
     yield
-    absent = [{"address": address, "state": "absent"} for address in (HELD, RENAMED, OTHER)]
-    gone = {
-        "mail_domains": [{"name": DOMAIN, "state": "absent"}],
-        "mail_aliases": [{"address": ALIAS, "state": "absent"}],
-    }
-    play("accounts", mail_accounts=absent, **gone)
+    play(
+        "accounts",
+        mail_domains=[{"name": DOMAIN, "state": "absent"}],
+        mail_accounts=[{"address": address, "state": "absent"} for address in (HELD, RENAMED, OTHER)],
+        mail_aliases=[{"address": ALIAS, "state": "absent"}],
+    )
 
 
 def test_the_mailboxes_from_before_were_taken_in():
@@ -149,13 +150,13 @@ def test_a_hold_follows_a_rename_and_unheld_mail_leaves_all_places():
     save_old(OTHER, unheld)
     assert "1 messages were taken in" in play("legal_hold", state="place", case=case, address=HELD, reason="test")
     assert "1 messages were taken in" in play("archive_mailboxes", address=OTHER, reason="test")
-    accounts({"address": RENAMED, "renamed_from": HELD, "password": PASSWORD})
+    accounts({"address": RENAMED, "renamed_from": HELD, "keep_old_address": False, "password": PASSWORD})
     later = new_mark()
     save_old(RENAMED, later)
     host().run("systemctl", "start", "ha-mail-archive-nightly")
     assert one(subject=later, address=HELD)["source"] == "mailbox"
     name = f"{int(one(subject=unheld)['number']):010}.gz"
-    in_index = ("grep", "-c", unheld[4:], f"{archive.ROOT}/index/index.sqlite")
+    in_index = ("grep", "-c", unheld[::-1][3:], f"{archive.ROOT}/index/index.sqlite")
     assert LAB.outside.run("find", "/home/archive/copy", "-name", name) and not host().failure_of(*in_index)
     before = configure(retention={DOMAIN: "5y"})
     try:
