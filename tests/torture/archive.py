@@ -12,7 +12,7 @@ SPOOL = "/var/lib/ha-mail-queue-journal/archive"
 
 def hosts(lab: Lab) -> list[Node]:
     """The node that has the archive, if any."""
-    return [node for node in lab.nodes.values() if (node.layer / "etc/ha-mail/archive/settings.json").exists()]
+    return lab.having(UNIT.removesuffix(".service"))
 
 
 def destroy(node: Node) -> None:

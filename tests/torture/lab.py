@@ -17,8 +17,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
 NODE_ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"}
 PROGRAMS = "/var/tmp/torture"
-# A node of the cluster has the first, and a host that only monitors it has the second.
-MEMBER_FILES = ("usr/local/lib/ha-mail/maintenance", "etc/ha-mail/node-monitor.json")
+# A node of the cluster has the first, and a host that only monitors it or has its archive one of the others.
+MEMBER_FILES = ("usr/local/lib/ha-mail/maintenance", "etc/ha-mail/node-monitor.json", "etc/ha-mail/archive")
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")

@@ -259,7 +259,7 @@ def test_the_sampler_complains_once_of_two_active_sites(make_pair, monkeypatch, 
 
 def test_a_run_repeats_a_kind_and_switches_home_before_a_node_fault(make_pair, monkeypatch):
     pair, played = make_pair(), []
-    lab = mock.Mock(output=pair.lab.output, at_home=lambda _nodes: pair.home.nodes)
+    lab = mock.Mock(output=pair.lab.output, at_home=lambda _nodes: pair.home.nodes, having=lambda _unit: [])
     torture = run.Run(lab, 1, ["site-switch"] * 3 + ["dovecot-killed"], 1, sites=pair)
     torture.accounts = mock.Mock(probe=mock.Mock(process=None))
     (lab.output / "probe.jsonl").write_text(
