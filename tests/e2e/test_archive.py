@@ -184,7 +184,7 @@ def test_account_changes_and_restores_are_in_the_audit_trail():
 
 def test_an_auditor_reads_with_a_key_and_can_do_nothing_else(tmp_path):
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(tmp_path / "key"))
-    address = host().run("hostname", "-I").split()[0]
+    address = json.loads(host().run("ip", "-4", "-json", "address", "show", "eth0"))[0]["addr_info"][0]["local"]
     options = [
         "-i",
         tmp_path / "key",
