@@ -60,9 +60,10 @@ def work(job: str, folder: pathlib.Path, argument: str) -> None:
     settings, began = pickle.loads((folder / "settings").read_bytes()), time.monotonic()
     if job == "intake":
         source, puller = feed.Source(settings, settings.sources[0]), feed.Feed(settings)
-        puller.pull(source)
-        second_copy.push(settings)
-        puller.pull(source)
+        for _sweep in ("store", "confirm"):
+            while puller.pull(source):
+                pass
+            second_copy.push(settings)
         assert not source.listing()
     elif job == "check":
         assert not check.Check(settings, int(argument)).run().problems
