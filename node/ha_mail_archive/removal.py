@@ -59,7 +59,6 @@ class Evidence:
     def __init__(self, settings: Settings) -> None:
         self.root, self.position = settings.root, chain.START
         self.history, self.hold_events = people.History(), list[Event]()
-        self.retention: Data = {}
         self.retention_since, self.clock_jump = 0, ""
         self.times = array.array("q", [0])  # of each entry
         self.read(store.end(settings).number)
@@ -83,7 +82,7 @@ class Evidence:
         if entry.type == CLOCK:
             self.clock_jump = ""
         elif entry.type == RETENTION:
-            self.retention, self.retention_since = records.data_of(self.root, entry)["periods"], entry.time
+            self.retention_since = entry.time
         elif entry.type in store.HISTORY:
             self.history.add(records.data_of(self.root, entry), entry.time)
         elif entry.type in holds.TYPES:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Verifies an export of an ha-mail archive. It needs Python 3.8 or newer, and OpenSSH's ssh-keygen.
+"""Verifies an export of an ha-mail archive. It needs Python 3.11 or newer, and OpenSSH's ssh-keygen.
 
     python3 verify.py [DIRECTORY] [--key FILE] [--heads DIRECTORY]
 

@@ -7,14 +7,7 @@ import json
 import os
 from typing import Any
 
-
-def sync(path: str) -> None:
-    """Write a file, or the entries of a directory, to the disk."""
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
+from ha_mail.files import sync
 
 
 def make_directory(path: str) -> None:

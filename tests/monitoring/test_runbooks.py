@@ -14,7 +14,7 @@ from tests.e2e.test_runbooks_repair import CASES
 
 # The lab of test_runbooks_repair.py is a single site.
 OF_TWO_SITES = {"OtherSiteDown", "BothSitesActive", "SiteClosed"}
-# Its fault is on two kinds of hosts, so tests/e2e/test_archive.py executes this one.
+# Its fault is on two kinds of hosts, so its case is in tests/e2e/test_archive.py.
 OF_THE_ARCHIVE = {"ArchiveSpoolFilling"}
 
 
