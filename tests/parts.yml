@@ -19,6 +19,7 @@
 labs:
   # The one of `make lab`, and the biggest.
   cluster: {environment: {LAB: test}, make: lab/make-lab, snapshots: true}
+  archived: {environment: {LAB: archived-test, ARCHIVE: "1"}, make: lab/make-lab, snapshots: true}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab, snapshots: true}
   three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}

@@ -3,7 +3,12 @@
 # carries the whole lab, but check-redundancy.yml proves on paper that any rack of such a site could go.
 all:
   # Not in group_vars, which the layouts of tests/layouts share.
-  vars: {mail_monitoring: true, mail_internet: true}
+  vars:
+    mail_monitoring: true
+    mail_internet: true
+    mail_archive: >-
+      {{ {'enabled': true, 'second_copy': {'location': 'archive@' ~ lab_management_prefix ~ '.41:/'}}
+         if lookup('ansible.builtin.env', 'ARCHIVE') == '1' else {'enabled': false} }}
   children:
     site_a:
       hosts:
