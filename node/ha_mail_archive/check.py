@@ -31,6 +31,8 @@ class Result:
 
     def add(self, problem: object) -> None:
         """Count a problem, and name the first ones."""
+        if str(problem) in self.problems:
+            return
         self.problem_count += 1
         if len(self.problems) < SHOWN_PROBLEMS:
             self.problems.append(str(problem))
@@ -137,8 +139,7 @@ class Check:
         while batch := list(itertools.islice(due, 2_000)):
             progress(batch[0].number)
             intact = list(filter(self._verify_record, batch))
-            # A chain that contradicts the index is reported by _verify_index.
-            with contextlib.suppress(Problem), store.session(self.settings) as session:
+            with self.result.noting(), store.session(self.settings) as session:
                 for entry in intact:
                     data = None if entry.type == records.MESSAGE else records.data_of(self.root, entry)
                     self.unindexed += not session.index.has(entry, data)
@@ -169,6 +170,9 @@ class Check:
                     (fetched / records.path_of(number)).unlink()
                     self.intact.append(number)
                     self.result.repaired += 1
+                    # An index that was rebuilt meanwhile lacks it.
+                    with self.result.noting(), store.session(self.settings) as session:
+                        session.index_file(entry)
                 except Damaged:
                     self.result.add(f"{self.root / records.path_of(number)} is damaged or missing in both copies.")
             del self.damaged[: len(batch)]
@@ -233,5 +237,4 @@ class Check:
             result.add(f"{self.root / records.path_of(number)} is damaged or missing, and was not repaired.")
         with result.noting():
             self._verify_index()
-        result.problems = list(dict.fromkeys(result.problems))
         return result

@@ -127,6 +127,18 @@ def envelope_of(key: str, message: Message, history: people.History) -> Data:
     return envelope | {"accounts": {address: mailbox for address, mailbox in accounts.items() if mailbox}}
 
 
+def readable_parties(data: bytes) -> Data:
+    """What a damaged queue file still says of its envelope, for holds and erasure."""
+    parties: Data = {"recipients": []}
+    with contextlib.suppress(queue_file.Torn):
+        for kind, value in queue_file.records(data):
+            if kind == b"S":
+                parties["sender"] = value[:320].decode(errors="replace")
+            elif kind in (b"R", b"D"):
+                parties["recipients"].append({"address": value[:320].decode(errors="replace"), "original": ""})
+    return parties
+
+
 def original_of(key: str, message: Message) -> str:
     """For a replay, and for the second pass of a forward: the key under which the message was accepted."""
     if (name := message.attributes.get("full_name", "")).startswith(queue_file.REPLAY_MARK):
@@ -177,7 +189,7 @@ class Feed:
         except queue_file.Torn as torn:
             # Under a key of its own, so that an intact copy on another node is still fetched.
             log.error("the copy of %s on %s is damaged (%s), and is archived as it is", key, source.name, torn)
-            envelope = {"source": "damaged", "key": key, "time": int(time.time())}
+            envelope = {"source": "damaged", "key": key, "time": int(time.time()), **readable_parties(data)}
             return records.prepare(MESSAGE, envelope, crlf(data), f"{key}@{source.name}"), ""
         del data  # it may be large
         if self._is_probe(message):

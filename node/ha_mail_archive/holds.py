@@ -49,6 +49,12 @@ def mailboxes(session: Session) -> set[str]:
     return {name for hold in active(session.index.events(*TYPES)) for name in hold.mailboxes}
 
 
+def covers(session: Session, mailbox: str, time: float) -> bool:
+    """Whether a hold of a mailbox includes its mail of that time."""
+    own = (hold for hold in active(session.index.events(*TYPES)) if mailbox in hold.mailboxes)
+    return any(start <= time < end for start, end in (query.period(hold.since, hold.before) for hold in own))
+
+
 class Cover:
     """Which messages the holds protect: those of their mailboxes, and of any address that these have ever had."""
 
@@ -58,8 +64,13 @@ class Cover:
         ]
 
     def case_of(self, concerned: set[str], time: float) -> str:
-        """A case that holds a message; empty if none does."""
-        return next((case for case, names, start, end in self.rules if start <= time < end and names & concerned), "")
+        """A case that holds a message; empty if none does. A damaged message without parties may be anybody's."""
+        fitting = (
+            case
+            for case, names, start, end in self.rules
+            if start <= time < end and (names & concerned or not concerned)
+        )
+        return next(fitting, "")
 
 
 def case_name(value: str) -> str:

@@ -134,7 +134,9 @@ class Index:
             self.database.execute("UPDATE position SET purge_due = 0")
 
     def check_integrity(self) -> None:
-        """:raises sqlite3.DatabaseError: FTS5 finds its tables damaged"""
+        """:raises sqlite3.DatabaseError: SQLite or FTS5 finds a table damaged"""
+        if (verdict := self.database.execute("PRAGMA quick_check(1)").fetchone()[0]) != "ok":
+            raise sqlite3.DatabaseError(" ".join(verdict.split()))
         self.database.execute("INSERT INTO words (words) VALUES ('integrity-check')")
 
     def has_expired(self, number: int) -> bool:
@@ -150,6 +152,11 @@ class Index:
         """The messages that these entries have removed."""
         sql = "SELECT number FROM removed WHERE event > ? AND event <= ?"
         return (row[0] for row in self.database.execute(sql, (after, until)))
+
+    def has_number(self, number: int) -> bool:
+        """Whether a record is indexed, or was removed."""
+        is_event = self._value("SELECT 1 FROM events WHERE number = ?", number)
+        return bool(is_event or self.row(number) or self.is_removed(number))
 
     def has(self, entry: Entry, data: Data | None) -> bool:
         """Whether a record is indexed as it is; for a message, without its data, whether it is indexed at all."""

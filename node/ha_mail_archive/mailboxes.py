@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Iterable, Iterator
 
 from ha_mail import Problem
 from ha_mail_archive import chain, directory, feed, holds, index, records, state, store
+from ha_mail_archive.chain import Damaged
 from ha_mail_archive.records import MESSAGE, Prepared
 from ha_mail_archive.settings import Settings
 from ha_mail_archive.store import Actor
@@ -17,6 +19,7 @@ from ha_mail_backup.mailboxes import Mailbox
 TAKEN_IN = "mailbox"
 # For so long a mailbox with new mail waits for the feed, which knows the envelope. After that a duplicate is possible.
 FEED_WAIT_SECONDS = 60
+TWINS_TRIED = 10
 
 
 def _key(mailbox: Mailbox, message: backup_store.Message) -> str:
@@ -29,10 +32,20 @@ def _wait_for_feed(settings: Settings, newest: float) -> None:
         time.sleep(1)
 
 
-def _is_known(session: store.Session, mailbox: Mailbox, key: str) -> bool:
+def _is_known(session: store.Session, mailbox: Mailbox, key: str, received: float) -> bool:
     """A message that has expired is taken in again only under a hold."""
     number = session.index.number_of(key)
-    return bool(number) and not (session.index.has_expired(number) and mailbox.name in holds.mailboxes(session))
+    return bool(number) and not (session.index.has_expired(number) and holds.covers(session, mailbox.name, received))
+
+
+def _intact_twin(session: store.Session, mailbox: Mailbox, fingerprint: str) -> int:
+    """The number of a readable record of the same message, or 0."""
+    same = f"terms: {index.term('f', fingerprint)} AND terms: {index.term('p', mailbox.name)}"
+    for row in map(session.index.row, list(session.index.match(same, TWINS_TRIED))):
+        with contextlib.suppress(Damaged):
+            if row and records.verified(session.root, row.number, row.file):
+                return row.number
+    return 0
 
 
 def _store(settings: Settings, mailbox: Mailbox, batch: list[Prepared]) -> int:
@@ -42,10 +55,9 @@ def _store(settings: Settings, mailbox: Mailbox, batch: list[Prepared]) -> int:
         for record in batch:
             assert record.extract
             fingerprint = record.extract.fingerprint
-            same = f"terms: {index.term('f', fingerprint)} AND terms: {index.term('p', mailbox.name)}"
-            if number := max(session.index.match(same, 1), default=0):
+            if number := _intact_twin(session, mailbox, fingerprint):
                 session.index.add_key(record.key, number)
-            elif not _is_known(session, mailbox, record.key):
+            elif not _is_known(session, mailbox, record.key, record.data["time"]):
                 new.setdefault(fingerprint, record)
         session.append(list(new.values()))
     return len(new)
@@ -65,7 +77,7 @@ def _pass(settings: Settings, mailbox: Mailbox, live: backup_store.Live, address
     folders = dict[str, dict[int, backup_store.Message]]()
     with store.session(settings) as session:
         for key, message in listed.items():
-            if not _is_known(session, mailbox, key):
+            if not _is_known(session, mailbox, key, message.received):
                 folders.setdefault(message.folder, {})[message.uid] = message
     newest = max((message.received for folder in folders.values() for message in folder.values()), default=0)
     _wait_for_feed(settings, min(newest + 1, time.time()))

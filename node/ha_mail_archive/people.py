@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import itertools
+import math
 from collections.abc import Iterable
 
 from ha_mail import Problem
@@ -66,6 +68,13 @@ class History:
         owners = self.owners.get(address, [])
         first = min((owner for owner in owners if owner[1]), default=(0, ""))
         return max((owner for owner in owners if owner[0] <= time), default=first)[1]
+
+    def periods(self, address: str, mailboxes: set[str]) -> list[tuple[float, float]]:
+        """When one of these mailboxes had an address."""
+        changes = [-math.inf, *sorted({since for since, _mailbox in self.owners.get(address, ())}), math.inf]
+        return [
+            (start, end) for start, end in itertools.pairwise(changes) if self.mailbox_at(address, start) in mailboxes
+        ]
 
     def mailboxes_of(self, person: str) -> set[str]:
         """Of an address or of a mailbox id."""

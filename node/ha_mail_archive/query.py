@@ -68,6 +68,12 @@ def _period_terms(start: int, end: int) -> Iterator[str]:
         start += days * 86400
 
 
+def _whole_days(session: Session, start: float, end: float) -> str:
+    first, last = (min(max(seconds, 0), index.LATEST_TIME) // 86400 * 86400 for seconds in session.index.time_span())
+    start, end = -(-max(start, first) // 86400) * 86400, min(end, last + 86400) // 86400 * 86400
+    return f"terms: ({' OR '.join(_period_terms(int(start), int(end))) or 'never'})"
+
+
 def phrases(name: str, value: str) -> str:
     """Words and "quoted phrases", of which a word may end in *."""
     value, found = value.translate(QUOTES), list[str]()
@@ -115,9 +121,17 @@ def _person_expression(session: Session, name: str, one_account: bool) -> str:
             raise Problem(f"address: found {name!r}, expected an account, or an address that occurs in the archive.")
         return _any_person({name})
     if one_account:
-        mailboxes = {history.account(name)}
-    # An address that another account has had too would find that person's mail.
-    return _any_person({one for one in history.names_of(mailboxes) if history.mailboxes_of(one) <= mailboxes})
+        # The erasure asks of each message who had the address then.
+        return _any_person(history.names_of({history.account(name)}))
+    names = history.names_of(mailboxes)
+    # An address that another account has had too would find that person's mail, so it counts only on its own days.
+    shared = {one for one in names if not history.mailboxes_of(one) <= mailboxes}
+    parts = [
+        f"({_any_person({one})} AND {_whole_days(session, start, end)})"
+        for one in sorted(shared)
+        for start, end in history.periods(one, mailboxes)
+    ]
+    return f"({' OR '.join([_any_person(names - shared), *parts])})"
 
 
 def expression(session: Session, query: Query, one_account: bool = False) -> str:
@@ -136,10 +150,7 @@ def expression(session: Session, query: Query, one_account: bool = False) -> str
             raise Problem(f"message_id: found {query.message_id!r}, expected one such as <1234@example.org>.")
         parts.append(f"terms: {index.term('i', text.bare_id(query.message_id).lower())}")
     if query.since or query.before:
-        (start, end), (first, last) = period(query.since, query.before), session.index.time_span()
-        first, last = (min(max(seconds, 0), index.LATEST_TIME) // 86400 * 86400 for seconds in (first, last))
-        days = _period_terms(int(max(start, first)), int(min(end, last + 86400)))
-        parts.append(f"terms: ({' OR '.join(days) or 'never'})")
+        parts.append(_whole_days(session, *period(query.since, query.before)))
     if query.address:
         parts.append(_person_expression(session, person(query.address), one_account))
     return " AND ".join(parts)

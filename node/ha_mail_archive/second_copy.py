@@ -209,6 +209,18 @@ def push(settings: Settings) -> None:
         )
 
 
+def _drop_unchained(mirror: Mirror) -> None:
+    """Delete the files of an interrupted push, which no erasure would find. They were confirmed to no mail server."""
+    root = mirror.settings.root
+    end = chain.end(root).number
+    if any(int(path.stem) > end for path in heads.paths(root)):
+        return  # the chain is truncated, which the check reports
+    unchained = [path for path in root.glob("records/*/*.gz") if int(path.stem) > end]
+    for path in unchained:
+        path.unlink()
+    mirror.delete(int(path.stem) for path in unchained)
+
+
 def pull(settings: Settings) -> bool:
     """Fill an empty archive from the copy; returns whether that has one. An interrupted pull is resumed."""
     with opened(settings) as mirror:
@@ -220,6 +232,7 @@ def pull(settings: Settings) -> bool:
             "--recursive", "--times", "--exclude=.*", *filters, "--exclude=*", mirror.place, f"{settings.root}/"
         )
         mirror.position()
+        _drop_unchained(mirror)
         for name in ("forward", "heads"):
             state.write(settings, name, summary.get("state", {}).get(name, {}))
         return True

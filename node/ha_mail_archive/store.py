@@ -60,6 +60,13 @@ class Session:
             for number in data["numbers"]:
                 (self.root / records.path_of(number)).unlink(missing_ok=True)
 
+    def index_file(self, entry: Entry) -> None:
+        """Add a stored record to the index, unless that has it."""
+        if not self.index.has_number(entry.number):
+            line, message = records.read(self.root, entry.number, entry.file)
+            extract = text.extract(message) if entry.type == MESSAGE else None
+            self._apply(entry, json.loads(line), len(message), extract)
+
     def catch_up(self) -> bool:
         """Index some entries that the index lacks; returns whether it is complete."""
         position = start = self.index.position()
@@ -68,9 +75,7 @@ class Session:
                 self.index.add_key(entry.key, entry.number)
             # A later entry has removed it, or the check reports it. Holds and removals are not read from here.
             with contextlib.suppress(Damaged):
-                line, message = records.read(self.root, entry.number, entry.file)
-                extract = text.extract(message) if entry.type == MESSAGE else None
-                self._apply(entry, json.loads(line), len(message), extract)
+                self.index_file(entry)
             position = entry.position()
         if position != start:
             self.index.commit(position)

@@ -54,6 +54,12 @@ def read_head(signed: bytes, key: str, name: str) -> tuple[int, str]:
     return int(found[1]), found[2]
 
 
+def _without_separator(lines: list[bytes]) -> bytes:
+    if lines[-1:] != [b"\r\n"]:
+        raise Failure("messages.mbox was changed: a message does not end with an empty line.")
+    return b"".join(lines[:-1])
+
+
 def _mbox_messages(path: pathlib.Path) -> Iterator[bytes]:
     """Undoes the mboxrd quoting, and restores the CRLF line ends."""
     lines: list[bytes] | None = None
@@ -61,12 +67,14 @@ def _mbox_messages(path: pathlib.Path) -> Iterator[bytes]:
         for line in file:
             if line.startswith(b"From "):
                 if lines is not None:
-                    yield b"".join(lines[:-1])
+                    yield _without_separator(lines)
                 lines = []
-            elif lines is not None:
+            elif lines is None:
+                raise Failure(f"{path.name} has text before its first message.")
+            else:
                 lines.append(re.sub(rb"^>(>*From )", rb"\1", line)[:-1] + b"\r\n")
     if lines is not None:
-        yield b"".join(lines[:-1])
+        yield _without_separator(lines)
 
 
 def _proven(folder: pathlib.Path, heads: dict[int, str], reached: set[int]) -> Iterator[tuple[int, str]]:
@@ -111,7 +119,7 @@ def verify(folder: pathlib.Path, key: str, kept_heads: pathlib.Path | None) -> s
         if heads.get(number, head) != head:
             raise Failure(f"{path} differs from the export's head {number}: the chain was rewritten.")
     mbox = _mbox_messages(folder / "messages.mbox") if summary["format"] == "mbox" else None
-    names, reached = {*summary["files"], "export.txt"}, set()  # type: set[str], set[int]
+    names, reached = set(), set()  # type: set[str], set[int]
     with (folder / "envelopes.jsonl").open("rb") as envelopes:
         for number, content_hash in _proven(folder, heads, reached):
             name = f"message {number} in messages.mbox" if mbox else f"messages/{number:010}.eml"
@@ -119,10 +127,12 @@ def verify(folder: pathlib.Path, key: str, kept_heads: pathlib.Path | None) -> s
             if digest(envelopes.readline() + message) != content_hash:
                 raise Failure(f"{name} or its envelope was changed.")
             names.add(name)
+        if len(names) != summary["messages"] or envelopes.read(1) or (mbox and next(mbox, None) is not None):
+            raise Failure(f"The export has or names more than the {len(names)} messages that proof.txt proves.")
     for name, expected in summary["files"].items():
         if _file_digest(folder / name) != expected:
             raise Failure(f"{name} was changed.")
-    for path in folder.glob("messages/*"):
+    for path in [*folder.glob("messages/*"), *([] if mbox else folder.glob("messages.mbox"))]:
         if path.relative_to(folder).as_posix() not in names:
             raise Failure(f"{path} is not part of the export.")
     if kept_heads and (lacking := sorted(reached - {number for number, _head in kept.values()})):
