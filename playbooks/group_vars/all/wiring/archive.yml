@@ -2,8 +2,8 @@ __archive_site: "{{ mail_archive | default({}, true) }}"
 __archived: "{{ __archive_site.enabled | default(false) | bool }}"
 # With two sites it may be a host of the other inventory. Not from __backups: read through hostvars, that is undefined.
 __archive_host: >-
-  {{ __archive_site.host | default('', true) or __backup_hosts | sort | first | default('') if __archived else '' }}
-__backup_hosts: >-
+  {{ __archive_site.host | default('', true) or __archive_candidates | sort | first | default('') if __archived else '' }}
+__archive_candidates: >-
   {{ groups['backups'] | default([])
      | reject('in', groups['mailservers'] | default([]) + groups['databases'] | default([])) | list }}
 __is_archive_host: "{{ __archive_host == inventory_hostname }}"
