@@ -662,10 +662,6 @@ parts:
     reads: [tests/e2e/two_sites.py]
     lab: two-sites
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
-  archive-use:
-    run: lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_archive.py
-    covers: [archive, tests/e2e/test_archive.py]
-    lab: two-sites
   site-operations:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
     covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
@@ -679,11 +675,8 @@ parts:
       both-sites-written"
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
     lab: site-faults
-  torture-archive:
-    run: >-
-      lab/enter python -m tests.torture --seed 5 --minutes 0
-      --faults "site-switch site-destroyed archive-destroyed empty-disk journal-killed" &&
-      lab/enter python -m tests.torture --seed 6 --minutes 0 --faults "archiver-killed archiver-frozen"
+  torture-archive-sites:
+    run: lab/enter python -m tests.torture --seed 5 --minutes 0 --faults "site-switch archive-destroyed site-switch"
     covers: [archive, 'tests/torture/*archive.py']
     lab: site-faults
   # These add the witness to the lab, so parts that expect none belong above them.
@@ -729,6 +722,18 @@ parts:
       lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_installed_release.py
     covers: [package, tests/e2e/test_installed_release.py, tests/e2e/ordinary_user.py, tests/e2e/stock_site.py]
     bare: true
+
+  # ---- the default lab with an archive ----
+  torture-archive:
+    run: >-
+      lab/enter python -m tests.torture --seed 5 --minutes 0 --faults "empty-disk journal-killed" &&
+      lab/enter python -m tests.torture --seed 6 --minutes 0 --faults "archiver-killed archiver-frozen archive-destroyed"
+    covers: [archive, 'tests/torture/*archive.py']
+    lab: archived
+  archive-use:
+    run: lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_archive.py
+    covers: [archive, tests/e2e/test_archive.py]
+    lab: archived
 
   # ---- sites that earlier versions have built ----
   upgrade-from-c9baed2:
