@@ -89,12 +89,21 @@ def domain():
     )
 
 
-def test_the_mailboxes_from_before_were_taken_in():
-    def done():
-        events = ask("audit", limit=10_000)["events"]
-        return any(event["type"] == "mailbox" and event["data"]["mailbox"] == "alpha.test/anna" for event in events)
-
-    wait_until(done, 180, "anna's mailbox was taken in")
+def test_a_new_archive_takes_in_the_mailboxes_from_before():
+    """A second archive without mail servers, because the lab's own may be older than the accounts."""
+    mark, fresh = new_mark(), f"{archive.ROOT}/work/fresh"
+    save_old("anna@alpha.test", mark)  # the first by name; one with new mail waits a minute for the feed
+    host().run("systemctl", "stop", archive.UNIT)
+    host().run("install", "-d", "-o", "ha-mail-archive", fresh)
+    before = configure(path=fresh, home=fresh, second_copy="", sources=[])
+    try:
+        host().run(archive.PROGRAM, "init")
+        host().run("systemctl", "start", archive.UNIT)
+        wait_until(lambda: found(subject=mark), 600, "the old message was taken in")
+    finally:
+        host().run("systemctl", "stop", archive.UNIT)
+        configure(**before)
+        host().run("sh", "-c", f"rm -r {fresh}; systemctl start {archive.UNIT}")
 
 
 def test_a_message_is_found_with_its_envelope_and_exported(tmp_path):
