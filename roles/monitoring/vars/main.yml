@@ -19,7 +19,8 @@ __monitoring_certificate:
   cert_file: "{{ __monitoring_tls }}/node.crt"
   key_file: "{{ __monitoring_tls }}/node.key"
 # Prefixes of our text file metrics that describe the node itself. All others are a monitor's view of the whole site.
-__monitoring_node_metrics: [ha_mail_acme_, ha_mail_dns_, ha_mail_remed, ha_mail_sending_limit_, ha_mail_virus_]
+__monitoring_node_metrics:
+  [ha_mail_acme_, ha_mail_archive_, ha_mail_dns_, ha_mail_ldap_, ha_mail_remed, ha_mail_sending_limit_, ha_mail_virus_]
 # Internals of the daemons that no alert, page or runbook reads. They would be more than half of all series.
 __monitoring_unused_metrics:
   - (go|grpc|net_conntrack|promhttp|etcd_debugging)_.*
