@@ -7,7 +7,8 @@
 #   -e accounts_without=mail3        this mailserver is switched off, so nobody is logged in there
 #   -e reason=... -e person=NAME     for the audit trail of the archive
 #
-# For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS.
+# For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS, unless it has
+# one from an import or from LDAP. A password that its user has changed stays until the one in the inventory, or in that file, changes.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:
@@ -46,10 +47,11 @@
     __accounts_old_names: "{{ __accounts_wanted | map(attribute='renamed_from', default='') | select | list }}"
     __accounts_names: "{{ (__accounts_wanted | map(attribute='address') | list) + __accounts_old_names }}"
     __accounts_present: "{{ __accounts_names | map('regex_replace', '^', __accounts_place) | select('file') | map('basename') | list }}"
-    __accounts_files: "{{ __accounts_wanted | mail.ha.password_files(__accounts_present, make=not ansible_check_mode) }}"
+    __accounts_files: "{{ __accounts_wanted | mail.ha.password_files(__accounts_present, make=not ansible_check_mode, exempt=__accounts_exempt) }}"
     __accounts_paths: "{{ __accounts_files.values() | map('regex_replace', '^', __accounts_place) | list }}"
     __accounts_passwords: "{{ dict(__accounts_files | zip(query('mail.ha.secret', *__accounts_paths, length=24) if __accounts_paths else [])) }}"
-    __accounts_complete: "{{ __accounts_wanted | mail.ha.with_passwords(__accounts_passwords, placeholder='made in the real run') }}"
+    __accounts_complete: "{{ __accounts_wanted | mail.ha.with_passwords(__accounts_passwords, placeholder='made in the real run', exempt=__accounts_exempt) }}"
+    __accounts_exempt: "{{ __accounts_from_elsewhere.stdout_lines | default([]) }}"
     # What role directory writes.
     __directory_node: "{{ __accounts_nodes | first }}"
     __accounts_modes: "{{ __accounts_nodes | map('extract', hostvars, '__site_mode') | list if __two_sites else ['active'] }}"
@@ -81,11 +83,26 @@
         quiet: true
         fail_msg: "None of {{ groups['databases'] | join(', ') }} can be reached by ssh; account changes need one of them."
 
+    - name: Find the accounts whose password comes from an import or from LDAP
+      ansible.builtin.command:
+        argv: [psql, --no-psqlrc, -Atq, --set=ON_ERROR_STOP=1, "--port={{ directory_port }}", --host=/run/postgresql, --username=mail_reader, mail]
+        stdin: |
+          SELECT to_regclass('mail.accounts_without_given_password') IS NOT NULL AS has_view \gset
+          \if :has_view
+          SELECT w ->> 'address' FROM json_array_elements($${{ __accounts_wanted | mail.ha.only_keys('address', 'renamed_from') | to_json }}$$) w
+          JOIN mail.accounts_without_given_password a ON a.address IN (w ->> 'address', w ->> 'renamed_from');
+          \endif
+      register: __accounts_from_elsewhere
+      changed_when: false
+      check_mode: false
+      delegate_to: "{{ __directory_node }}"
+      when: (__accounts_wanted | mail.ha.password_files(__accounts_present)).values() | difference(__accounts_present) | length > 0
+
     # A fact, because the next task creates the files.
     - name: Record which accounts get a new password
       ansible.builtin.set_fact:
         __accounts_generated: >-
-          {{ (__accounts_wanted | mail.ha.password_files(__accounts_present)).values()
+          {{ (__accounts_wanted | mail.ha.password_files(__accounts_present, exempt=__accounts_exempt)).values()
              | difference(__accounts_present) | sort }}
 
     - name: Write the changes, unless they require ending sessions

@@ -201,6 +201,8 @@
   hosts: mailservers
   roles:
     - {role: mail_store, tags: [mail_store]}
+    # Before Dovecot, whose configuration includes this role's.
+    - {role: ldap, tags: [ldap, dovecot], when: __ldap}
     - {role: dovecot, tags: [dovecot]}
     - {role: replicator, tags: [replicator], when: __replicated}
     # Before Postfix, which accepts nothing without it.
@@ -210,7 +212,19 @@
     - {role: postsrsd, tags: [postsrsd], when: __internet}
     - {role: mta_sts, tags: [mta_sts], when: __internet}
     - {role: postfix, tags: [postfix]}
+    - {role: password_page, tags: [password_page], when: __password_page}
   tasks:
+    # Dovecot must have stopped using LDAP.
+    - name: Remove LDAP and the password page if the site no longer has them
+      ansible.builtin.include_role:
+        name: "{{ __site_removed_role }}"
+        tasks_from: remove
+        apply: {tags: [dovecot]}
+      loop: "{{ ([] if __ldap else ['ldap']) + ([] if __password_page else ['password_page']) }}"
+      loop_control:
+        loop_var: __site_removed_role
+      tags: [dovecot]
+
     # Not imported: the role's handlers would get the condition too, and never run where there is a journal.
     - name: Remove queue replication if the objectives no longer require it
       ansible.builtin.include_role:
@@ -318,7 +332,16 @@
   roles:
     - {role: backup, tags: [backup]}
     - {role: archive, tags: [archive], when: __is_archive_host}
+    - {role: importer, tags: [importer], when: __is_import_host}
   tasks:
+    - name: Remove the importer where it is no longer wanted
+      ansible.builtin.include_role:
+        name: importer
+        tasks_from: remove
+        apply: {tags: [importer]}
+      when: not __is_import_host
+      tags: [importer]
+
     - name: Stop the archive where it is no longer wanted
       ansible.builtin.include_role:
         name: archive

@@ -113,6 +113,10 @@ areas:
   backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*', 'node/ha_mail_site_status/*']
   archive: [node/bin/archive, 'node/ha_mail_archive/*', 'playbooks/*archive*', 'playbooks/legal?hold.yml',
             'playbooks/show?audit?trail.yml', 'plugins/*/archive.py', node/ha_mail_journal/archive_spool.py]
+  importer: [node/bin/import-mail, 'node/ha_mail_import/*', 'playbooks/import*', 'plugins/*account_import*',
+             'plugins/*/import_logins.py', 'plugins/*/moving_in.py']
+  password_page: [node/bin/password-page, 'node/ha_mail_password_page/*', 'plugins/*/password_sources.py']
+  ldap: [node/bin/ldap-sync, 'node/ha_mail_ldap/*', 'playbooks/sync?ldap.yml', 'plugins/*/password_sources.py']
   base: [node/bin/check-clock]
   acme: [node/bin/acme, 'node/ha_mail_acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
   clamav: [node/bin/check-clamav]
@@ -733,6 +737,34 @@ parts:
   archive-use:
     run: lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_archive.py
     covers: [archive, tests/e2e/test_archive.py]
+    lab: archived
+  # These add an old server, LDAP and the password page to it.
+  role-importer:
+    run: lab/old-servers && lab/enter molecule test --destroy=never -s importer
+    covers: [importer, lab/old-servers, 'lab/old_servers/*', inventories/lab/files/moving-in.yml]
+    alters: true
+    lab: archived
+  role-password_page:
+    run: lab/old-servers && lab/enter molecule test --destroy=never -s password_page
+    covers: [password_page]
+    lab: archived
+  role-ldap:
+    run: lab/old-servers && lab/enter molecule test --destroy=never -s ldap
+    covers: [ldap]
+    lab: archived
+  import:
+    run: lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_import.py
+    covers: [importer, tests/e2e/test_import.py, tests/e2e/moving_in.py]
+    lab: archived
+  password-page:
+    run: >-
+      (command -v chromium || apt-get -qq install -y --no-install-recommends chromium fonts-dejavu-core) &&
+      lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_password_page.py
+    covers: [password_page, tests/e2e/test_password_page.py, tests/e2e/moving_in.py]
+    lab: archived
+  ldap-use:
+    run: lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_ldap.py
+    covers: [ldap, tests/e2e/test_ldap.py, tests/e2e/moving_in.py]
     lab: archived
 
   # ---- sites that earlier versions have built ----

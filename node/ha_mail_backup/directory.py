@@ -362,6 +362,8 @@ SELECT json_build_object(
                      FROM mail.domains WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
     'mail_accounts', (SELECT coalesce(json_agg(json_build_object(
         'address', address, 'password_hash', password, 'quota', quota_bytes::text, 'seat', seat, 'enabled', enabled, 'keep', keep, 'mailbox', mailbox,
+        'password_sources', json_build_object('administrator_password', to_jsonb(a) -> 'administrator_password',
+                                              'imported_password', to_jsonb(a) -> 'imported_password'),
         'forward', ARRAY(SELECT destination FROM mail.account_forwards WHERE account = address ORDER BY 1),
         'send_as', ARRAY(SELECT sender FROM mail.account_senders WHERE account = address ORDER BY 1)) ORDER BY address), '[]') FROM a),
     'mail_aliases', (SELECT coalesce(json_agg(json_build_object(

@@ -33,11 +33,11 @@ def _path(settings: Settings, name: str) -> str:
 
 
 @contextlib.contextmanager
-def recorded(settings: Settings, name: str) -> Iterator[None]:
+def recorded(settings: Settings, name: str, first_line: str = "Reading the backups") -> Iterator[None]:
     """Meanwhile :func:`follow` finds the last line under this name, unless it is empty."""
     _files[:] = [_path(settings, name)] if name else []
     for path in _files:
-        pathlib.Path(path).write_text(f"{os.getpid()} Reading the backups", encoding="utf-8")
+        pathlib.Path(path).write_text(f"{os.getpid()} {first_line}", encoding="utf-8")
     yield
 
 

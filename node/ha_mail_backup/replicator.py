@@ -77,6 +77,11 @@ def confirm(settings: Settings, mailbox: Mailbox) -> None:
             )
 
 
+def replica_messages(settings: Settings, mailbox: Mailbox) -> int | None:
+    """How many messages the replica counts in its own indexes; None on a shared store."""
+    return int(_call(settings, mailbox, "count", mailbox=mailbox.name)) if settings.replicator_port else None
+
+
 def replay(settings: Settings, at: Mailbox, since: float, whole_seat: bool) -> None:
     """Have the queue journal repeat deliveries to a mailbox or its seat. Dovecot drops those that it has."""
     if settings.replicator_port:

@@ -10,6 +10,7 @@ import collections
 import concurrent.futures
 import contextlib
 import dataclasses
+import math
 import os
 import re
 import time
@@ -28,6 +29,7 @@ LOOKUP_TIMEOUT_SECONDS = 1.0
 RECONNECT_SECONDS = 60
 # The local database replica may not know a new account yet.
 REPLICA_LAG_SECONDS = 3600
+IMPORTS = "SELECT mailbox, date_part('epoch', began), date_part('epoch', coalesce(ended, 'infinity')) FROM mail.imports"
 
 
 class Undeliverable(Exception):
@@ -112,6 +114,17 @@ class Mailbox:
     active: bool
     moved: bool = True  # from the shared store; meaningful only during migrate-store.yml
     probe: bool = False  # of role prober
+    # From when to when an import kept it closed, and its mail went to the old server.
+    closed: tuple[float, float] = (0, 0)
+
+    @property
+    def is_being_imported(self) -> bool:
+        """Whether Postfix relays or defers its mail."""
+        return self.closed[1] == math.inf
+
+    def was_relayed(self, arrived: float, delivered_at: float) -> bool:
+        """Whether a finished delivery went to the old server, from where the import brings it."""
+        return self.closed[0] <= arrived and delivered_at <= self.closed[1]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -154,9 +167,12 @@ class Directory:
                 probes: set[str] = set()
                 with contextlib.suppress(Exception):  # without them a refill is only slower
                     probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
+                imports: dict[str, tuple[float, float]] = {}
+                if _query(connection, "SELECT to_regclass('mail.imports')")[0][0]:
+                    imports = {name: (began, ended) for name, began, ended in _query(connection, IMPORTS)}
                 return cls(
                     (
-                        Mailbox(name, address, seat, active, moved, name in probes)
+                        Mailbox(name, address, seat, active, moved, name in probes, imports.get(name, (0, 0)))
                         for name, address, seat, active, moved in rows
                     ),
                     _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),

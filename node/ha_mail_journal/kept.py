@@ -32,7 +32,7 @@ from typing import BinaryIO
 
 from ha_mail import files
 from ha_mail_journal import queue_file
-from ha_mail_journal.postfix_log import BOUNCED, SENT, Outcome, reached_nobody
+from ha_mail_journal.postfix_log import BOUNCED, RELAYED, SENT, Outcome, reached_nobody
 from ha_mail_journal.queue_file import Owners
 from ha_mail_journal.settings import Settings
 
@@ -236,7 +236,11 @@ class Kept:
             elif set(outcome.values()) - {SENT} and self._has(queue, name):
                 with self.lock:
                     known = self.exclusions(queue, name)
-                    merged = known | outcome | {address: what for address, what in known.items() if what == BOUNCED}
+                    merged = (
+                        known
+                        | outcome
+                        | {address: what for address, what in known.items() if what in (BOUNCED, RELAYED)}
+                    )
                     if merged != known:
                         os.makedirs(self._place(queue, "excluded"), exist_ok=True)
                         files.replace(self.path(queue, name, "excluded"), json.dumps(merged), durable=True)

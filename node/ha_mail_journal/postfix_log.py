@@ -14,6 +14,8 @@ from ha_mail import Problem, commands
 Outcome = dict[str, str]
 REST = "*"
 SENT, BOUNCED, REMOVED = "sent", "bounced", "removed"
+# To the old server of an import, which brings the message from there. Role postfix writes the mark.
+RELAYED, RELAY_MARK = "relayed", "(old server: "
 
 # Anchored, because the log also has text from senders, such as subjects.
 LINE = re.compile(r"\S+ \S+ postfix/(?:\S+/)?([\w-]+)\[\d+\]: (\w+): (.*)")
@@ -31,7 +33,7 @@ def was_delivered(outcome: Outcome, address: str) -> bool:
 
 def reached_nobody(outcome: Outcome) -> bool:
     """Whether the message was refused or removed before any delivery."""
-    return REST in outcome and SENT not in outcome.values()
+    return REST in outcome and not {SENT, RELAYED} & set(outcome.values())
 
 
 def created(name: str) -> int:
@@ -65,7 +67,8 @@ def parse(lines: Iterable[str]) -> tuple[dict[str, Outcome], set[str]]:
         program, name, text = line.groups()
         outcome = outcomes.setdefault(name, {})
         if (delivery := DELIVERY.match(text)) and delivery[2] in (SENT, BOUNCED):
-            outcome[delivery[1].lower()] = delivery[2]
+            is_relayed = delivery[2] == SENT and text.startswith(RELAY_MARK, delivery.end())
+            outcome[delivery[1].lower()] = RELAYED if is_relayed else delivery[2]
         elif text in ("removed", "requeued") or text.startswith("milter-reject: "):
             ended.add(name)
             if program != "qmgr":
@@ -89,9 +92,11 @@ def departures(names: Collection[str]) -> dict[str, Outcome]:
 
 
 def bounces(since: float) -> dict[str, Outcome]:
-    """Deliveries that Dovecot refused. A queue file marks them like successful ones.
+    """Deliveries that Dovecot refused, or that went to an old server. A queue file marks them like successful ones.
 
     :raises Problem: the log cannot be read
     """
-    outcomes, _ended = parse(_search(r"relay=\S+lmtp\S*, .*status=bounced ", since))
-    return {name: outcome for name, outcome in outcomes.items() if BOUNCED in outcome.values()}
+    outcomes, _ended = parse(
+        _search(r"relay=\S+lmtp\S*, .*status=bounced |status=sent " + re.escape(RELAY_MARK), since)
+    )
+    return {name: outcome for name, outcome in outcomes.items() if {BOUNCED, RELAYED} & set(outcome.values())}

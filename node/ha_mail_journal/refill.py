@@ -180,6 +180,7 @@ class Refill:
                     target
                     and not (skip_probes and directory.by_name[target.mailbox].probe)
                     and not self.exemptions.went_to_shared_store(at, directory.by_name[target.mailbox])
+                    and not directory.by_name[target.mailbox].was_relayed(envelope.arrived, at)
                     and not self._is_stored(name, target)
                 ):
                     message = message or queue_file.parse(self.kept.read(queue, name, kind))

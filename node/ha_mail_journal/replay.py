@@ -61,7 +61,8 @@ def delivery(settings: Settings, queue: str) -> Deliver:
     def deliver(name: str, message: Message, recipient: Recipient) -> str:
         original = f"{queue}/{name}" if settings.archive else ""
         try:
-            if target := directory.target(message, recipient.address):
+            target = directory.target(message, recipient.address)
+            if target and not directory.by_name[target.mailbox].is_being_imported:
                 store(name, message, recipient, target)
                 return STORED
         except Undeliverable as refusal:

@@ -92,13 +92,19 @@ def confirm(service: Service, seat: str, mailbox: str) -> dict[str, Any]:
     return {"confirmed": True, "reason": ""}
 
 
+def count(service: Service, seat: str, mailbox: str) -> int:
+    """The number of messages that the other holder has."""
+    [link] = (link for link in service.targets(seat) if link.name in service.settings.seats[seat])
+    return int(service.call(link, _checked(mailbox), seat, ("count", {}, []))[0])
+
+
 def replay(service: Service, seat: str, since: float, mailbox: str = "") -> None:
     """Have the queue journal repeat the deliveries that a restored mailbox lacks."""
     service.replays.add(f"restore-{os.urandom(6).hex()}", seat, since, mailbox)
 
 
 OPERATIONS: dict[str, Callable[..., Any]] = {
-    function.__name__: function for function in (stamps, stored, deletions, end_sessions, confirm, replay)
+    function.__name__: function for function in (stamps, stored, deletions, end_sessions, confirm, count, replay)
 }
 
 

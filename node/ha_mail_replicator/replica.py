@@ -21,7 +21,7 @@ from ha_mail_replicator.observe import authority_of, observe
 Arguments = dict[str, Any]
 Reply = tuple[Any, list[bytes]]
 DELIVERY_ID = re.compile(r"d:\S+")
-OPERATIONS = ("describe", "rows", "tombstones", "kept", "fetch", "flags", "stage", "apply", "verify", "purge")
+OPERATIONS = ("describe", "rows", "tombstones", "kept", "fetch", "flags", "count", "stage", "apply", "verify", "purge")
 
 
 def digest_of(values: Iterable[object]) -> str:
@@ -139,6 +139,11 @@ class Replica:
                 messages = {uid: (flags, state.keywords_of(uid)) for uid, flags in state.flags.items()}
                 return {"uidvalidity": state.uidvalidity, "next_uid": state.next_uid, "messages": messages}, []
         return None, []
+
+    def count(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """How many messages have both an entry in an index and a file."""
+        names = self._names().values()
+        return sum(len(index.read(self.home.folder(name)).flags.keys() & self.home.uids(name)) for name in names), []
 
     def stage(self, arguments: Arguments, contents: list[bytes]) -> Reply:
         """Receive message files for a later apply."""

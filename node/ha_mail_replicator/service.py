@@ -119,13 +119,14 @@ class Service:
             for link in reversed(self.targets(seat)):
                 with contextlib.suppress(wire.Unavailable, wire.Failed):
                     if link.is_up(time.monotonic()):
-                        return self._call(link, copy.name, seat, ("flags", {"folder": folder}, []))[0]
+                        return self.call(link, copy.name, seat, ("flags", {"folder": folder}, []))[0]
             return None
 
         opening.open_mailbox(copy, f"{seat} {state.floor}", ask_replica)
         self.sessions.set_opened(copy.name, seat, state.term)
 
-    def _call(self, link: Link, mailbox: str, seat: str, request: tuple[str, dict[str, Any], list[bytes]]) -> Reply:
+    def call(self, link: Link, mailbox: str, seat: str, request: tuple[str, dict[str, Any], list[bytes]]) -> Reply:
+        """Ask another copy of a mailbox, as its primary."""
         operation, arguments, contents = request
         state = self.seats.states[seat]
         if state.role not in SENDING:
@@ -147,7 +148,7 @@ class Service:
         """A sync that is ready to run."""
         with self.store.use(mailbox) as copy:
             host = Host(lambda: self._prepare(copy, seat, SENDING), lambda: self.sessions.end_mailbox(mailbox))
-            sync = Sync(copy, peer, lambda *request: self._call(self.links[peer], mailbox, seat, request), host)
+            sync = Sync(copy, peer, lambda *request: self.call(self.links[peer], mailbox, seat, request), host)
             try:
                 yield sync
             finally:

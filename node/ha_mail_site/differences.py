@@ -17,7 +17,10 @@ TABLES = {
     "alias_destinations": ("alias destination", ()),
 }
 # Password hashes leave the database only as digests. A pause is no change.
-_ROW = "to_jsonb(t) - 'pause' - 'paused_until' || jsonb_strip_nulls(jsonb_build_object('password', md5(to_jsonb(t) ->> 'password')))"
+_ROW = (
+    "to_jsonb(t) - '{pause,paused_until,administrator_password,imported_password}'::text[] "
+    "|| jsonb_strip_nulls(jsonb_build_object('password', md5(to_jsonb(t) ->> 'password')))"
+)
 QUERY = "SELECT jsonb_build_object({})".format(
     ", ".join(
         f"'{table}', (SELECT coalesce(jsonb_agg({_ROW}), '[]') FROM mail.{table} t)" for table in (*TABLES, "mailboxes")

@@ -437,3 +437,16 @@ def test_the_preview_accepts_a_running_node_that_lost_its_mail_disk(site):
     with pytest.raises(Problem, match="is alive"):
         tending.look(ours, "mail1")
     assert tending.look(ours, "mail1", gone=True) == []
+
+
+def test_a_delivery_to_the_old_server_of_an_import_is_not_replayed_here():
+    closed = Mailbox("a.test/anna", ANNA, "seat01", True, closed=(100, float("inf")))
+    moved = dataclasses.replace(closed, closed=(100, 200))
+    assert closed.is_being_imported and closed.was_relayed(150, float("inf")) and not closed.was_relayed(99, 150)
+    assert not moved.is_being_imported and moved.was_relayed(150, 199) and not moved.was_relayed(150, 201)
+    assert not DIRECTORY.by_address[ANNA].was_relayed(0, time.time())
+    start = (
+        "1 mail1 postfix/old-server/smtp[1]: 4dAAAAAA: to=<{}>, relay=o[192.0.2.1]:25, delay=1, dsn=2.0.0, status=sent "
+    )
+    outcome = postfix_log.parse([start.format(ANNA) + "(old server: 250 ok)", start.format(BEN) + "(250 ok)"])[0][NAME]
+    assert [postfix_log.was_delivered(outcome, address) for address in (ANNA, BEN)] == [False, True]

@@ -19,24 +19,25 @@ def needs_password(accounts):
             if account.get('password') is None and account.get('password_hash') is None and account.get('state') != 'absent']
 
 
-def with_passwords(accounts, passwords, placeholder=None):
+def with_passwords(accounts, passwords, placeholder=None, exempt=()):
     """See the file with_passwords.yml beside this one."""
-    needy = set(needs_password(accounts))
+    needy = set(needs_password(accounts)) - set(exempt)
     return [{**account, 'password': passwords.get(account['address'], placeholder)} if account['address'] in needy else account
             for account in accounts]
 
 
-def password_files(accounts, present, make=True):
+def password_files(accounts, present, make=True, exempt=()):
     """See the file password_files.yml beside this one."""
     old = {account['address']: account.get('renamed_from') for account in accounts}
     files = {address: old[address] if old[address] in present and address not in present else address for address in needs_password(accounts)}
-    return {address: name for address, name in files.items() if make or name in present}
+    exempt = set(exempt)
+    return {address: name for address, name in files.items() if (make or name in present) and address not in exempt}
 
 
 def passwords_only_for(accounts, addresses):
     """See the file passwords_only_for.yml beside this one."""
     wanted = set(addresses)
-    return [account if account['address'] in wanted else {key: value for key, value in account.items() if key not in ('password', 'password_hash')}
+    return [account if account['address'] in wanted else {key: value for key, value in account.items() if not key.startswith('password')}
             for account in accounts]
 
 

@@ -24,6 +24,10 @@ DOCUMENTATION:
       description: Whether to name files as well that are still to be made.
       type: bool
       default: true
+    exempt:
+      description: Addresses of accounts that get no generated password, because they have one from elsewhere.
+      type: list
+      elements: str
 
 EXAMPLES: |
   files: "{{ [{'address': 'smith@example.org', 'renamed_from': 'anna@example.org'}] | mail.ha.password_files(['anna@example.org']) }}"

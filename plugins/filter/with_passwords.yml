@@ -21,6 +21,10 @@ DOCUMENTATION:
     placeholder:
       description: Password for accounts that are not in O(passwords).
       type: str
+    exempt:
+      description: Addresses of accounts that get no generated password, because they have one from elsewhere.
+      type: list
+      elements: str
 
 EXAMPLES: |
   accounts: "{{ mail_accounts | mail.ha.with_passwords({'anna@example.org': generated}) }}"

@@ -52,6 +52,12 @@ options:
       password_hash:
         description: The password as Dovecot stores it.
         type: str
+      password_sources:
+        description:
+          - Internal, for restores. The hashes that the administrator and an import gave last.
+          - With it, O(accounts[].password_hash) is written as it is.
+        type: dict
+        version_added: 1.2.0
       quota:
         description: Size of the mailbox; C(1GB) unless given, C(0) for no limit.
         type: str
@@ -283,6 +289,7 @@ def main():
                 'address': {'type': 'str', 'required': True},
                 'password': {'type': 'str', 'no_log': True},
                 'password_hash': {'type': 'str', 'no_log': True},
+                'password_sources': {'type': 'dict', 'no_log': True},
                 'quota': {'type': 'str'},
                 'seat': {'type': 'str'},
                 'forward': {'type': 'list', 'elements': 'str'},

@@ -2,12 +2,16 @@
 
     python3 tests/bench/archive.py DIRECTORY 100000 1000000
 
-It grows one archive to each size, and needs 15 kB of disk per message. Run it with the Python of Debian 13, whose
+It grows one archive to each size, and needs 3 GB of disk for these. Run it with the Python of Debian 13, whose
 SQLite the archive uses there; it needs python3-cryptography and rsync. Producing the messages is not timed.
+All messages of the first size take the measured way, and the last 30,000 of each other size. Those in between repeat
+the first 10,000 under new keys and dates, as hard links, which takes a fraction of the time.
 """
 
+import dataclasses
 import itertools
 import json
+import multiprocessing
 import os
 import pathlib
 import pickle
@@ -16,11 +20,12 @@ import resource
 import subprocess
 import sys
 import time
+from unittest import mock
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "node"), str(ROOT / "collections"), str(ROOT / "node/tests")]
 
-from ha_mail_archive import check, cli, feed, second_copy  # noqa: E402
+from ha_mail_archive import chain, check, cli, feed, records, second_copy, store, text  # noqa: E402
 
 ROUND = 10_000
 SEARCHES = {
@@ -33,6 +38,10 @@ SEARCHES = {
     "a prefix of 1,111 words": {"words": "w12*"},
     "all at once": {"address": "user7@a.test", "words": "w0 w3", "since": "2020-01-05", "before": "2020-11-20"},
 }
+
+
+def arrival(number: int) -> int:
+    return 1_577_836_800 + number * 200
 
 
 def produce(folder: pathlib.Path, start: int, count: int) -> None:
@@ -51,8 +60,46 @@ def produce(folder: pathlib.Path, start: int, count: int) -> None:
         content = (head + body + "\r\n--b--\r\n").replace("\r\n", "\n").replace("\n", "\r\n").encode()
         recipients = [f"user{draw.randrange(1000)}@a.test"]
         path = folder / f"ID{number:010}"
-        path.write_bytes(queue_file(content, recipients=recipients, arrived=1_577_836_800 + number * 200))
+        path.write_bytes(queue_file(content, recipients=recipients, arrived=arrival(number)))
         os.utime(path, (1, 1))
+
+
+def pad(settings, start: int, end: int) -> None:
+    with store.session(settings) as session:
+        pool = []
+        for row in session.index.rows(0, ROUND):
+            line, message = records.read(settings.root, row.number, row.file)
+            stored, content_hash = records.verified(settings.root, row.number, row.file), chain.digest(line + message)
+            pool.append(
+                records.Prepared(
+                    "message", "", json.loads(line), stored, content_hash, len(message), text.extract(message)
+                )
+            )
+        with mock.patch.object(records, "write", lambda root, files: link_twins(settings, files, twins)):
+            twins = {
+                id(one.compressed): row.number for one, row in zip(pool, session.index.rows(0, ROUND), strict=True)
+            }
+            for first in range(start, end, 2000):
+                batch = ((number, pool[number % ROUND]) for number in range(first, first + 2000))
+                session.append(
+                    [
+                        dataclasses.replace(one, key=f"pad/{number}", data=one.data | {"time": arrival(number)})
+                        for number, one in batch
+                    ]
+                )
+        position = session.end
+    with second_copy.opened(settings) as mirror:
+        mirror.send_manifest(mirror.position(), position)
+        mirror.send_position(position)
+    os.sync()
+
+
+def link_twins(settings, files: dict[int, bytes], twins: dict[int, int]) -> None:
+    for root in map(str, (settings.root, settings.second_copy)):
+        for segment in set(map(chain.segment_of, files)):
+            os.makedirs(f"{root}/records/{segment}", exist_ok=True)
+        for number, content in files.items():
+            os.link(f"{root}/{records.path_of(twins[id(content)])}", f"{root}/{records.path_of(number)}")
 
 
 def work(job: str, folder: pathlib.Path, argument: str) -> None:
@@ -95,6 +142,14 @@ def main(folder: pathlib.Path, sizes: list[int]) -> None:
     spool.mkdir(parents=True)
     for size in sizes:
         rounds = []
+        if count and size - count > 3 * ROUND:
+            apart = multiprocessing.get_context("spawn").Process(
+                target=pad, args=(site.settings, count, size - 3 * ROUND)
+            )
+            apart.start()
+            apart.join()
+            assert not apart.exitcode
+            count = size - 3 * ROUND
         for start in range(count, size, ROUND):
             produce(spool, start, ROUND)
             rounds.append(measure("intake", folder))

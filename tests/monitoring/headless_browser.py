@@ -7,6 +7,7 @@ import json
 import os
 import socket
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -28,11 +29,12 @@ OPTIONS = [
 
 
 class Browser:
-    def __init__(self, profile: Path) -> None:
+    def __init__(self, profile: Path, prefix: Sequence[str] = ()) -> None:
+        """:param prefix: a command that runs it, such as nsenter"""
         self._socket, theirs = socket.socketpair()
         self._socket.settimeout(120)
         # Chromium reads commands from descriptor 3 and answers on 4.
-        command = ["sh", "-c", 'exec chromium "$@" 3<&0 4>&0', "sh", *OPTIONS, f"--user-data-dir={profile}"]
+        command = [*prefix, "sh", "-c", 'exec chromium "$@" 3<&0 4>&0', "sh", *OPTIONS, f"--user-data-dir={profile}"]
         with theirs:
             self._process = subprocess.Popen([*command, "about:blank"], stdin=theirs.fileno())
         self._buffer = b""

@@ -14,8 +14,8 @@ from tests.e2e.test_runbooks_repair import CASES
 
 # The lab of test_runbooks_repair.py is a single site.
 OF_TWO_SITES = {"OtherSiteDown", "BothSitesActive", "SiteClosed"}
-# Its fault is on two kinds of hosts, so its case is in tests/e2e/test_archive.py.
-OF_THE_ARCHIVE = {"ArchiveSpoolFilling"}
+# That lab lacks these features, so their cases are in test_archive.py and test_ldap.py of tests/e2e.
+OF_OPTIONS = {"ArchiveSpoolFilling", "LdapLoginsFail"}
 
 
 def test_every_alert_links_to_its_section_and_no_section_is_left_over() -> None:
@@ -37,14 +37,14 @@ def test_pages_and_tickets_have_all_steps() -> None:
 
 
 def test_the_runbook_of_every_page_is_executed_on_the_lab() -> None:
-    assert set(CASES) | OF_THE_ARCHIVE == set(alerts("page")) - OF_TWO_SITES, (
+    assert set(CASES) | OF_OPTIONS == set(alerts("page")) - OF_TWO_SITES, (
         "add a case to tests/e2e/test_runbooks_repair.py"
     )
 
 
 @pytest.mark.parametrize("name", alerts("page"))
 def test_commands_of_a_page_say_where_they_run(name: str) -> None:
-    labels = {} if name in OF_TWO_SITES | OF_THE_ARCHIVE else CASES[name].labels
+    labels = {} if name in OF_TWO_SITES | OF_OPTIONS else CASES[name].labels
     for step in ("Diagnosis", "Repair", "Verify"):
         script = "\n".join(command for _, command in commands(step, {"alertname": name, **labels}))
         assert script, step

@@ -25,6 +25,10 @@ mail_cluster_ports:
   quota_status: 12340
   # who guesses passwords: Dovecot asks on the node itself, mailservers tell each other (UDP)
   login_guard: 10102
+  # the page on which users change their password, behind the load balancers
+  password_page: 10443
+  # Dovecot's way to the LDAP servers, only on the node itself
+  ldap_proxy: 10389
   # at the seats: where backup hosts fetch copies of mailboxes, and where doveadm on any mailserver finds them
   doveadm: 24245
   # between mailservers, where each mailbox lies on two of them: Dovecot's hook and the status (only on the node itself), and replication
@@ -89,7 +93,20 @@ mail_ports: "{{ mail_services | mail.ha.service_ports(mail_further_services | de
 mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.client_flows + __flows_of_the_cluster + __flows_of_backups
   + (__flows_of_the_overlay if __overlay else []) + (__flows_of_monitoring if __monitored else [])
   + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else [])
-  + (__flows_of_the_archive if __archived else []) }}"
+  + (__flows_of_the_archive if __archived else []) + (__flows_of_the_import if __importing else [])
+  + (__flows_of_the_password_page if __password_page else []) + (__flows_of_ldap if __ldap else []) }}"
+__flows_of_the_import: >-
+  {{ ([{'name': 'mail from the old server', 'from': ['backups'], 'to': ['any'], 'ports': [importer_source.port]}]
+      if importer_source.host else [])
+     + ([{'name': 'mail for the old server', 'from': ['mailservers'], 'to': ['any'], 'ports': [__import_relay_port]}]
+        if __import_relay and __import_relay_port | int != mail_ports.smtp | int else []) }}
+__flows_of_the_password_page:
+  - {name: password page, from: [any], to: [loadbalancers], at: service_vips, ports: ["{{ __password_page_port }}"],
+     limit: {per_minute: 240, burst: 400}}
+  - {name: password page behind the load balancers, from: [loadbalancers], to: [mailservers],
+     ports: ["{{ mail_ports.password_page }}"]}
+__flows_of_ldap:
+  - {name: ldap, from: [mailservers], to: [any], ports: ["{{ ldap_port }}"]}
 __flows_of_administrators:
   - {name: ssh, from: [admin], to: [all], ports: [22]}
 # To copies of the archive elsewhere, by ssh and https.

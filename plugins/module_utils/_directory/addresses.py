@@ -41,6 +41,8 @@ PREVIOUS = 'previous'
 DOMAIN_KEYS = ('name', 'catch_all', 'enabled', 'senders', 'state')
 ACCOUNT_KEYS = ('address', 'password', 'password_hash', 'quota', 'seat', 'forward', 'keep', 'send_as', 'renamed_from', 'keep_old_address',
                 'mailbox', 'enabled', 'state')
+# Only in the lists of a restore.
+RESTORED_KEY = 'password_sources'
 ALIAS_KEYS = ('address', 'destinations', 'enabled', 'state')
 
 
@@ -225,6 +227,9 @@ def check_accounts(accounts, domains, seats=None):
     :param seats: names of the seats there are, or None when they are not known
     :returns: list of sentences; never holds a password or a hash
     """
+    if isinstance(accounts, list):  # a restored hash was accepted before, whatever its scheme
+        accounts = [{key: value for key, value in entry.items() if key not in (RESTORED_KEY, 'password_hash')}
+                    if isinstance(entry, dict) and RESTORED_KEY in entry else entry for entry in accounts]
     errors, entries = _entries(accounts, 'mail_accounts', 'address', ACCOUNT_KEYS, check_address)
     known = _present(domains, 'name')
     for place, entry in entries:

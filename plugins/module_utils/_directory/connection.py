@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import re
 import select
 import time
@@ -19,14 +20,14 @@ except ImportError:
 else:
     PSYCOPG2_IMPORT_ERROR = None
 
-from ansible.module_utils.basic import missing_required_lib
-from ansible_collections.mail.ha.plugins.module_utils._directory import directory, directory_moves, passwords, pausing, spelling
+from ansible_collections.mail.ha.plugins.module_utils._directory import directory, directory_moves, password_sources, passwords, pausing, spelling
 
 CONNECT_TIMEOUT = 5
 # Seconds within which every database has to have what the leader has, when nobody may ask one that has not.
 REPLAY_TIMEOUT = 20
 # One writer of the directory at a time: a number of ours, for pg_advisory_xact_lock.
 WRITER_LOCK = 7_245_245
+STATEMENTS_PER_CALL = 200
 
 # The option `connection` of every module; documented in the fragment plugins/doc_fragments/connection.py.
 ARGUMENT = {
@@ -199,6 +200,9 @@ def write(options, check_mode, change, wait=True):
 
 def result_of(module, work):
     """What ``work`` returns; where it cannot be done the module ends with a sentence."""
+    # Not at the top: the nodes' programs use this file too, without Ansible.
+    from ansible.module_utils.basic import missing_required_lib
+
     if PSYCOPG2_IMPORT_ERROR:
         module.fail_json(msg=missing_required_lib('psycopg2'), exception=PSYCOPG2_IMPORT_ERROR)
     try:
@@ -223,6 +227,10 @@ def read_state(cursor, with_passwords_of=()):
     state['accounts'] = {address: {'password': password, 'quota_bytes': quota, 'seat': seat, 'enabled': enabled, 'mailbox': mailbox,
                                    **({} if keep else {'keep': False})}
                          for address, password, quota, seat, enabled, keep, mailbox in cursor.fetchall()}
+    # As JSON, because a directory before schema 11 lacks the columns.
+    cursor.execute('SELECT address, to_jsonb(a) FROM mail.accounts a WHERE address = ANY (%s)', (list(with_passwords_of),))
+    for address, row in cursor.fetchall():
+        state['accounts'][address].update({key: row[key] for key in password_sources.KEYS if row.get(key) is not None})
     cursor.execute('SELECT name, address, kept_until IS NOT NULL, seat FROM mail.mailboxes '
                    'WHERE returned AND kept_until IS NULL OR kept_until > now() ORDER BY kept_until DESC, name')
     state['mailboxes'] = {name: {'address': address, 'kept': kept, 'seat': seat}
@@ -236,6 +244,13 @@ def read_state(cursor, with_passwords_of=()):
     state['aliases'] = {address: {'destinations': destinations, **({} if enabled else {'enabled': False}), **({'login': True} if login else {})}
                         for address, enabled, login, destinations in cursor.fetchall()}
     return state
+
+
+def apply(cursor, changes):
+    """Execute the changes of :func:`directory.plan`, many in each round trip."""
+    statements = (cursor.mogrify(*statement) for change in changes for statement in directory.statements(change))
+    while batch := list(itertools.islice(statements, STATEMENTS_PER_CALL)):
+        cursor.execute(b';'.join(batch))
 
 
 def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, replicated=False, **settings):
@@ -265,9 +280,7 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, repl
                 _check_paused(cursor, pause, disturbed)
             if disturbed and keep_mailbox is not None:
                 cursor.execute('SET LOCAL mail.keep_days = %s', (str(keep_mailbox),))
-            for change in changes:
-                for statement, values in directory.statements(change):
-                    cursor.execute(statement, values)
+            apply(cursor, changes)
             if disturbed and pause:
                 # Who gets an address that another one had waits too, until nobody remembers that.
                 pausing.begin(cursor, pause, {entry[key] for entry in disturbed for key in ('address', 'new_address')})

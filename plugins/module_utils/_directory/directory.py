@@ -13,24 +13,31 @@ The state of the directory::
 
 ``password`` may be None for accounts that are not to be changed: hashes are read only where they are needed. ``forward``,
 ``keep``, ``send_as`` and an alias's ``enabled`` and ``login`` are there only where they are set, for most have none of them.
+So are the keys of password_sources.py.
 """
 
 from __future__ import annotations
 
+import collections
 import copy
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, passwords, probe_accounts
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, password_sources, passwords, probe_accounts
 
 DEFAULT_QUOTA = '1GB'
 KINDS = ('domains', 'accounts', 'aliases')
 _SINGULAR = {'domains': 'domain', 'accounts': 'account', 'aliases': 'alias'}
 
 
-def least_loaded_seat(state):
-    """The seat with the fewest accounts, the first by name among equals; None when there is no seat."""
-    load = dict.fromkeys(sorted(state['seats']), 0)
-    for account in state['accounts'].values():
-        load[account['seat']] = load.get(account['seat'], 0) + 1
+def _seat_load(state):
+    return collections.Counter([*state['seats'], *(account['seat'] for account in state['accounts'].values())])
+
+
+def least_loaded_seat(state, load=None):
+    """The seat with the fewest accounts, the first by name among equals; None when there is no seat.
+
+    :param load: accounts by seat, if they were counted before
+    """
+    load = load or _seat_load(state)
     return min(sorted(load), key=load.get) if load else None
 
 
@@ -79,8 +86,9 @@ def plan(current, wanted, scheme=passwords.DEFAULT_SCHEME, cost=None, update_pas
             after[kind].pop(entry['address'], None)
     for entry in coming['domains']:
         errors += _set_domain(after, entry)
+    load = _seat_load(after)
     for entry in sorted(coming['accounts'], key=lambda entry: str(entry['address'])):
-        errors += _set_account(after, entry, scheme, cost, update_password)
+        errors += _set_account(after, entry, load, scheme, cost, update_password)
     for entry in coming['aliases']:
         errors += _set_alias(after, entry)
     for entry in leaving['domains']:
@@ -116,7 +124,7 @@ def _set_domain(state, entry):
     return errors
 
 
-def _set_account(state, entry, scheme, cost, update_password):
+def _set_account(state, entry, load, scheme, cost, update_password):
     address = entry['address']
     errors = [f'account {sentence}' for sentence in addresses.check_address(address)]
     if errors:
@@ -127,7 +135,10 @@ def _set_account(state, entry, scheme, cost, update_password):
                       'and write where a copy goes into `forward` of the account')
     old = state['accounts'].get(address)
     new = dict(old or {'password': None, 'quota_bytes': addresses.parse_quota(DEFAULT_QUOTA), 'seat': None, 'enabled': True})
-    new['enabled'] = _given(entry, 'enabled', new['enabled'])
+    if not password_sources.follows_ldap(entry, new):
+        new['enabled'] = _given(entry, 'enabled', new['enabled'])
+    elif entry.get('enabled') is False and new['enabled']:
+        errors.append(f'account {address}: it comes from LDAP, which would enable it again; disable it there, or give it a password')
     if entry.get('quota') is not None:
         try:
             new['quota_bytes'] = addresses.parse_quota(entry['quota'])
@@ -135,7 +146,7 @@ def _set_account(state, entry, scheme, cost, update_password):
             errors.append(f'account {address}: {error}')
     if entry.get('seat') is not None and entry['seat'] not in state['seats']:
         errors.append(f"account {address}: seat {entry['seat']!r} does not exist; there are {', '.join(sorted(state['seats'])) or 'none'}")
-    new['seat'] = _given(entry, 'seat', new['seat'] or least_loaded_seat(state))
+    new['seat'] = _given(entry, 'seat', new['seat'] or least_loaded_seat(state, load))
     if old and new['seat'] != old['seat'] and not entry.get('probe') and probe_accounts.is_probe(address, old['password']):
         errors.append(f"account {address}: found the probe account of {old['seat']}, expected a user's account; "
                       'leave it on its seat, whose outages would otherwise go unnoticed')
@@ -154,11 +165,14 @@ def _set_account(state, entry, scheme, cost, update_password):
         except ValueError as error:
             errors.append(f'account {address}: {error}')
     try:
-        new['password'] = _password(entry, old, scheme, cost, update_password)
+        new = password_sources.apply(new, entry, lambda: _password(entry, old, scheme, cost, update_password))
     except ValueError as error:
         errors.append(f'account {address}: {error}')
     if not errors:
         state['accounts'][address] = new
+        load[new['seat']] += 1
+        if old:
+            load[old['seat']] -= 1
     return errors
 
 
@@ -177,7 +191,7 @@ def _password(entry, old, scheme, cost, update_password):
     stored = old['password'] if old else None
     if entry.get('probe'):
         return _probe_password(entry['address'], entry.get('password'), stored)
-    if old and update_password == 'on_create':
+    if old and (update_password == 'on_create' or password_sources.was_given_before(entry, old)):
         return stored
     if entry.get('password_hash') is not None:
         problems = passwords.check_password_hash(entry['password_hash'])
@@ -219,7 +233,7 @@ def _set_alias(state, entry):
     wrong = [sentence for destination in destinations for sentence in addresses.check_destination(destination)]
     errors += [f'alias {address}: destination {sentence}' for sentence in wrong]
     errors += [f'alias {address}: destination {twice!r} is there twice; keep one'
-               for twice in sorted({value for value in destinations if destinations.count(value) > 1})]
+               for twice in sorted(value for value, count in collections.Counter(destinations).items() if count > 1)]
     if address in destinations:
         errors.append(f'alias {address} leads to itself; take that destination out')
     if not errors:
@@ -268,6 +282,9 @@ def describe(change):
     before, after = (dict(change[side]) if change[side] is not None else None for side in ('before', 'after'))
     old = before.pop('password', None) if before else None
     new = after.pop('password', None) if after else None
+    for side in filter(None, (before, after)):
+        for key in password_sources.KEYS:
+            side.pop(key, None)
     if after is not None and new != old:
         after['password'] = '(changed)'
     for side in (before, after):
@@ -307,8 +324,11 @@ def statements(change):
                  'ON CONFLICT (address) DO UPDATE SET password = excluded.password, quota_bytes = excluded.quota_bytes, '
                  'seat = excluded.seat, enabled = excluded.enabled, keep = excluded.keep, mailbox = excluded.mailbox',
                  (name, after['password'], after['quota_bytes'], after['seat'], after['enabled'], after.get('keep', True), after.get('mailbox'))),
-                *_list_statements('mail.account_forwards', 'account', 'destination', name, after.get('forward', [])),
-                *_list_statements('mail.account_senders', 'account', 'sender', name, after.get('send_as', []))]
+                *password_sources.statements(name, change['before'] or {}, after),
+                *(_list_statements('mail.account_forwards', 'account', 'destination', name, after.get('forward', []))
+                  if change['before'] or after.get('forward') else []),
+                *(_list_statements('mail.account_senders', 'account', 'sender', name, after.get('send_as', []))
+                  if change['before'] or after.get('send_as') else [])]
     return [('INSERT INTO mail.aliases (address, enabled, login) VALUES (%s, %s, %s) ON CONFLICT (address) DO UPDATE '
              'SET enabled = excluded.enabled, login = excluded.login', (name, after.get('enabled', True), after.get('login', False))),
             *_list_statements('mail.alias_destinations', 'alias', 'destination', name, after['destinations'])]

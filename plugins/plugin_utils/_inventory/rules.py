@@ -14,6 +14,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     accounts as inventory_accounts,
     addresses as inventory_addresses,
     archive as inventory_archive,
+    moving_in as inventory_moving_in,
     backups as inventory_backups,
     firewall as inventory_firewall,
     host_order as inventory_host_order,
@@ -147,6 +148,7 @@ def check_inventory(data):
         hosts[name].get(key) for key in ('ansible_host', 'mail_address', 'mail_address6', 'mail_public_address')))] for name in sorted(holding & set(hosts))}
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
     result += inventory_archive.check_archive(values, set(groups.get('backups', [])) - holding, protected)
+    result += inventory_moving_in.check_moving_in(values, set(groups.get('backups', [])) - holding)
     if not two_sites:
         result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                                   set(groups.get('backups', [])) - holding)

@@ -55,3 +55,5 @@ dovecot_junk_neutral_folders: [Trash, Deleted Items, Deleted Messages, Spam, Jun
 dovecot_sieve_daily_addresses: 500
 dovecot_far_peers: []
 dovecot_far_seats: []
+dovecot_ldap: false
+dovecot_password_page: false

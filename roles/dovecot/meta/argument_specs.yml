@@ -268,6 +268,14 @@ argument_specs:
             Seconds without data before TCP checks whether the other end is still there (then every 2 s, three times),
             for every connection of the node. It disconnects clients in IDLE whose seat died or moved, so that they
             reconnect. The default of Linux is two hours.
+      dovecot_ldap:
+        type: bool
+        default: false
+        description: Whether LDAP checks the passwords of its accounts. Role ldap has to run first.
+      dovecot_password_page:
+        type: bool
+        default: false
+        description: Whether role password_page may have passwords checked.
       dovecot_internet:
         type: bool
         default: false

@@ -32,3 +32,4 @@ haproxy_acme_thumbprint: ''
 haproxy_mta_sts_policy: []
 haproxy_service_name: ''
 haproxy_autoconfig_services: []
+haproxy_password_page_port: 0

@@ -214,6 +214,10 @@ argument_specs:
         type: str
         default: ''
         description: Additional address for haproxy_status_port, for monitoring. Empty means none.
+      haproxy_password_page_port:
+        type: int
+        default: 0
+        description: Port on the VIPs for the page of role password_page; 0 for none.
       haproxy_keep_package:
         type: bool
         default: false

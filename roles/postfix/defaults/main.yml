@@ -63,3 +63,4 @@ postfix_smtpd_processes: 100
 postfix_submission_processes: 100
 postfix_lmtp_processes: 6
 postfix_smtp_processes: 100
+postfix_import_relay: ""

@@ -20,6 +20,10 @@ argument_specs:
         elements: str
         required: true
         description: Addresses (IPv4 or IPv6) of the load balancers; they may ask the health port.
+      postfix_import_relay:
+        type: str
+        default: ""
+        description: The old server as [HOST]:PORT, for the mail of accounts that are being imported.
       postfix_journal:
         type: bool
         description: Whether nothing is accepted without a copy on another mail server, which role queue_journal makes.

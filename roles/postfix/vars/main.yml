@@ -1,5 +1,16 @@
 # In this order, because new processes of a running Postfix read main.cf at once, and need what it names.
-__postfix_files: "{{ (__postfix_internet_files if postfix_internet else []) + __postfix_common_files }}"
+__postfix_files: >-
+  {{ (__postfix_internet_files if postfix_internet else []) + (__postfix_import_files if postfix_import_relay else [])
+     + __postfix_common_files }}
+__postfix_import_files:
+  - src: directory.cf.j2
+    dest: directory/unmoved.cf
+    what: "Accounts that have not moved here yet, to themselves: the old server applies their forwards."
+    query: SELECT address FROM mail.imports WHERE address = '%u@%d' AND relayed
+  - src: directory.cf.j2
+    dest: directory/relayed.cf
+    what: "Accounts that have not moved here yet."
+    query: SELECT 'old-server:{{ postfix_import_relay }}' FROM mail.imports WHERE address = '%u@%d' AND relayed
 __postfix_internet_files:
   - {src: openssl.cf.j2, dest: openssl.cf}
   - src: directory.cf.j2

@@ -827,6 +827,83 @@ argument_specs:
             description: >-
               Public keys (age1..., ssh-ed25519 or ssh-rsa) for which the control node's backup is encrypted. Without
               any it is not backed up.
+      mail_import:
+        type: dict
+        description: >-
+          The old server, while mailboxes are imported; see docs/migrating.md. It has either host or path. In login and
+          the paths, {address}, {local} and {domain} stand for an account's address and its parts.
+        options:
+          host: {type: str, description: Name of its IMAP server, as in the certificate.}
+          port: {type: int, description: "By default 993, or 143 with starttls."}
+          tls: {type: str, choices: [implicit, starttls], default: implicit, description: The certificate is verified.}
+          ca: {type: str, description: "Trusted certificates, as PEM text. By default Debian's."}
+          login: {type: str, default: "{address}", description: A user's login name there.}
+          master_user: {type: str, description: A user who may act for all others.}
+          master_password: {type: str, no_log: true, description: That user's password.}
+          master_separator:
+            type: str
+            description: Log in as USER*MASTER with this character, instead of with SASL's authorization identity.
+          path: {type: str, description: "An account's Maildir, mbox file or directory of those, on the backup host."}
+          format:
+            type: str
+            choices: [maildir, maildir-fs, mbox]
+            default: maildir
+            description: Of path. With maildir-fs folders are nested directories, and not .Parent.Child.
+          inbox_path: {type: str, description: "An mbox INBOX outside of path, such as /mnt/old/var/mail/{local}."}
+          relay: {type: str, description: "SMTP server for the mail of accounts that have not moved. By default host."}
+          relay_port: {type: int, default: 25, description: Its port.}
+          workers: {type: int, default: 4, description: Accounts that are imported at a time.}
+          map_folders:
+            type: bool
+            default: true
+            description: Whether its folders for sent, deleted, junk and draft mail get our names.
+          skip_folders:
+            type: list
+            elements: str
+            default: []
+            description: Folders that are not imported, with / between their parts. * matches any text.
+          backup_host: {type: str, description: The backup host that does the work. By default the first by name.}
+          stage: {type: str, default: /srv/mail-import, description: Directory there for a copy of the old mail.}
+      mail_password_page:
+        type: dict
+        description: The page on which users change their password; see docs/accounts.md. None by default.
+        options:
+          enabled: {type: bool, required: true, description: Whether the VIPs offer it.}
+          port: {type: int, default: 8443, description: Its HTTPS port. 443 is free unless mail_internet is on.}
+          minimum_length: {type: int, default: 12, description: Characters of a new password.}
+      mail_ldap:
+        type: dict
+        description: Accounts, aliases and passwords from LDAP or Active Directory; see docs/ldap.md. None by default.
+        options:
+          servers:
+            type: list
+            elements: str
+            required: true
+            description: Host names as in their certificates, the preferred one first.
+          port: {type: int, default: 636, description: Their port for LDAPS.}
+          ca: {type: str, description: "Trusted certificates, as PEM text. By default Debian's."}
+          kind:
+            type: str
+            choices: [ldap, active_directory]
+            default: ldap
+            description: Chooses the defaults of the filters and attributes.
+          bind_dn: {type: str, required: true, description: A user who may read all accounts and groups.}
+          bind_password: {type: str, required: true, no_log: true, description: That user's password.}
+          base: {type: str, required: true, description: Where accounts and groups are searched.}
+          account_filter: {type: str, description: The entries that are enabled accounts.}
+          group_filter: {type: str, description: "The entries whose address is an alias for their members."}
+          address_attribute: {type: str, default: mail, description: The address of an account or a group.}
+          alias_attribute: {type: str, description: Its additional addresses.}
+          quota: {type: str, default: 1GB, description: Of new accounts.}
+          interval_minutes: {type: int, default: 5, description: Time between two synchronizations.}
+          disable_limit:
+            type: int
+            default: 10
+            description: If more accounts and aliases have left LDAP at once, none is disabled, and an alert is sent.
+          adopt:
+            type: bool
+            default: false
+            description: Whether LDAP takes over existing accounts and aliases with its addresses, and their mail.
       mail_archive:
         type: dict
         description: A compliance archive; see docs/archive.md. None by default. With two sites, the same in both.

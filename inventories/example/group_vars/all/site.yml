@@ -189,6 +189,19 @@ mail_accepted_single_points: [site_a]
 # mail_witness: {name: witness1, address: 192.0.2.209}
 # mail_site_dns: {server: 192.0.2.253, zone: example.org, key_name: sites, key_secret: "{{ vault_dns_key }}"}
 
+# The old server, while you move in (docs/migrating.md).
+# mail_import: {host: old.example.org, master_user: migration, master_password: "{{ vault_old_master_password }}"}
+
+# Users change their own password at https://mail.example.org:8443/ (docs/accounts.md).
+# mail_password_page: {enabled: true}
+
+# Accounts, aliases and passwords from LDAP or Active Directory (docs/ldap.md).
+# mail_ldap:
+#   servers: [ldap1.example.org, ldap2.example.org]
+#   bind_dn: cn=mail,ou=services,dc=example,dc=org
+#   bind_password: "{{ vault_ldap_password }}"
+#   base: dc=example,dc=org
+
 # A compliance archive on the backup host (docs/archive.md).
 # mail_archive:
 #   enabled: true

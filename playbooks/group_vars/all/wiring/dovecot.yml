@@ -18,6 +18,8 @@ dovecot_far_seats: "{{ __far_seats }}"
 dovecot_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
 dovecot_metrics_port: "{{ mail_ports.dovecot_metrics if __monitored else 0 }}"
 dovecot_internet: "{{ __internet }}"
+dovecot_ldap: "{{ __ldap }}"
+dovecot_password_page: "{{ __password_page }}"
 dovecot_ports: "{{ mail_ports }}"
 dovecot_services: "{{ __services | selectattr('daemon', 'equalto', 'dovecot') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Enough for all accounts while one mailserver is away.

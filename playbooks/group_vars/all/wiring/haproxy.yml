@@ -14,8 +14,9 @@ haproxy_check_again: "{{ __objectives.timers.haproxy_check_again }}"
 haproxy_check_fall: "{{ __objectives.timers.haproxy_check_fall }}"
 haproxy_connect_timeout: "{{ __objectives.timers.haproxy_connect_timeout }}"
 haproxy_agent_interval: "{{ __objectives.timers.haproxy_agent_interval }}"
-# For Valkey's proxy.
-haproxy_keep_package: "{{ __internet and __is_mailserver }}"
+# For the proxies of Valkey and LDAP.
+haproxy_keep_package: "{{ (__internet or __ldap) and __is_mailserver }}"
+haproxy_password_page_port: "{{ __password_page_port if __password_page else 0 }}"
 haproxy_check_milters: "{{ __internet }}"
 haproxy_web: "{{ __internet }}"
 haproxy_acme_thumbprint: "{{ __acme_thumbprint }}"

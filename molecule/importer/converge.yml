@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: backups
+  roles:
+    - role: importer

@@ -1,0 +1,42 @@
+"""What role importer says about the old server."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+PATH = "/etc/ha-mail/import.json"
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    """Either ``host`` or ``path`` is set. ``login`` and the paths may contain {address}, {local} and {domain}."""
+
+    stage: str
+    host: str = ""
+    port: int = 993
+    tls: str = "implicit"  # or starttls
+    ca: str = ""  # PEM; by default the system's
+    login: str = "{address}"
+    master_user: str = ""
+    master_password: str = dataclasses.field(default="", repr=False)
+    master_separator: str = ""
+    format: str = "maildir"
+    path: str = ""
+    inbox_path: str = ""
+    relays: bool = False
+    workers: int = 4
+    special_folders: dict[str, str] = dataclasses.field(default_factory=dict)  # {use: our name}
+    skip_folders: list[str] = dataclasses.field(default_factory=list)
+
+
+def expand(template: str, address: str) -> str:
+    """For one account."""
+    local, _at, domain = address.partition("@")
+    return template.replace("{address}", address).replace("{local}", local).replace("{domain}", domain)
+
+
+def read(path: str = PATH) -> Settings:
+    """Read them."""
+    with open(path, encoding="utf-8") as file:
+        return Settings(**json.load(file))

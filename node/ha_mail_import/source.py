@@ -1,0 +1,270 @@
+"""Reads a mailbox of the old server by IMAP. It uses EXAMINE and BODY.PEEK alone, which change nothing."""
+
+from __future__ import annotations
+
+import contextlib
+import imaplib
+import re
+import ssl
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, NamedTuple
+
+from imapclient import IMAPClient, imap_utf7
+
+from ha_mail import Problem
+from ha_mail_import import names
+from ha_mail_import.settings import Settings, expand
+
+TIMEOUT_SECONDS = 120
+UIDS_PER_SEARCH, UIDS_PER_FETCH, HIGHEST_UID = 5000, 500, 2**32 - 1
+LATEST_TIME = 2**32 - 2
+BARE_NAME = re.compile(rb'''^(\([^)]*\) (?:NIL|"\\?.")) ([^"{ ][^" \\]*)$''')
+# The parser of imapclient raises ValueError.
+FAILURES = (OSError, imaplib.IMAP4.error, ValueError)
+
+
+class Unreadable(Problem):
+    """One folder cannot be read."""
+
+
+class Status(NamedTuple):
+    """Of a folder."""
+
+    uidvalidity: int
+    next_uid: int
+    modseq: int
+    messages: int
+
+
+class Header(NamedTuple):
+    """What is known of a message without its text."""
+
+    size: int
+    received: int
+    flags: list[str]
+    guid: str  # empty unless the source has them
+
+
+def _text(value: bytes | str | int) -> str:
+    return value.decode("utf-8", "backslashreplace") if isinstance(value, bytes) else str(value)
+
+
+def _said(error: Exception) -> str:
+    return "".join(letter if letter.isprintable() else " " for letter in str(error) or type(error).__name__)[:200]
+
+
+def _decoded(name: str) -> str:
+    """Some servers send UTF-8, or a bare ampersand, instead of modified UTF-7."""
+    with contextlib.suppress(ValueError):
+        if imap_utf7.encode(text := imap_utf7.decode(name.encode("ascii"))).decode() == name:
+            return str(text)
+    return name.encode("latin-1").decode("utf-8", "backslashreplace")
+
+
+class _Client(IMAPClient):
+    """Folder names are bytes in both directions: imapclient fails on a name that is not modified UTF-7."""
+
+    def _set_read_timeout(self) -> None:
+        if not self.stream:  # imapclient 3.0.1 expects a socket
+            super()._set_read_timeout()
+
+    def _proc_folder_list(self, folder_data: list[Any]) -> Any:
+        """Its parser fails on a bare name with a bracket, and reads one of digits as a number."""
+        quoted = (BARE_NAME.sub(rb'\1 "\2"', line) if isinstance(line, bytes) else line for line in folder_data)
+        return super()._proc_folder_list(list(quoted))
+
+    def _normalise_folder(self, folder_name: str) -> bytes:
+        return b'"%b"' % folder_name.encode("latin-1").replace(b"\\", b"\\\\").replace(b'"', b'\\"')
+
+
+def log_in(settings: Settings, address: str, given: dict[str, str]) -> IMAPClient:
+    """:param given: the account's own ``login`` and ``password``, if any"""
+    user, password = given.get("login") or expand(settings.login, address), given.get("password")
+    if not password and not settings.master_user:
+        raise Problem("found no password, expected one in the file of -e passwords, or mail_import.master_user.")
+    context = ssl.create_default_context(cadata=settings.ca or None)
+    # Python 3.13 refuses certificates without key identifiers, which many old servers have.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    try:
+        client = _Client(
+            settings.host, settings.port, ssl=settings.tls == "implicit", ssl_context=context, timeout=TIMEOUT_SECONDS
+        )
+        if settings.tls != "implicit":
+            client.starttls(context)
+    except ssl.SSLCertVerificationError as error:
+        raise Problem(
+            f"the certificate of {settings.host} is not trusted: {error.verify_message} Use a name that it has in "
+            "mail_import.host, and put its issuer, or itself if it is self-signed, into mail_import.ca."
+        ) from None
+    except FAILURES as error:
+        raise Problem(f"{settings.host}:{settings.port} does not answer with TLS: {_said(error)}.") from None
+    acting_for = None
+    if not password:
+        separator, password = settings.master_separator, settings.master_password
+        user, acting_for = (
+            (user + separator + settings.master_user, None) if separator else (settings.master_user, user)
+        )
+    try:
+        if acting_for or client.has_capability("AUTH=PLAIN"):
+            client.plain_login(user, password, acting_for)
+        else:
+            client._imap._encoding = "utf-8"  # imaplib allows only ASCII
+            client.login(user, password)
+    except FAILURES as error:
+        with contextlib.suppress(*FAILURES):
+            client.shutdown()
+        raise Problem(
+            f"{settings.host} refuses the login {acting_for or user}: {_said(error).replace(password, '***')}."
+        ) from None
+    return client
+
+
+def spawn(command: str) -> IMAPClient:
+    """A server that is logged in already, on the standard input and output of a shell command."""
+    return _Client(command, stream=True, ssl=False)
+
+
+class Source:
+    """One mailbox. It reconnects after a failure, because servers close the connection at a damaged message."""
+
+    def __init__(self, connect: Callable[[], IMAPClient], has_guids: bool = False) -> None:
+        self._connect, self._has_guids = connect, has_guids
+        self._client: IMAPClient | None = None
+        self._open: tuple[str, int] | None = None
+
+    def close(self) -> None:
+        """The next request connects again."""
+        client, self._client = self._client, None
+        if client:
+            with contextlib.suppress(*FAILURES):
+                client.shutdown()
+
+    def _connected(self) -> IMAPClient:
+        if not self._client:
+            self._client = self._connect()
+            self._client.folder_encode = self._client.normalise_times = False
+            if self._open and (before := self._open[1]) != self.examine(self._open[0]).uidvalidity:
+                raise Unreadable(f"its UIDVALIDITY was {before}, and has changed while it was read")
+        return self._client
+
+    def folders(self) -> list[names.Listed]:
+        """The user's own, without shared and public ones."""
+        self._open = None
+        try:
+            client = self._connected()
+            own, *others = client.namespace() if client.has_capability("NAMESPACE") else ((), (), ())
+            listed, subscribed = client.list_folders(), client.list_sub_folders()
+        except FAILURES as error:
+            self.close()
+            raise Problem(f"the old server does not list the folders: {_said(error)}.") from None
+
+        def raw(name: bytes | str | None) -> str:
+            return name.decode("latin-1") if isinstance(name, bytes) else name or ""
+
+        prefix, found = raw(own[0][0]) if own else "", dict[str, names.Listed]()
+        foreign = [raw(space[0]) for spaces in others for space in spaces or ()]
+        is_subscribed = {
+            raw(name) for flags, _delimiter, name in subscribed if b"\\noselect" not in map(bytes.lower, flags)
+        }
+        for flags, separator, sent in listed:
+            name, delimiter, uses = (
+                raw(sent),
+                raw(separator),
+                frozenset(_text(flag).lower().lstrip("\\") for flag in flags),
+            )
+            # The longest prefix counts. Cyrus gives its public namespace the empty one.
+            own_length = len(prefix) if name.startswith(prefix) else -1
+            is_foreign = any((name + delimiter).startswith(one) and len(one) > own_length for one in foreign)
+            if name.upper() == "INBOX":
+                name = "INBOX"
+            elif uses & {"noselect", "nonexistent"} or is_foreign:
+                continue
+            rest = name.removeprefix(prefix) or name
+            path = tuple(map(_decoded, rest.split(delimiter) if delimiter else [rest]))
+            found[name] = names.Listed(name, path, uses, name in is_subscribed)
+        return list({"INBOX": names.Listed("INBOX", ("INBOX",)), **found}.values())
+
+    def examine(self, folder: str) -> Status:
+        """Open a folder for the following requests.
+
+        :raises Unreadable: the server refuses
+        """
+        self._open = None
+        try:
+            found = self._connected().select_folder(folder, readonly=True)
+            status = Status(
+                found[b"UIDVALIDITY"], found.get(b"UIDNEXT", 1), found.get(b"HIGHESTMODSEQ", 0), found[b"EXISTS"]
+            )
+        except (*FAILURES, KeyError) as error:
+            self.close()
+            raise Unreadable(_said(error)) from None
+        self._open = folder, status.uidvalidity
+        return status
+
+    def uids(self, expected: int) -> Iterator[list[int]]:
+        """In pages, ascending. Sequence numbers only choose the size of a page, because they shift."""
+        last, count = 0, 0
+        while last < HIGHEST_UID:
+            try:
+                end = HIGHEST_UID
+                if expected - count > 2 * UIDS_PER_SEARCH:
+                    end = max([0, *self._connected().search([count + UIDS_PER_SEARCH])])
+                    end = end if end > last else HIGHEST_UID
+                # Not every server takes the highest UID as a number. "N:*" also finds the last message before N.
+                found = (
+                    self._connected().search(f"UID {last + 1}:{'*' if end == HIGHEST_UID else end}") if expected else []
+                )
+            except FAILURES as error:
+                self.close()
+                raise Unreadable(_said(error)) from None
+            page = sorted({uid for uid in found if last < uid <= end})
+            yield from (page[start : start + UIDS_PER_FETCH] for start in range(0, len(page), UIDS_PER_FETCH))
+            last, count = end, count + len(page)
+
+    def _fetch(
+        self, uids: Sequence[int], items: list[str], needed: bytes
+    ) -> Iterator[tuple[int, dict[bytes, Any] | str]]:
+        """Each UID with its items, or with the reason why it has none. A request that fails is split."""
+        try:
+            found = self._connected().fetch(uids, items)
+        except FAILURES as error:
+            self.close()
+            if uids[1:]:
+                yield from self._fetch(uids[: len(uids) // 2], items, needed)
+                yield from self._fetch(uids[len(uids) // 2 :], items, needed)
+                return
+            yield uids[0], _said(error)
+            return
+        for uid in uids:
+            values = found.pop(uid, {})
+            yield uid, values if values.get(needed) is not None else "the server sends nothing for it"
+
+    def headers(self, uids: Sequence[int]) -> Iterator[tuple[int, Header | str]]:
+        """Each UID with its header, or with the reason why it has none."""
+        items = ["RFC822.SIZE", "INTERNALDATE", "FLAGS", *["X-GUID"] * self._has_guids]
+        for uid, values in self._fetch(uids, items, b"RFC822.SIZE"):
+            if isinstance(values, str):
+                yield uid, values
+                continue
+            seconds = int(values[b"INTERNALDATE"].timestamp()) if values.get(b"INTERNALDATE") else 1
+            flags = list(map(_text, values.get(b"FLAGS", ())))
+            yield (
+                uid,
+                Header(
+                    values[b"RFC822.SIZE"], min(max(seconds, 1), LATEST_TIME), flags, _text(values.get(b"X-GUID", ""))
+                ),
+            )
+
+    def texts(self, uids: Sequence[int]) -> Iterator[tuple[int, bytes | str]]:
+        """Each UID with its message, or with the reason why it has none."""
+        for uid, values in self._fetch(uids, ["BODY.PEEK[]"], b"BODY[]"):
+            yield uid, values if isinstance(values, str) else values[b"BODY[]"] or "it is empty"
+
+    def existing(self, uids: Sequence[int]) -> set[int]:
+        """Those of these messages that were not expunged meanwhile."""
+        try:
+            self._connected().noop()
+            return set(self._connected().search(f"UID {','.join(map(str, uids))}"))
+        except FAILURES:
+            self.close()
+            return set(uids)

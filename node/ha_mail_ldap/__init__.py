@@ -1,0 +1,1 @@
+"""Accounts and aliases from LDAP (docs/ldap.md): server.py reads, changes.py decides, and service.py writes."""

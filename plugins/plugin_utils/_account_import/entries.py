@@ -1,0 +1,87 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Combines the rows of all files, and compares them with the inventory."""
+
+from __future__ import annotations
+
+import collections
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, passwords
+from ansible_collections.mail.ha.plugins.plugin_utils._account_import import hashes
+from ansible_collections.mail.ha.plugins.plugin_utils._account_import.formats import Entry, Result
+
+
+def _by_address(entries: Iterable[Entry], errors: list[str]) -> dict[str, Entry]:
+    """A repeated row counts once. An alias may be named in the rows of several accounts."""
+    found: dict[str, Entry] = {}
+    for entry in entries:
+        first = found.setdefault(entry['address'], entry)
+        if first is not entry and first.get('is_part') and entry.get('is_part'):
+            first['destinations'] += entry['destinations']
+        elif {**first, 'place': ''} != {**entry, 'place': ''}:
+            errors.append(f'{entry["place"]}, column address: {first["place"]} has it with other values; keep one.')
+    return found
+
+
+def _check_domains(entries: Iterable[Entry], domains: Mapping[str, Any], errors: list[str]) -> None:
+    unknown = collections.defaultdict[str, list[str]](list)
+    for entry in entries:
+        if (domain := addresses.domain_of(entry['address'])) not in domains:
+            unknown[domain].append(entry['place'])
+    errors += [
+        f'{places[0]}, column address{f" (and {len(places) - 1} more rows)" if places[1:] else ""}: the '
+        f'domain {domain} '
+        'is not in mail_domains; add it there, and run mail.ha.site.'
+        for domain, places in unknown.items()
+    ]
+
+
+def _catch_all_errors(entry: Entry, domains: Mapping[str, Any]) -> list[str]:
+    name, wanted = entry['address'][1:], entry['destinations']
+    if name not in domains or not entry.get('enabled', True) or wanted == [domains[name].get('catch_all')]:
+        return []
+    target = wanted[0] if len(wanted) == 1 else 'an alias with these destinations'
+    return [
+        f'{entry["place"]}, column address: found a catch-all; set catch_all of {name} in mail_domains to {target}.'
+    ]
+
+
+def combine(result: Result, inventory: Mapping[str, list[Entry]]) -> dict[str, Any]:
+    """The argument of the module. Errors are added to the result.
+
+    :param inventory: ``{domains, accounts, aliases}``, in canonical spelling
+    """
+    errors = result.errors
+    domains = {entry['name']: entry for entry in inventory['domains'] if entry.get('state') != 'absent'}
+    accounts, aliases = _by_address(result.accounts, errors), _by_address(result.aliases, errors)
+    _check_domains([*accounts.values(), *aliases.values()], domains, errors)
+    for address in [address for address in aliases if address.startswith('@')]:
+        errors += _catch_all_errors(aliases.pop(address), domains)
+    for address in [address for address in accounts if address.startswith('@')]:
+        errors.append(f'{accounts.pop(address)["place"]}, column address: found only a domain, expected an address.')
+    listed = {entry['address']: entry for entry in inventory['accounts'] + inventory['aliases']}
+    for entry in [*accounts.values(), *aliases.values()]:
+        if own := listed.get(entry['address']):
+            has_password = own.get('password') is not None or own.get('password_hash') is not None
+            entry['listed'] = 'absent' if own.get('state') == 'absent' else 'password' if has_password else 'settings'
+    result.faulty.update(one for one in [*accounts, *aliases] if addresses.domain_of(one) not in domains)
+    return {
+        'accounts': [entry for address, entry in accounts.items() if address not in result.faulty],
+        'aliases': [entry for address, entry in aliases.items() if address not in result.faulty],
+        'faulty': sorted(result.faulty - {''}),
+    }
+
+
+def weak(accounts: Iterable[Entry]) -> dict[str, list[str]]:
+    """``{scheme, or "locked": addresses}``."""
+    found = collections.defaultdict[str, list[str]](list)
+    for entry in accounts:
+        stored = entry.get('password_hash', '')
+        if (scheme := 'locked' if stored == hashes.LOCKED else passwords.split_hash(stored)[0]) in {
+            'locked',
+            *hashes.WEAK,
+        }:
+            found[scheme].append(entry['address'])
+    return dict(sorted(found.items()))

@@ -1,0 +1,9 @@
+- name: Install the importer
+  ansible.builtin.import_tasks: install.yml
+
+- name: Configure the importer
+  ansible.builtin.import_tasks: configure.yml
+
+- name: Check the health
+  ansible.builtin.import_tasks: health.yml
+  when: not ansible_check_mode

@@ -1,0 +1,12 @@
+- name: Install the password page
+  ansible.builtin.import_tasks: install.yml
+
+- name: Configure the password page
+  ansible.builtin.import_tasks: configure.yml
+
+- name: Apply pending changes
+  ansible.builtin.meta: flush_handlers
+
+- name: Check the health
+  ansible.builtin.import_tasks: health.yml
+  when: not ansible_check_mode

@@ -1,0 +1,43 @@
+"""What a site may say in mail_import, mail_password_page and mail_ldap."""
+
+import pytest
+
+from ansible_collections.mail.ha.plugins.plugin_utils._inventory.moving_in import check_moving_in
+
+GOOD = {
+    "mail_service_name": "mail.example.org",
+    "mail_internet": True,
+    "mail_import": {"host": "old.example.org", "login": "{local}", "port": None},
+    "mail_password_page": {"enabled": True},
+    "mail_ldap": {
+        "servers": ["a.example.org"],
+        "bind_password": "x",
+        "account_filter": "(&(a=b)(c=d))",
+        "group_filter": "",
+    },
+}
+
+
+def test_good_settings_pass():
+    assert check_moving_in(GOOD, ["ops1"]) == check_moving_in({}, []) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "key", "value", "message"),
+    [
+        ("mail_import", "path", "/old/{local}", "both of host and path"),
+        ("mail_import", "host", "old.example.org:993", "without a port"),
+        ("mail_import", "relay", "Mail.Example.org.", "will lead here"),
+        ("mail_import", "login", "{user}", "{address}"),
+        ("mail_import", "master_user", "m", "both or none"),
+        ("mail_import", "ca", "/etc/ssl/ca.crt", "PEM text"),
+        ("mail_import", "stage", "/srv", "of its own"),
+        ("mail_password_page", "port", 443, "no other service"),
+        ("mail_ldap", "servers", ["ldaps://a"], "without ldaps://"),
+        ("mail_ldap", "account_filter", "(a=b)(c=d)", "one pair"),
+        ("mail_ldap", "bind_password", "s3cr3t\n", "found another value"),
+    ],
+)
+def test_a_wrong_value_is_named(name, key, value, message):
+    [found] = check_moving_in(GOOD | {name: GOOD[name] | {key: value}}, ["ops1"])
+    assert message in found["message"]
