@@ -2,7 +2,7 @@
 lab_outside_packages: [dnsmasq, postfix, openssl, python3-cryptography, python3-pytest, python3-aiosmtplib, python3-aioimaplib, curl,
                        netcat-openbsd, tcpdump, rsync]
 # What tests install for themselves, on the nodes where they need it.
-lab_test_packages: [nmap, cyrus-imapd, sasl2-bin, libsasl2-modules, slapd, ldap-utils, isync]
+lab_test_packages: [nmap]
 lab_image_prefix: localhost/ha-mail-lab
 # Where control groups of version 1 share out the processors (lab/enter), this lab's own among them, and whether its nodes have their shares.
 # SHARES=0: where several labs and much else run at once and the clock judges some of it, keepalived has to be before all of that.
