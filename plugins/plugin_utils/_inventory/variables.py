@@ -22,7 +22,7 @@ _FALSE = ('false', 'no', 'off', '0', 'n', 'f', '0.0')
 # A text of several lines breaks the file that it is written to, or, as a password, is none that anybody can type. These are meant to have them.
 _BREAK = re.compile(r'[\r\n\0]')
 _WITH_LINES = ('base_admin_keys', 'drill_power_commands', 'mail_power_commands')
-_KEYS_WITH_LINES = ('.fence_command', 'mail_site_dns.command')
+_KEYS_WITH_LINES = ('.ca', '.fence_command', 'mail_site_dns.command')
 _TYPE_WORDS = {
     'str': 'a text', 'int': 'a whole number', 'float': 'a number', 'bool': 'true or false', 'list': 'a list',
     'dict': 'a mapping', 'path': 'a path',
