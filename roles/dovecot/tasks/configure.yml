@@ -194,7 +194,8 @@
 - name: Find changes that the running dovecot reads only at its start
   mail.ha.unit_outdated_info:
     unit: dovecot.service
-    files: [/etc/systemd/system/dovecot.service.d/ha-mail.conf]
+    # A reload fails on the settings of a plugin that was installed after the start.
+    files: [/etc/systemd/system/dovecot.service.d/ha-mail.conf, /var/lib/dpkg/info/dovecot-ldap*.list]
     since: start
   register: __dovecot_outdated
   changed_when: __dovecot_outdated.files | length > 0
