@@ -753,7 +753,7 @@ parts:
     covers: [ldap]
     lab: archived
   import:
-    run: lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_import.py
+    run: lab/old-servers && lab/enter pytest -vs --tb=short -p no:cacheprovider tests/e2e/test_import.py
     covers: [importer, tests/e2e/test_import.py, tests/e2e/moving_in.py]
     lab: archived
   password-page:

@@ -71,7 +71,7 @@ def problems(reports):
 
 
 @contextlib.contextmanager
-def settings(node, path, **changes):
+def settings(node, path, /, **changes):
     """Not through the inventory, because site.yml takes minutes."""
     before = node.run("cat", path)
     node.run("tee", path, stdin=json.dumps(json.loads(before) | changes))
