@@ -72,7 +72,7 @@ def same(account):
 def mbsync(host, certificate):
     path = f"/var/tmp/{DOMAIN}"
     text = MBSYNC.format(host=host, user=MANY[0], password=PASSWORD, certificate=certificate, path=path)
-    LAB.outside.run("sh", "-ec", f"mkdir -p {path}; cat > {path}.rc; mbsync -c {path}.rc -a", stdin=text)
+    LAB.outside.run("sh", "-ec", f"mkdir -p {path}; cat > {path}.rc; HOME=/var/tmp mbsync -c {path}.rc -a", stdin=text)
     return set(LAB.outside.run("find", path, "-type", "f", "-name", "*,U=*", "-printf", "%i %f\\n").splitlines())
 
 
@@ -257,7 +257,7 @@ def test_mail_that_is_here_survives_a_cancel_and_an_emptied_source_removes_nothi
 def test_from_cyrus():
     user, date = CYRUS.partition("@")[0], '"02-Mar-2015 10:00:00 +0100"'
     users("commands", "cyrus", "master", "", [["create", f"user.{user}"], ["create", f"public{user}"]])
-    names = ["INBOX", "INBOX.Gesendet", "INBOX.A.B", '"INBOX.50% *"']
+    names = ["INBOX", "INBOX.Gesendet", "INBOX.A.B", '"INBOX.50 [x"']
     calls = [call for name in names[1:] for call in (["create", name], ["subscribe", name])]
     calls += [
         ["append", name, f"(\\Seen $Label{number})", date, f"Subject: {number}\r\n\r\ntext\r\n"]
@@ -273,7 +273,7 @@ def test_from_cyrus():
     )
     with source(port=1143, tls="starttls", login="{local}"):
         assert not problems(step("cut-over", f"--address={CYRUS}"))
-    ours = {"INBOX": "INBOX", "INBOX.Gesendet": "Sent", "INBOX.A.B": "A/B", "INBOX.50% *": "50% *"}
+    ours = {"INBOX": "INBOX", "INBOX.Gesendet": "Sent", "INBOX.A.B": "A/B", "INBOX.50 [x": "50 [x"}
     assert view("new", CYRUS)[CYRUS] == {ours[name]: one for name, one in view("cyrus", user)[user].items()}
 
 
