@@ -69,7 +69,7 @@ def mail() -> None:
 
 
 def memory() -> None:
-    sizes = {f"size{count}@{DOMAIN}": count for count in (4000, 40_000)}
+    sizes = {f"size{count}@{DOMAIN}": count for count in (3000, 30_000)}
     import_accounts(list(sizes))
     for address, count in sizes.items():
         users("fill", {address: HASHES["SSHA"]}, count)
