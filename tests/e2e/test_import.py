@@ -271,7 +271,9 @@ def test_from_cyrus():
         "",
         [*calls, ["select", "INBOX"], ["store", "1", "+FLAGS", "(\\Deleted)"], ["expunge"]],
     )
-    with source(port=1143, tls="starttls", login="{local}"):
+    # Through the management network, because the firewalls allow only the inventory's port.
+    [link] = json.loads(LAB.outside.run("ip", "-4", "-json", "address", "show", "eth0"))
+    with source(host=link["addr_info"][0]["local"], port=1143, tls="starttls", login="{local}"):
         assert not problems(step("cut-over", f"--address={CYRUS}"))
     ours = {"INBOX": "INBOX", "INBOX.Gesendet": "Sent", "INBOX.A.B": "A/B", "INBOX.50 [x": "50 [x"}
     assert view("new", CYRUS)[CYRUS] == {ours[name]: one for name, one in view("cyrus", user)[user].items()}
