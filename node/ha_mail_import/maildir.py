@@ -18,6 +18,9 @@ from ha_mail_import.stage import Folder, Stage
 LETTERS = {"\\Draft": "D", "\\Flagged": "F", "\\Answered": "R", "\\Seen": "S", "\\Deleted": "T"}
 # A Maildir has only so many for keywords. The caller sets the others afterwards.
 KEYWORD_LETTERS = "abcdefghijklmnopqrstuvwxyz"
+# dsync over TLS sometimes hangs for good in Dovecot 2.4.1, so its timeout is short, and the caller repeats it. It is
+# silent while it compares a folder.
+STALL_SECONDS, MESSAGES_PER_SECOND = 15, 2000
 SETTINGS = (
     "mail_driver=maildir",
     "mailbox_list_layout=fs",
@@ -57,7 +60,7 @@ def send(stage: Stage, live: store.Live, folders: Iterable[tuple[Folder, str]]) 
     remote = live.runner
     with tempfile.TemporaryDirectory(dir=stage.directory / "work") as home:
         # Dovecot would invent an INBOX.
-        options = ["--no-userdb-lookup", "-1", "-T", f"{remote.silence_seconds:.0f}", "-x", "INBOX"]
+        options = ["--no-userdb-lookup", "-1", "-T", str(STALL_SECONDS + stage.count() // MESSAGES_PER_SECOND), "-x", "INBOX"]
         for folder, guid in folders:
             _write(stage, folder, guid, pathlib.Path(home, "mail", folder.name, names.STORE_DIRECTORY))
             options = options[:-2] if folder.name == "INBOX" else options

@@ -140,7 +140,6 @@ class Mirror:
                 self._correct(folder, guid)
             if lacking := [(folder, guid) for folder, guid in pairs if self._value(_LACKING, id=folder.id, guid=guid)]:
                 self.has_changed = True
-                self.live.allow_for(10 * self.stage.count())
                 maildir.send(self.stage, self.live, lacking)
         differed, self.has_changed = self.has_changed, self.has_changed or changed_before
         return differed

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import fnmatch
+import itertools
 import pathlib
 import tempfile
 import time
@@ -21,7 +22,7 @@ from ha_mail_import.settings import Settings
 from ha_mail_import.stage import Pulled, Stage
 
 # Longer than a failover of a seat or of the database.
-RETRY_SECONDS, RETRY_PAUSE_SECONDS = 45, 3
+RETRY_SECONDS, RETRY_PAUSE_SECONDS, LEAST_ATTEMPTS = 45, 3, 5
 COUNT_ATTEMPTS = 3
 # A fact of the stage: what the mailbox has lacked since its cut-over.
 UNSOLVED = "unsolved"
@@ -63,14 +64,14 @@ class Account:
 
     def _retry(self, work: Callable[[], object]) -> None:
         deadline = None
-        while True:
+        for attempt in itertools.count(1):
             try:
                 work()
                 return
             except (Unreachable, Refused):
                 self.live.runner.close()
                 deadline = deadline or time.monotonic() + RETRY_SECONDS
-                if time.monotonic() > deadline:
+                if time.monotonic() > deadline and attempt >= LEAST_ATTEMPTS:
                     raise
                 time.sleep(RETRY_PAUSE_SECONDS)
 
