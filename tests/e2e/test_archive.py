@@ -70,8 +70,9 @@ def accounts(*entries, **variables):
 def configure(**changes):
     """Returns the former values. Not through the inventory, because site.yml takes minutes."""
     before = json.loads(host().run("cat", SETTINGS))
-    host().run("tee", SETTINGS, stdin=json.dumps(before | changes, indent=4, sort_keys=True) + "\n")
-    return {name: before[name] for name in changes}
+    after = {name: value for name, value in (before | changes).items() if value is not None}
+    host().run("tee", SETTINGS, stdin=json.dumps(after, indent=4, sort_keys=True) + "\n")
+    return {name: before.get(name) for name in changes}
 
 
 @pytest.fixture(scope="module", autouse=True)
