@@ -168,7 +168,7 @@ class Directory:
                 with contextlib.suppress(Exception):  # without them a refill is only slower
                     probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
                 imports: dict[str, tuple[float, float]] = {}
-                if _query(connection, "SELECT to_regclass('mail.imports')")[0][0]:
+                if _query(connection, "SELECT 1 WHERE to_regclass('mail.imports') IS NOT NULL"):
                     imports = {name: (began, ended) for name, began, ended in _query(connection, IMPORTS)}
                 return cls(
                     (
