@@ -60,7 +60,14 @@ def send(stage: Stage, live: store.Live, folders: Iterable[tuple[Folder, str]]) 
     remote = live.runner
     with tempfile.TemporaryDirectory(dir=stage.directory / "work") as home:
         # Dovecot would invent an INBOX.
-        options = ["--no-userdb-lookup", "-1", "-T", str(STALL_SECONDS + stage.count() // MESSAGES_PER_SECOND), "-x", "INBOX"]
+        options = [
+            "--no-userdb-lookup",
+            "-1",
+            "-T",
+            str(STALL_SECONDS + stage.count() // MESSAGES_PER_SECOND),
+            "-x",
+            "INBOX",
+        ]
         for folder, guid in folders:
             _write(stage, folder, guid, pathlib.Path(home, "mail", folder.name, names.STORE_DIRECTORY))
             options = options[:-2] if folder.name == "INBOX" else options

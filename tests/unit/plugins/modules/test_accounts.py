@@ -25,8 +25,15 @@ class Cursor:
         self.written, self.format = written, format
         self.rows = []
 
+    def mogrify(self, statement, values):
+        return json.dumps([statement, values]).encode()
+
     def execute(self, statement, values=None):
+        if isinstance(statement, bytes):
+            self.written += [(text, tuple(given)) for text, given in map(json.loads, statement.split(b';'))]
+            return
         answers = {
+            'to_jsonb(a)': [],
             'FROM mail.seats': [('seat01',), ('seat02',)],
             'FROM mail.domains': [('a.test', None, True)],
             'FROM mail.accounts': [('anna@a.test', STORED, 5, 'seat01', True, True, 'a.test/anna')],
@@ -115,7 +122,7 @@ def test_changes_are_written_in_one_transaction(run):
     assert written[0] == 'lock'
     assert written[-1] == 'commit'
     assert written.count('commit') == 1
-    assert len(written) == 11
+    assert len(written) == 7
 
 
 @pytest.mark.parametrize(('module', 'params'), [
@@ -192,7 +199,9 @@ class Pausable(Link):
         plain = cursor.execute
 
         def execute(statement, values=None):
-            if statement.startswith('SELECT address FROM mail.accounts WHERE pause'):
+            if isinstance(statement, bytes):
+                plain(statement)
+            elif statement.startswith('SELECT address FROM mail.accounts WHERE pause'):
                 cursor.rows = self.paused
             elif 'pg_current_wal_lsn' in statement:
                 cursor.rows = [('0/16B3748',)]
