@@ -96,7 +96,9 @@ class ActionModule(ActionBase):
         given = entries.combine(found, inventory)
         outcome: dict[str, Any] = {}
         if given['accounts'] or given['aliases'] or not found.errors:
-            packed = zlib.compress(json.dumps({**given, 'has_errors': bool(found.errors)}).encode(), 1)
+            packed = zlib.compress(
+                json.dumps({**given, 'has_errors': bool(found.errors), 'with_diff': bool(self._task.diff)}).encode(), 1
+            )
             module_arguments = {
                 'connection': arguments.get('connection', {}),
                 'entries': base64.b64encode(packed).decode(),

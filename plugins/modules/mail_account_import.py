@@ -146,7 +146,7 @@ def _import(module: AnsibleModule) -> dict[str, Any]:
             if (before := change['before'])
         },
         'skipped_entries': skipped,
-        **({'diff': directory.diff_of(changes)} if module._diff else {}),
+        **({'diff': directory.diff_of(changes)} if given['with_diff'] else {}),
     }
 
 
