@@ -36,6 +36,7 @@ NOT_ASKED = {
     "valkey_write",
     "site_status",
     "site_tunnel",
+    "ldap_proxy",
     "vxlan",  # no TLS
     "site_agent",
     "site_lmtp",
@@ -43,6 +44,7 @@ NOT_ASKED = {
     "witness_client",
     "witness_peer",  # optional; the node's own certificate
     "https",  # optional; role acme verifies these certificates, and has alerts for them
+    "password_page",  # optional; it reads the certificate of imaps again whenever that changes
     "valkey",
     "valkey_sentinel",  # optional; the node's own certificate
     "node_exporter",
