@@ -833,7 +833,7 @@ argument_specs:
           The old server, while mailboxes are imported; see docs/migrating.md. It has either host or path. In login and
           the paths, {address}, {local} and {domain} stand for an account's address and its parts.
         options:
-          host: {type: str, description: Name of its IMAP server, as in the certificate.}
+          host: {type: str, description: "Name of its IMAP server, as in the certificate."}
           port: {type: int, description: "By default 993, or 143 with starttls."}
           tls: {type: str, choices: [implicit, starttls], default: implicit, description: The certificate is verified.}
           ca: {type: str, description: "Trusted certificates, as PEM text. By default Debian's."}
