@@ -210,7 +210,10 @@ def push(settings: Settings) -> None:
 
 
 def _drop_unchained(mirror: Mirror) -> None:
-    """Delete the files of an interrupted push, which no erasure would find. They were confirmed to no mail server."""
+    """Delete the files of an interrupted push, which no erasure would find.
+
+    The mail servers still have these messages, unless pushes had failed for over an hour (COPY_WAIT_SECONDS).
+    """
     root = mirror.settings.root
     end = chain.end(root).number
     if any(int(path.stem) > end for path in heads.paths(root)):

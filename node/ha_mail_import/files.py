@@ -111,6 +111,6 @@ def opened(settings: Settings, address: str, home: pathlib.Path) -> Iterator[sou
             said = one_line((home / "errors").read_text(encoding="utf-8", errors="replace"))
             raise Problem(f"Dovecot cannot open these files: {said}") from None
 
-    # A message without a recorded UID gets one anew in each copy, so its GUID has to tell it from others.
+    # A message without a recorded UID may get another one in each copy, so its GUID has to identify it.
     with contextlib.closing(source.Source(connect, has_guids=True)) as one:
         yield one

@@ -92,7 +92,7 @@ def domain():
 
 def test_a_new_archive_takes_in_the_mailboxes_from_before():
     """A second archive without mail servers, because the lab's own may be older than the accounts."""
-    mark, fresh = new_mark(), f"{archive.ROOT}/work/fresh"
+    mark, fresh = new_mark(), os.path.join(archive.ROOT, "work", "fresh")
     save_old("anna@alpha.test", mark)  # the first by name; one with new mail waits a minute for the feed
     host().run("systemctl", "stop", archive.UNIT)
     host().run("install", "-d", "-o", "ha-mail-archive", fresh)
@@ -125,7 +125,7 @@ def test_a_message_is_found_with_its_envelope_and_exported(tmp_path):
         packed.extractall(tmp_path)
     assert "OK: 1 messages" in run(sys.executable, str(tmp_path / "archive-export/verify.py")).stdout
     assert "expected a new file" in play("export_archive", succeeds=False, **target)
-    assert not host().run("find", f"{archive.ROOT}/work", "-name", "*.tar.gz")
+    assert not host().run("find", os.path.join(archive.ROOT, "work"), "-name", "*.tar.gz")
 
 
 def test_a_forward_is_stored_once():
