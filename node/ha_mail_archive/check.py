@@ -233,6 +233,11 @@ class Check:
         if self.settings.second_copy:
             with result.noting(), second_copy.opened(self.settings) as mirror:
                 self._compare_copy(mirror, is_chain_sound)
+        if count := len(list(self.root.glob(f"{second_copy.UNCHAINED}/*"))):
+            result.add(
+                f"{self.root / second_copy.UNCHAINED} has {count} records that the rebuild found without an entry. "
+                "The archive may lack them, and erasure does not reach them: read them with zcat, then move them away."
+            )
         for number in self.damaged:
             result.add(f"{self.root / records.path_of(number)} is damaged or missing, and was not repaired.")
         with result.noting():

@@ -18,6 +18,7 @@ from ha_mail import Problem, log
 from ha_mail_archive import people, records, second_copy, store
 from ha_mail_archive.chain import Damaged
 from ha_mail_archive.records import MESSAGE, Data, Prepared
+from ha_mail_archive.second_copy import COPY_WAIT_SECONDS
 from ha_mail_archive.settings import Settings
 from ha_mail_journal import kept, queue_file
 from ha_mail_journal.archive_spool import SETTLE_SECONDS
@@ -27,8 +28,6 @@ from ha_mail_journal.settings import Member
 
 CONNECT_SECONDS, ANSWER_SECONDS = 3, 20
 BATCH_BYTES = 8_000_000
-# A message that the second copy lacks for longer is confirmed without it; the mail servers would fill up.
-COPY_WAIT_SECONDS = 3600
 # For so long a replay, or the second pass of a forward, waits for its original.
 ORIGINAL_WAIT_SECONDS = 300
 # Of a Received header that Postfix has written, for SMTP or for sendmail.

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import pathlib
 import shlex
 import subprocess
@@ -22,6 +23,9 @@ from ha_mail_archive.chain import Damaged, Position
 from ha_mail_archive.settings import Settings
 
 POSITION = "position.json"
+UNCHAINED = "state/unchained"
+# A message that the second copy lacks for longer is confirmed without it; the mail servers would fill up.
+COPY_WAIT_SECONDS = 3600
 SILENCE_SECONDS = 120
 ENTRIES_PER_PUSH = 50_000
 
@@ -210,17 +214,24 @@ def push(settings: Settings) -> None:
 
 
 def _drop_unchained(mirror: Mirror) -> None:
-    """Delete the files of an interrupted push, which no erasure would find.
+    """Remove the files of an interrupted push, which no erasure would find.
 
-    The mail servers still have these messages, unless pushes had failed for over an hour (COPY_WAIT_SECONDS).
+    They are newer than the last entry. If that is recent, no mail server was told to drop their messages; otherwise
+    they may be the last copies, and are set aside for the check to report.
     """
     root = mirror.settings.root
     end = chain.end(root).number
     if any(int(path.stem) > end for path in heads.paths(root)):
         return  # the chain is truncated, which the check reports
     unchained = [path for path in root.glob("records/*/*.gz") if int(path.stem) > end]
+    last = chain.parse(chain.segment(root, end)[end % chain.SEGMENT_ENTRIES], f"Entry {end}")
     for path in unchained:
-        path.unlink()
+        if 0 <= time.time() - last.time < COPY_WAIT_SECONDS:
+            path.unlink()
+        else:
+            (root / UNCHAINED).mkdir(exist_ok=True)
+            path.rename(root / UNCHAINED / path.name)
+    os.sync()
     mirror.delete(int(path.stem) for path in unchained)
 
 

@@ -107,7 +107,8 @@ def test_the_owner_of_the_key_cannot_add_a_message_to_an_export(archive, form, n
         verifier.verify(folder, key, archive.root / "heads")
 
 
-def test_a_rebuild_leaves_no_file_of_an_interrupted_push(archive, monkeypatch):
+@pytest.mark.parametrize("may_be_last_copies", [False, True])
+def test_a_rebuild_leaves_no_file_of_an_interrupted_push(archive, monkeypatch, may_be_last_copies):
     archive.push()
     for _number in range(6):
         archive.add(mail(body="zebra"))
@@ -116,5 +117,8 @@ def test_a_rebuild_leaves_no_file_of_an_interrupted_push(archive, monkeypatch):
         archive.push()
     shutil.rmtree(archive.root)
     archive.root.mkdir()
+    if may_be_last_copies:
+        monkeypatch.setattr(second_copy, "COPY_WAIT_SECONDS", 0)
     creation.initialise(archive.settings)
+    assert ("has 6 records" in archive.problems("check")) == may_be_last_copies
     assert not [path for path in archive.folder.glob("*/records/*/*") if b"zebra" in gzip.decompress(path.read_bytes())]
