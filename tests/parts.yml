@@ -756,6 +756,12 @@ parts:
     run: lab/old-servers && lab/enter pytest -vs --tb=short -p no:cacheprovider tests/e2e/test_import.py
     covers: [importer, tests/e2e/test_import.py, tests/e2e/moving_in.py]
     lab: archived
+  torture-import:
+    run: >-
+      lab/old-servers && lab/enter python -m tests.torture --seed 8 --minutes 0
+      --faults "importer-killed import-stage-destroyed old-server-killed empty-disk dovecot-killed link-cut"
+    covers: [importer, tests/torture/imports.py]
+    lab: archived
   password-page:
     run: >-
       (command -v chromium || apt-get -qq install -y --no-install-recommends chromium fonts-dejavu-core) &&

@@ -9,7 +9,7 @@ import sys
 import time
 from collections.abc import Sequence
 
-from . import cleanup, report, schedule, verdict
+from . import cleanup, imports, report, schedule, verdict
 from .lab import ROOT, Lab, LabError
 from .results import Results
 from .run import Run
@@ -70,6 +70,8 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     for feature, (unit, kinds) in features.items():
         if not lab.having(unit):
             leave_out(arguments, kinds, f"lab {lab.name!r} has no {feature}")
+    if not imports.hosts(lab):
+        leave_out(arguments, schedule.IMPORT_KINDS, f"lab {lab.name!r} has no importer, which lab/old-servers adds")
     if not lab.two_sites:
         leave_out(arguments, schedule.SITE_KINDS, f"lab {lab.name!r} has no second site")
     elif arguments.restore:

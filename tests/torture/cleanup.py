@@ -1,6 +1,6 @@
 """Returns a lab to normal service from any state that a run may leave, without knowing what the run did."""
 
-from . import archive, disks, remedies
+from . import archive, disks, imports, remedies
 from .accounts import PARENT_DOMAIN, queued, remove_from_directory
 from .faults import INJECTORS, PacketFilter, remove_filter
 from .lab import PROGRAMS, Lab, Node, in_parallel, wait_until
@@ -39,6 +39,8 @@ def heal_everything(lab: Lab) -> None:
         node.freeze(False)
         node.start()
         archive.revive(node)
+    if imports.hosts(lab):
+        imports.revive(lab)
     in_parallel(_heal_monitoring, [node for node in lab.having(remedies.UNIT) if node.pid])
 
 
@@ -75,6 +77,7 @@ def remove_accounts(lab: Lab) -> None:
         # Replay requests would wait for ever for the mailboxes of these copies.
         node.run("sh", "-c", f"grep -rlsZF .{PARENT_DOMAIN} /var/lib/ha-mail-queue-journal/*/ | xargs -0r rm -f")
 
+    imports.remove(lab)
     in_parallel(remove_queued, lab.mailservers)
     remove_from_directory(lab)
     # A running replicator would repair each copy from the other.

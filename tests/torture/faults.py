@@ -7,7 +7,7 @@ import subprocess
 import threading
 import time
 
-from . import archive, disks, messages, remedies
+from . import archive, disks, imports, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
@@ -81,6 +81,30 @@ class ArchiveDestroyed(Injector):
 
     def heal(self) -> None:
         self.details["text"] = archive.revive(self.node)
+
+
+class ImporterKilled(Injector):
+    """The step that is running gets SIGKILL."""
+
+    def inject(self) -> None:
+        imports.signal_importer(imports.hosts(self.lab)[0], "KILL")
+
+
+class StageDestroyed(Injector):
+    """The same, and the importer's copy of the old mailboxes is lost."""
+
+    def inject(self) -> None:
+        imports.destroy_stage(imports.hosts(self.lab)[0])
+
+
+class OldServerKilled(Injector):
+    """The source of the import is down until the fault is healed."""
+
+    def inject(self) -> None:
+        self.lab.outside.run("systemctl", "kill", "--signal", "KILL", imports.OLD_UNIT)
+
+    def heal(self) -> None:
+        imports.revive(self.lab)
 
 
 class Hung(Daemon):
@@ -426,6 +450,9 @@ INJECTORS: dict[str, type[Injector]] = {
     **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS, Daemon),
     **dict.fromkeys((*OBSERVER_KINDS, "archiver-killed", "archiver-frozen"), Observer),
     "archive-destroyed": ArchiveDestroyed,
+    "importer-killed": ImporterKilled,
+    "import-stage-destroyed": StageDestroyed,
+    "old-server-killed": OldServerKilled,
     **dict.fromkeys(("dovecot-hung", "postfix-hung", "haproxy-hung"), Hung),
     "postfix-drained": Drained,
     "link-cut": LinkCut,

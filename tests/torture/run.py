@@ -7,7 +7,7 @@ import json
 import time
 from collections.abc import Iterator, Sequence
 
-from . import archive, cleanup, disks, report, schedule, site_restore, site_rules, verdict
+from . import archive, cleanup, disks, imports, report, schedule, site_restore, site_rules, verdict
 from .accounts import Account, Accounts
 from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
@@ -39,6 +39,7 @@ class Run:
         self.results = Results(lab.output)
         self.injectors: dict[schedule.Fault, Injector] = {}
         self.needs_scrub = False
+        self.import_under_way: imports.Import | None = None
 
     def note(self, event: str, text: str = "", **details: object) -> None:
         """Save and print an event."""
@@ -130,6 +131,9 @@ class Run:
         )
         for account in self.accounts.all:
             self.accounts.start_user(account)
+        if set(self.kinds) & set(schedule.IMPORT_KINDS):
+            self.import_under_way = imports.Import(self.lab, self.accounts)
+            self.import_under_way.start()
 
     def inject(self, fault: schedule.Fault, may_be_healthy: bool) -> None:
         """Inject a fault, and record what the verdict has to know about it."""
@@ -294,10 +298,13 @@ class Run:
         for node in archive.hosts(self.lab):
             with self.noting_problems():
                 copies = archive.read(self.lab, node, self.recovery_seconds)
-                summary, problems = archive.judge(self.results.history(), copies)
-                self.note("measured", summary)
-                for problem in problems:
-                    self.note("problem", problem)
+                self.note_verdict(*archive.judge(self.results.history(), copies))
+
+    def note_verdict(self, summary: str, problems: list[str]) -> None:
+        """Of an optional feature."""
+        self.note("measured", summary)
+        for problem in problems:
+            self.note("problem", problem)
 
     def restore_site(self) -> None:
         """Lose all mail and restore it. The verdict then judges the restored mailboxes."""
@@ -312,6 +319,8 @@ class Run:
         """Leave the lab as `make lab` made it."""
         for injector in self.injectors.values():
             injector.abort()
+        if self.import_under_way:
+            self.import_under_way.stop()
         if hasattr(self, "accounts"):
             with self.noting_problems():
                 in_parallel(Accounts.stop_user, self.accounts.all)
@@ -346,6 +355,9 @@ class Run:
                     for injector in self.injectors.values():
                         injector.abort()
                     self.heal_everything()
+                if self.import_under_way:
+                    with self.noting_problems():
+                        self.note_verdict(*self.import_under_way.judge())
                 self.settle_and_read()
                 self.judge_archive()
                 if self.restore:
