@@ -41,8 +41,8 @@ unit:           ## tests that need no node
 	@tools/run tests/run-unit node/tests tests/unit tests/playbooks
 health:         ## is the cluster fully redundant? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
-bench:          ## measure the running lab; results go to docs/measurements.md
-	@lab/bootstrap && tests/bench/run
+bench:          ## CPU time of the running lab against one plain node: make bench [WORKLOADS="delivery login"] [ROUNDS=3]
+	@lab/bootstrap && lab/enter python -m tests.bench.cost --rounds $(or $(ROUNDS),3) $(WORKLOADS)
 drill:          ## inject one fault and check the recovery: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
 	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1) $(ARGS)
 drills:         ## all drills, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]

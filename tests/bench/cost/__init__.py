@@ -1,0 +1,1 @@
+"""CPU time per operation: the cluster against one plain node."""
