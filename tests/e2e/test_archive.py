@@ -281,10 +281,18 @@ def test_a_stopped_archive_pages_early_and_defers_mail_only_at_the_limit():
     wait_until(lambda: send().startswith("250"), 30, "mail is accepted again")
 
 
+def without_numbers(messages):
+    """Those that the second copy did not have yet are fetched again, under new numbers."""
+    return sorted((message | {"number": ""} for message in messages), key=str)
+
+
 def test_a_destroyed_host_is_rebuilt_by_one_command(tmp_path):
     (tmp_path / "head.txt").write_text(ask("head")["text"])
     host().run(archive.PROGRAM, "check")
-    before, mark = found(address=OTHER), new_mark()
+    recent, mark = new_mark(), new_mark()
+    assert submit(text(recent), OTHER, OTHER).startswith("250")
+    one(subject=recent)
+    before = without_numbers(found(address=OTHER))
     run("podman", "rm", "--force", "--time=0", host().container)
     assert submit(text(mark), OTHER, OTHER).startswith("250")
     subprocess.run(
@@ -297,4 +305,4 @@ def test_a_destroyed_host_is_rebuilt_by_one_command(tmp_path):
     play("rebuild_node", node="ops1")
     print(f"rebuild_node took {time.monotonic() - began:.0f} s")
     play("check_archive", head=str(tmp_path / "head.txt"))
-    assert one(subject=mark) and all(message in found(address=OTHER) for message in before)
+    assert without_numbers([*before, one(subject=mark)]) == without_numbers(found(address=OTHER))
