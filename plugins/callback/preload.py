@@ -19,6 +19,7 @@ requirements:
   - Enable it with C(callbacks_enabled) in C(ansible.cfg).
 '''
 
+import gc
 import pathlib
 
 from ansible.collections.list import list_collection_dirs
@@ -46,6 +47,8 @@ class CallbackModule(CallbackBase):
         if not self._loaded:
             self._loaded = True
             self.load()
+            # Otherwise the garbage collector of each forked process walks, and so copies, all that was loaded so far.
+            gc.freeze()
 
     def load(self):
         """Load them. A plugin that cannot be loaded is reported by the task that needs it."""
