@@ -15,7 +15,7 @@ IMPORTER_PROCESSES = ("-u", "ha-mail-backup", "-f", "import-mail (copy|cut-over)
 OLD_SERVERS, OLD_UNIT, STAGE = "/usr/local/lib/old_servers", "lab-old-dovecot", "/srv/mail-import"
 PASSWORD = "old-secret"
 MAILBOXES, MESSAGES, MESSAGES_PER_PASS = 3, 300, 20
-PASSES_PER_CUT_OVER, PAUSE_SECONDS, STEP_SECONDS = 4, 2, 600
+PASSES_PER_CUT_OVER, PAUSE_SECONDS, STEP_SECONDS = 2, 2, 600
 # The names that the import gives to the folders of old_servers/users.py.
 OUR_NAMES = {"Sent Items": "Sent", "Projects.B&APw-cher": "Projects/B&APw-cher"}
 

@@ -169,7 +169,8 @@ class Node:
     def kill(self) -> None:
         """End the node without a closing packet."""
         self.run("sh", "-c", "; ".join(f"ip link set {link} down" for link in [*self.links(), "eth0"]))
-        run("podman", "kill", "--signal", "KILL", self.container)
+        # On saturated CPUs it reports a timeout after 5 s, although the node ends. `wait` fails if it does not.
+        run("podman", "kill", "--signal", "KILL", self.container, check=False)
         self.pid = 0
         run("podman", "wait", self.container)
         # Without this, a node that starts soon gets its interfaces as they were left: down.

@@ -130,12 +130,15 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
 
     `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
-    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, IMPORT_KINDS)
+    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS)
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
         for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))
         if (chosen := [kind for kind in kinds if kind in group])
     ]
+    # First, while the bulk copy is under way.
+    if chosen := [kind for kind in kinds if kind in IMPORT_KINDS]:
+        decks.insert(0, (deal_rounds(seed, chosen, nodes), len(chosen)))
     if chosen := [kind for kind in kinds if kind in SITE_KINDS]:
         decks.insert(0, (deal_site_rounds(seed, chosen), SITE_ROUNDS))
     for deck, count in itertools.cycle(decks):

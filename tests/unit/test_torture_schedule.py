@@ -26,9 +26,9 @@ def test_the_seed_decides():
 def test_every_kind_is_drawn_and_can_be_injected():
     drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
     assert drawn == set(schedule.KINDS)
-    drawn = {step.fault.kind for steps in rounds(1, 116, ONE_SITE) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 140, ONE_SITE) for step in steps}
     assert drawn == set(ONE_SITE) == set(faults.INJECTORS)
-    drawn = {step.fault.kind for steps in rounds(1, 65, schedule.ALL_KINDS) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 75, schedule.ALL_KINDS) for step in steps}
     assert drawn >= set(schedule.SITE_KINDS) == set(site_faults.SITE_INJECTORS)
 
 
@@ -40,10 +40,10 @@ def test_a_seed_keeps_its_schedule_on_a_single_site():
 
 def test_a_site_fault_is_alone_and_changes_no_other_round():
     for seed in range(20):
-        mixed = rounds(seed, 52, schedule.ALL_KINDS)
+        mixed = rounds(seed, 60, schedule.ALL_KINDS)
         of_sites = [steps for steps in mixed if any(step.fault.kind in schedule.SITE_KINDS for step in steps)]
         assert {tuple(step.action for step in steps) for steps in of_sites} == {("inject", "heal")}
-        assert [steps for steps in mixed if steps not in of_sites] == rounds(seed, 44, ONE_SITE)
+        assert [steps for steps in mixed if steps not in of_sites] == rounds(seed, 52, ONE_SITE)
 
 
 def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
@@ -55,7 +55,7 @@ def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 88, ONE_SITE)
+        mixed = rounds(seed, 104, ONE_SITE)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 
