@@ -61,7 +61,7 @@ def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
 
 
 def test_the_first_minute_of_seed_1_has_only_ordinary_rounds():
-    first = itertools.takewhile(lambda steps: steps[0].fault.kind in schedule.KINDS, rounds(1, 9, ONE_SITE))
+    first = itertools.takewhile(lambda steps: steps[0].fault.kind in schedule.KINDS, rounds(1, 9, DEFAULT_LAB))
     assert sum(step.after_seconds for steps in first for step in steps) > 60
 
 
