@@ -87,7 +87,7 @@ class ImporterKilled(Injector):
     """The step that is running gets SIGKILL."""
 
     def inject(self) -> None:
-        imports.signal_importer(imports.hosts(self.lab)[0], "KILL")
+        imports.kill_importer(imports.hosts(self.lab)[0])
 
 
 class StageDestroyed(Injector):

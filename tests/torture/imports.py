@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import shlex
 import threading
 import uuid
 from typing import Any
@@ -29,16 +30,18 @@ def _old_users(lab: Lab, function: str, *arguments: object) -> Any:
     return json.loads(lab.outside.run("python3", f"{OLD_SERVERS}/users.py", function, stdin=json.dumps(arguments)))
 
 
-def signal_importer(node: Node, name: str) -> None:
-    """As soon as a step runs."""
-    wait_until(lambda: not node.failure_of("pkill", f"-{name}", *IMPORTER_PROCESSES), 120, "an import runs")
+def kill_importer(node: Node, then: str = "true") -> None:
+    """As soon as a step runs.
+
+    :param then: a shell command that follows at once, before another step can start
+    """
+    command = f"pkill -KILL {shlex.join(IMPORTER_PROCESSES)} && {{ {then}; true; }}"
+    wait_until(lambda: not node.failure_of("sh", "-c", command), 120, "an import runs")
 
 
 def destroy_stage(node: Node) -> None:
     """The importer dies with its disk, so it does not see the files vanish."""
-    signal_importer(node, "STOP")
-    node.run("sh", "-c", f"mv {STAGE}/*.{PARENT_DOMAIN} $(mktemp -d {STAGE}/lost.XXXXXX)", check=False)
-    signal_importer(node, "KILL")
+    kill_importer(node, f"mv {STAGE}/*.{PARENT_DOMAIN} $(mktemp -d {STAGE}/lost.XXXXXX)")
     node.run("sh", "-c", f"rm -rf {STAGE}/lost.*")
 
 
