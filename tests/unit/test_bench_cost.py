@@ -40,3 +40,6 @@ def test_a_ratio_is_taken_within_each_round():
     summary = json.loads(json.dumps(report.summarize(rounds)))
     assert summary["workloads"]["w"]["ratio"] == {"median": 3, "min": 2, "max": 5}
     assert "w: 3.0 (2.0 to 5.0) times" in report.text(summary) and "a 98%, b 2%" in report.text(summary)
+    assert "Too low" not in report.text(summary)
+    rounds[1]["workloads"]["w"]["cluster"]["units"]["ssh"] = -20
+    assert "Too low" in report.text(report.summarize(rounds))

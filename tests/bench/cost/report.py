@@ -5,6 +5,8 @@ from typing import Any
 
 # Smaller shares are not named in the text.
 NAMED_SHARE = 0.02
+# Units come out negative if other work ran while the idle load was measured. Above this share it is no longer noise.
+DISTURBED_SHARE = 0.1
 
 
 def spread(values: list[float]) -> dict[str, float]:
@@ -17,6 +19,10 @@ def _mean_by_unit(rounds: list[dict[str, float]]) -> dict[str, float]:
     return dict(sorted(means.items(), key=lambda pair: -pair[1]))
 
 
+def _is_disturbed(units: dict[str, float]) -> bool:
+    return -sum(value for value in units.values() if value < 0) > DISTURBED_SHARE * sum(units.values())
+
+
 def summarize(rounds: list[dict[str, Any]]) -> dict[str, Any]:
     """:param rounds: each ``{"idle": {unit: cores}, "workloads": {name: {side: {"units", "per_second"}}}}``"""
     idle = [one["idle"] for one in rounds]
@@ -25,6 +31,7 @@ def summarize(rounds: list[dict[str, Any]]) -> dict[str, Any]:
         turns = {side: [one["workloads"][name][side] for one in rounds] for side in ("cluster", "plain")}
         totals = {side: [sum(turn["units"].values()) for turn in turns[side]] for side in turns}
         workloads[name] = {
+            "disturbed": any(_is_disturbed(turn["units"]) for turn in turns["cluster"]),
             # Within each round, because the speed of the machine drifts.
             "ratio": spread([ours / plain for ours, plain in zip(totals["cluster"], totals["plain"], strict=True)]),
             **{
@@ -61,6 +68,8 @@ def text(summary: dict[str, Any]) -> str:
     ]
     for name, workload in summary["workloads"].items():
         lines.append(f"\n{name}: {_figure(workload['ratio'])} times the CPU time of the plain node")
+        if workload["disturbed"]:
+            lines.append("  Too low: the lab was not idle when its idle load was measured. Run this again.")
         for side in ("cluster", "plain"):
             figures = workload[side]
             lines.append(
