@@ -14,7 +14,7 @@ description:
     the variables of a cluster use many filters.
   - This callback loads all filters and tests of ansible-core and of this collection, the lookups named in its source, and the metadata of
     all installed collections in the playbook's own process, before the first task, and the others inherit them. It prints nothing.
-  - A run of C(site.yml) that changes nothing takes 105 s with it in the lab, and 130 s without.
+  - It also makes Ansible compile each Jinja template once in a run, instead of at each use.
 requirements:
   - Enable it with C(callbacks_enabled) in C(ansible.cfg).
 '''
@@ -25,6 +25,9 @@ import pathlib
 from ansible.collections.list import list_collection_dirs
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import filter_loader, lookup_loader, test_loader
+
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.compiled_templates import CompiledTemplates
 
 PLUGINS = pathlib.Path(__file__).resolve().parents[1]
 LOOKUPS = ('ansible.builtin.env', 'ansible.builtin.file', 'ansible.builtin.fileglob', 'ansible.builtin.pipe', 'ansible.builtin.template', 'mail.ha.secret')
@@ -41,9 +44,15 @@ class CallbackModule(CallbackBase):
     def __init__(self):
         super().__init__()
         self._loaded = False
+        self._templates = CompiledTemplates()
+        # The preflight checks report another version.
+        self.disabled = bool(ansible_internals.version_error())
+        if not self.disabled:
+            ansible_internals.compile_templates_once(self._templates)
 
     def v2_playbook_on_task_start(self, task, is_conditional):  # pylint: disable=unused-argument
-        """Load before the first."""
+        """Load before the first, and collect the templates that earlier tasks have compiled."""
+        self._templates.collect()
         if not self._loaded:
             self._loaded = True
             self.load()
@@ -55,11 +64,13 @@ class CallbackModule(CallbackBase):
         for loader, kind in (filter_loader, 'filter'), (test_loader, 'test'):
             for _plugin in loader.all():
                 pass
+            own = {}
             for documentation in (PLUGINS / kind).glob('*.yml'):
                 try:
-                    loader.get(f'mail.ha.{documentation.stem}')
+                    own[f'mail.ha.{documentation.stem}'] = loader.get(f'mail.ha.{documentation.stem}')
                 except Exception:  # pylint: disable=broad-exception-caught
                     self._display.vv(f'preload: mail.ha.{documentation.stem} could not be loaded')
+            ansible_internals.keep_plugins(loader, own)
         for name in LOOKUPS:
             lookup_loader.get(name)
         for _path in list_collection_dirs():

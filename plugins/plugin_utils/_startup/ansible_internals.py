@@ -16,6 +16,9 @@ from typing import Any
 from ansible import release
 from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule
+from jinja2.environment import TemplateExpression
+
+from ansible_collections.mail.ha.plugins.plugin_utils._startup.compiled_templates import CompiledTemplates
 
 TESTED = '2.19'
 
@@ -34,6 +37,7 @@ def version_error() -> str:
 # An ImportError would make Ansible skip the plugins that report the version, and run the playbook unchecked.
 if not version_error():
     from ansible._internal._datatag._tags import Origin
+    from ansible._internal._templating import _jinja_bits
     from ansible.executor.process import worker
     from ansible.inventory.manager import IGNORED
     from ansible.parsing.vault import VaultSecretsContext
@@ -105,6 +109,51 @@ def find_socket(connection: Any) -> str | None:
 def forget_socket(connection: Any) -> None:
     """Undo find_socket."""
     connection._socket_path, connection._connected = None, False
+
+
+def _template_key(kind: str, environment: Any, source: str) -> str:
+    """Everything that the compiled code depends on and that can differ within one run."""
+    context = _jinja_bits._TemplateCompileContext.current(optional=True)
+    syntax = [getattr(environment, name) for name in _jinja_bits._TEMPLATE_OVERRIDE_FIELD_NAMES]
+    return f'{kind} {bool(context and context.escape_backslashes)} {syntax!r} {source}'
+
+
+def compile_templates_once(templates: CompiledTemplates) -> None:
+    """Make Ansible take the code of its templates and conditions from `templates`. Values are never cached."""
+    _require_tested_version()
+    environment_class = _jinja_bits.AnsibleEnvironment
+    compile_anew, compile_expression_anew = environment_class.compile, environment_class.compile_expression
+    # Jinja parses an expression and passes the tree to compile(), which then needs the key of the expression's text.
+    expression_keys: list[str] = []
+
+    def compile_template(environment: Any, source: Any, *arguments: Any, **options: Any) -> Any:
+        if arguments or options or not (isinstance(source, str) or expression_keys):
+            return compile_anew(environment, source, *arguments, **options)
+        key = _template_key('template', environment, source) if isinstance(source, str) else expression_keys[-1]
+        if not (code := templates.get(key)):
+            code = compile_anew(environment, source)
+            templates.add(key, code)
+        return code
+
+    def compile_expression(environment: Any, source: str, undefined_to_none: bool = True) -> Any:
+        key = _template_key('expression', environment, source)
+        if code := templates.get(key):
+            template = environment.template_class.from_code(environment, code, environment.make_globals(None))
+            return TemplateExpression(template, undefined_to_none)
+        expression_keys.append(key)
+        try:
+            return compile_expression_anew(environment, source, undefined_to_none)
+        finally:
+            expression_keys.pop()
+
+    environment_class.compile, environment_class.compile_expression = compile_template, compile_expression
+
+
+def keep_plugins(loader: Any, plugins: dict[str, Any]) -> None:
+    """Make a loader of filters or tests answer with these. It would search all files of a collection at each use."""
+    _require_tested_version()
+    search = loader.get
+    loader.get = lambda name, *arguments, **options: plugins.get(name) or search(name, *arguments, **options)
 
 
 class DefaultCallback(CallbackModule):
