@@ -281,6 +281,7 @@
         - {query: "SELECT string_agg(address || ' ' || destination, ', ' ORDER BY address) FROM mail.routes",
            answer: "@a.test anna@a.test, anna@a.test anna@a.test, ben@a.test ben@a.test, info@a.test anna@a.test"}
         - {query: "SELECT count(*) FROM mail.recipients('ben@a.test')", answer: "0"}
+        - {query: "SELECT string_agg(mailbox, ' ') FROM mail.recipients('info+x@a.test', 2)", answer: anna@a.test}
         # Everybody's mail is where it was.
         - {query: "SELECT string_agg(mailbox, ' ' ORDER BY address) FROM mail.accounts", answer: a.test/anna a.test/ben}
         - {query: "SELECT string_agg(address || ' ' || mailbox || ' ' || active, ', ' ORDER BY address) FROM mail.stored_mailboxes",

@@ -43,6 +43,8 @@ ACCOUNT_KEYS = ('address', 'password', 'password_hash', 'quota', 'seat', 'forwar
                 'mailbox', 'enabled', 'state')
 # Only in the lists of a restore.
 RESTORED_KEY = 'password_sources'
+# Half of virtual_alias_expansion_limit (role postfix), which counts the members of nested aliases too.
+MAX_DESTINATIONS = 10_000
 ALIAS_KEYS = ('address', 'destinations', 'enabled', 'state')
 
 
@@ -275,6 +277,10 @@ def check_aliases(aliases, accounts, domains):
         destinations = entry.get('destinations')
         if not isinstance(destinations, list) or not destinations:
             errors.append(f'{place}: destinations must be a list of at least one address')
+            continue
+        if len(destinations) > MAX_DESTINATIONS:
+            errors.append(f'{place}: found {len(destinations)} destinations, expected at most {MAX_DESTINATIONS}; '
+                          'split the alias, or use a mailing list manager')
             continue
         wrong = [sentence for destination in destinations for sentence in check_destination(destination)]
         errors += [f'{place}: destination {sentence}' for sentence in wrong]

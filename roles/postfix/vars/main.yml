@@ -45,18 +45,19 @@ __postfix_common_files:
   - src: directory.cf.j2
     dest: directory/recipients.cf
     what: >-
-      May mail for this address come in? Not if nobody would get it. For a single mailbox the restriction class of its seat answers
+      May mail for this address come in? Not if nobody would get it. For a single mailbox with a quota the restriction class of its seat answers
       (smtpd_restriction_classes); of several people one may be full.
     query: >-
       SELECT CASE WHEN count(destination) = 0 AND NOT ('%u' IN ('postmaster', 'abuse') AND NOT EXISTS
       (SELECT FROM mail.routes WHERE address = '%u@%d')) THEN '550 5.2.1 This address takes no mail at present'
       WHEN count(destination) = 1 AND min(seat_name) IN ({{ postfix_seats | map(attribute='name') | map('regex_replace', "^(.*)$", "'\1'") | join(', ') }})
-      THEN 'quota_' || replace(min(seat_name), '-', '_') ELSE 'DUNNO' END FROM mail.recipients('%u@%d')
+      AND (SELECT quota_bytes FROM mail.stored_mailbox(min(r.mailbox))) > 0
+      THEN 'quota_' || replace(min(seat_name), '-', '_') ELSE 'DUNNO' END FROM mail.recipients('%u@%d', 2) r
   - src: directory.cf.j2
     dest: directory/unreachable.cf
     what: "Addresses of the service that nobody answers for, on the way to their own domain (transport_maps)."
     query: >-
-      SELECT '%u=%d@unreachable.invalid' FROM mail.active_domains WHERE name = '%d' AND NOT EXISTS (SELECT FROM mail.recipients('%u@%d'))
+      SELECT '%u=%d@unreachable.invalid' FROM mail.active_domains WHERE name = '%d' AND NOT EXISTS (SELECT FROM mail.recipients('%u@%d', 1))
       AND NOT ('%u' IN ('postmaster', 'abuse') AND NOT EXISTS (SELECT FROM mail.routes WHERE address = '%u@%d'))
   - src: directory.cf.j2
     dest: directory/senders.cf

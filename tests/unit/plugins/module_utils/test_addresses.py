@@ -283,3 +283,10 @@ def test_absent_objects_are_not_there_for_the_others():
 def test_repeated_in_bulk():
     wanted = {'domains': [{'name': 'a.test'}] * 2, 'accounts': [{'address': 'x@a.test'}], 'aliases': []}
     assert addresses.check_repeated(wanted) == ["domains: 'a.test' is there twice; keep one"]
+
+
+@pytest.mark.parametrize(('count', 'errors'), [(10_000, 0), (10_001, 1)])
+def test_an_alias_has_at_most_ten_thousand_destinations(count, errors):
+    alias = {'address': 'all@a.test', 'destinations': [f'u{number}@b.test' for number in range(count)]}
+    found = addresses.check_aliases([alias], [], [{'name': 'a.test'}])
+    assert ['found 10001 destinations, expected at most 10000' in sentence for sentence in found] == [True] * errors
