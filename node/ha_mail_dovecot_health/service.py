@@ -12,6 +12,7 @@ work is overloaded next. So while processes wait for a processor nearly all the 
 """
 
 import asyncio
+import collections
 import math
 import socket
 import sys
@@ -30,6 +31,7 @@ RELOAD = (
 
 PRESSURE = "/proc/pressure/cpu"
 WAITING = 0.8  # share of the time in which a process waits for a processor, above which the machine is overloaded
+RECENT_SECONDS = 2  # how far back the pressure counts for a quick answer
 
 
 class Late(str):
@@ -69,14 +71,14 @@ async def word() -> bytes:
         writer.close()
 
 
-async def start() -> str:
+async def start(deadline: float) -> str:
     """Have Dovecot start a process; return what is wrong."""
     try:
-        async with asyncio.timeout(DEADLINE):
+        async with asyncio.timeout(deadline):
             # When Dovecot reads its configuration anew, it ends its processes with whatever they had to do. The next one answers.
             answer = await word() or await word()
     except TimeoutError:
-        return Late(f"no process started within {DEADLINE} s")
+        return Late(f"no process started within {deadline:g} s")
     except OSError as error:
         return f"no process can be started ({error.strerror or error})"
     return "" if answer == b"PONG" else "a process that was started ended without a word"
@@ -129,16 +131,16 @@ class Directory:
     def __init__(self) -> None:
         self.under_way: asyncio.Future[str] | None = None
 
-    async def fault(self) -> str:
-        """What is wrong, within DEADLINE; a lookup of before does not count, it is waited for."""
+    async def fault(self, deadline: float) -> str:
+        """What is wrong, within so many seconds; a lookup of before does not count, it is waited for."""
         try:
-            async with asyncio.timeout(DEADLINE):
+            async with asyncio.timeout(deadline):
                 if self.under_way and not self.under_way.done():
                     await asyncio.shield(self.under_way)
                 self.under_way = asyncio.ensure_future(lookup())
                 return await asyncio.shield(self.under_way)
         except TimeoutError:
-            return Late(f"no answer from the auth service within {DEADLINE} s")
+            return Late(f"no answer from the auth service within {deadline:g} s")
 
 
 class Health:
@@ -149,8 +151,10 @@ class Health:
         self.directory = Directory()
         self.good_until = -math.inf
         self.told = -math.inf  # when the journal was told last that the processors are overloaded
+        self.tolerated_at = -math.inf
         self.known: str | None = None  # the last verdict
         self.under_way: asyncio.Future[str] | None = None
+        self.recent = collections.deque[tuple[float, float]]()
 
     async def fault(self) -> str:
         """What is wrong with Dovecot."""
@@ -161,8 +165,17 @@ class Health:
         # Whoever leaves meanwhile takes no check with him.
         check = asyncio.shield(self.under_way)
         asked = moment()
-        # Those who ask wait at least twice as long as a success counts (timers of mail_objectives).
-        await asyncio.wait([check], timeout=1.5 * self.memory)
+        self.recent.append(asked)
+        while asked[0] - self.recent[0][0] > RECENT_SECONDS:
+            self.recent.popleft()
+        # During an overload the client needs most of its timeout to start and to read the answer.
+        earlier = self.recent[0]
+        await asyncio.wait([check], timeout=0.25 * self.memory)
+        may_answer_early = not (check.done() or self.known) and asked[0] - earlier[0] >= self.memory
+        if may_answer_early and self.overloaded(*earlier):
+            return ""
+        # Clients wait at least twice as long as a success counts (timers of mail_objectives).
+        await asyncio.wait([check], timeout=asked[0] + 1.5 * self.memory - time.monotonic())
         return "" if not check.done() and self.overloaded(*asked) else await check
 
     def overloaded(self, since: float, waited_then: float) -> bool:
@@ -170,6 +183,7 @@ class Health:
         now, waited = moment()
         if now > self.good_until + OVERLOADED or waited - waited_then < WAITING * (now - since):
             return False
+        self.tolerated_at = now
         if now > self.told + 60:
             self.told = now
             print(
@@ -182,8 +196,11 @@ class Health:
     async def find_out(self) -> str:
         """Check, remember a success, and say what has changed."""
         started, waited = moment()
+        # An overload may last, so a late success has to renew the tolerance before that ends.
+        is_overloaded = started - self.tolerated_at < RECENT_SECONDS
+        deadline = max(DEADLINE, OVERLOADED / 2) if is_overloaded else DEADLINE
         try:
-            faults = await asyncio.gather(start(), self.directory.fault())
+            faults = await asyncio.gather(start(deadline), self.directory.fault(deadline))
         finally:
             self.under_way = None
         fault = ", ".join(filter(None, faults))

@@ -225,6 +225,41 @@ def test_a_late_answer_of_an_overloaded_machine_counts(program, busy, monkeypatc
     assert len(said) == 2 and "overloaded" in said[0] and "of no use" in said[1]
 
 
+@pytest.mark.parametrize("late", LATE, ids=str)
+def test_during_an_overload_the_answer_leaves_the_client_most_of_its_timeout(program, busy, monkeypatch, late):
+    waits, wait = [], asyncio.wait
+
+    async def recording(futures, timeout):
+        waits.append(timeout)
+        return await wait(futures, timeout=timeout)
+
+    async def scene(dovecot, ask):
+        busy(0.95)
+        assert await ask() == b"PONG\n"
+        vars(dovecot).update(late)
+        await asyncio.sleep(1.1 * MEMORY)
+        monkeypatch.setattr(asyncio, "wait", recording)
+        assert await ask() == b"PONG\n"
+        assert waits == [0.25 * MEMORY]
+
+    run(program, scene)
+
+
+@pytest.mark.parametrize("late", LATE, ids=str)
+def test_an_overload_is_tolerated_for_as_long_as_late_answers_come(program, busy, monkeypatch, late):
+    monkeypatch.setattr(program, "OVERLOADED", 5)
+
+    async def scene(dovecot, ask):
+        busy(0.95)
+        assert await ask() == b"PONG\n"
+        vars(dovecot).update(late)
+        until = program.time.monotonic() + 7
+        while program.time.monotonic() < until:
+            assert await later(0.1, ask) == b"PONG\n"
+
+    run(program, scene)
+
+
 async def later(seconds, ask):
     await asyncio.sleep(seconds)
     return await ask()
