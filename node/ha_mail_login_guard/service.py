@@ -17,6 +17,8 @@ import json
 import sys
 import time
 
+from ha_mail_login_guard.admission import Admission
+
 # Seconds for which a wrong password counts, and for which an address is known after a login.
 WINDOW = 3600
 KNOWN = 30 * 86400
@@ -31,6 +33,8 @@ REMEMBERED = 100_000
 LONGEST = 10_000
 # Seconds by which the clocks of two mailservers may differ.
 SLACK = 300
+# Dovecot sends a text that begins with a response code as it is. Other protocols would report a wrong password.
+BUSY = {"status": -1, "msg": "[UNAVAILABLE] Too many logins at the moment, try again later"}
 
 
 def network(address: str) -> str:
@@ -51,6 +55,7 @@ class Guard:
         # {network: {account: {password: when it was tried first}}}
         self.tried: collections.OrderedDict[str, dict[str, dict[str, float]]] = collections.OrderedDict()
         self.logins: collections.OrderedDict[tuple[str, str], float] = collections.OrderedDict()
+        self.admission = Admission()
 
     def failed(self, source: str, account: str, password: str, now: float) -> bool:
         """Note a wrong password; whether it is a new one."""
@@ -124,14 +129,16 @@ def answer(guard: Guard, peers: Peers, command: str, body: bytes) -> dict[str, o
     account = hashlib.sha256(peers.key + asked.get("login", "").strip().lower().encode()).hexdigest()[:20]
     if not source:
         return {"status": 0}
+    session = asked.get("session", "")
     if command == "allow":
-        return (
-            {"status": -1, "msg": "Too many different passwords were tried from here"}
-            if guard.guesses(source, account, now)
-            else {"status": 0}
-        )
+        if guard.guesses(source, account, now):
+            return {"status": -1, "msg": "Too many different passwords were tried from here"}
+        is_admitted = not session or guard.admission.admit(session, asked.get("protocol") == "imap", now)
+        return {"status": 0} if is_admitted else BUSY
+    guard.admission.finish(session, used_worker=not asked.get("unverified"))
     if asked.get("success"):
-        if guard.succeeded(source, account, now):
+        # A proxy leaves the password to the seat, which reports the real result.
+        if not asked.get("unverified") and guard.succeeded(source, account, now):
             peers.tell(source, account)
     # A directory that does not answer says nothing about a password.
     elif (

@@ -11,15 +11,17 @@ def test_whoever_asks_another_database_comes_home(stand_ins, tmp_path):
     program = stand_ins.program(
         "roles/dovecot/files/directory-homing", ("        kill ", "        end "), ("/proc/", f"{tmp_path}/")
     )
-    for pid, words in ((70, "dovecot/auth"), (71, "dovecot/auth\0-w"), (72, "proxymap\0-t\0unix")):
+    commands = ("dovecot/auth\0-o\0x=y", "dovecot/auth", "dovecot/auth\0-w", "proxymap\0-t\0unix")
+    for pid, words in enumerate(commands, 69):
         (tmp_path / str(pid)).mkdir()
         (tmp_path / str(pid) / "cmdline").write_text(f"{words}\0", encoding="ascii")
     stand_ins.put("end")
+    stand_ins.put("id", '[ "$2" = dovecot ] && echo 107')
     stand_ins.put("pg_isready", '[ "$2" = --host=/run/postgresql ]')
     stand_ins.put(
         "ss",
-        """echo '0 0 192.0.2.21:40 192.0.2.22:5432 users:(("auth",pid=71,fd=9),("auth",pid=71,fd=12))'
-echo '0 0 192.0.2.21:39 192.0.2.22:5432 users:(("auth",pid=70,fd=9))'
+        """echo '0 0 192.0.2.21:40 192.0.2.22:5432 users:(("auth",pid=71,fd=9),("auth",pid=71,fd=12)) uid:107 ino:5'
+echo '0 0 192.0.2.21:39 192.0.2.22:5432 users:(("auth",pid=70,fd=9),("auth",pid=69,fd=9))'
 echo '0 0 192.0.2.21:41 192.0.2.22:5432 users:(("proxymap",pid=72,fd=9))'
 echo '0 0 192.0.2.21:42 192.0.2.22:5432 users:(("postgres",pid=73,fd=9))'""",
     )
@@ -30,6 +32,9 @@ echo '0 0 192.0.2.21:42 192.0.2.22:5432 users:(("postgres",pid=73,fd=9))'""",
     )
     # This node's own does not answer, or it has none.
     assert stand_ins.run(program, "5432", "/nowhere") == stand_ins.run(program, "5432") == (0, "")
+    # Neither Dovecot nor Postfix owns a connection.
+    stand_ins.put("id", "echo 10")
+    assert stand_ins.run(program, "5432", "/run/postgresql") == (0, "")
 
 
 def test_an_imap_process_is_an_orphan_when_it_does_not_watch_a_client_that_is_gone(load, monkeypatch, tmp_path):

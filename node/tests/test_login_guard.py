@@ -135,3 +135,11 @@ def test_the_others_hear_of_it_and_nobody_else_is_believed(program):
     ((account, passwords),) = asyncio.run(scene()).items()
     assert "anna" not in account
     assert len(passwords) == program.PER_ACCOUNT
+
+
+@pytest.mark.parametrize(("unverified", "is_familiar"), [("y", False), ("", True)])
+def test_only_a_verified_password_makes_an_address_familiar(program, unverified, is_familiar):
+    guard = program.Guard()
+    report = {"login": "anna@x.test", "remote": OFFICE, "success": True, "unverified": unverified}
+    program.answer(guard, program.Peers(guard, b"key", []), "report", json.dumps(report).encode())
+    assert bool(guard.logins) == is_familiar

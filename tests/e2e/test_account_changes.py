@@ -213,6 +213,29 @@ def test_another_address():
     assert "STORAGE" in on("mail1", "doveadm", "quota", "get", "-u", MOVED).upper()
 
 
+GUESS = """
+import imaplib, json, sys
+for number in range(12):
+    with imaplib.IMAP4_SSL(json.load(open("/root/e2e/site.json"))["vips"][0], timeout=30) as client:
+        try:
+            client.login(sys.argv[1], f"guess {number}")
+        except imaplib.IMAP4.error as error:
+            print(error)
+"""
+
+
+def test_a_wrong_password_that_a_proxy_passes_on_is_no_login():
+    """An address from which the owner has logged in may guess a hundred times, so the account has to be a new one."""
+    address = f"guessed{time.time_ns()}@alpha.test"
+    change({"address": address})
+    try:
+        answers = on("outside", "python3", "-c", GUESS, address).splitlines()
+    finally:
+        change({"address": address, "state": "absent"})
+    assert len(answers) == 12 and "AUTHENTICATIONFAILED" in answers[0], answers
+    assert "Too many different passwords" in answers[-1], answers
+
+
 def test_disabled():
     person = Stay(seconds=60, sender=None)
     change({"address": MOVER, "enabled": False})
