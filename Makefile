@@ -15,7 +15,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench drill drills torture game-day docs dist requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench scale drill drills torture game-day docs dist requirements
 
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -43,6 +43,8 @@ health:         ## is the cluster fully redundant? make health SITE=inventories/
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## CPU time of the running lab against one plain node: make bench [WORKLOADS="delivery login"] [ROUNDS=3]
 	@lab/bootstrap && lab/enter python -m tests.bench.cost --rounds $(or $(ROUNDS),3) $(WORKLOADS)
+scale:          ## failover, overload and the playbooks on a large site: make scale [ACCOUNTS=10000] [STEPS="fill failover"]
+	@lab/bootstrap && lab/enter python -m tests.bench.scale --accounts $(or $(ACCOUNTS),10000) $(STEPS)
 drill:          ## inject one fault and check the recovery: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
 	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1) $(ARGS)
 drills:         ## all drills, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]

@@ -39,16 +39,16 @@
   changed_when: "'Building' in __lab_stock_image.stderr"
   when: __lab_wanted | map('extract', hostvars) | selectattr('lab_stock', 'defined') | list | length > 0
 
-# Every systemd takes a handful of the kernel's 128 for each user: enough for two labs, and a third would have nodes that die at once.
+# The kernel allows 128 for each user. Every systemd takes a handful, and every client in IDLE one.
 - name: Read how many inotify instances this machine allows
   ansible.builtin.slurp:
     src: /proc/sys/fs/inotify/max_user_instances
   register: __lab_inotify
 
 - name: Allow enough for several labs
-  ansible.builtin.command: sysctl --quiet --write fs.inotify.max_user_instances=1024
+  ansible.builtin.command: sysctl --quiet --write fs.inotify.max_user_instances=8192
   changed_when: true
-  when: __lab_inotify.content | b64decode | int < 1024
+  when: __lab_inotify.content | b64decode | int < 8192
 
 # All nodes share this machine's kernel, and role base leaves in containers alone what belongs to it.
 - name: Share the processors as on the nodes of a real site

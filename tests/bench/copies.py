@@ -19,6 +19,7 @@ import statistics
 import sys
 import time
 
+from mailboxes import CLONE, IMPORT
 from nodes import (
     MAILSERVERS,
     REPLICATOR,
@@ -39,36 +40,6 @@ SITE = "bench-site.json"
 ROUNDS, APPENDS = 2, 100
 LAG_ACCOUNTS, LAG_MESSAGES, LAG_RATE = 6, 600, 20
 RESTARTED, TEMPLATE_MESSAGES = "mail3", 3
-# For a holder, as vmail: clones the first mailbox of each seat, and marks the clones as in sync with the other holder.
-# Replicating each for real would take several minutes.
-CLONE = """
-import contextlib, json, os, shutil, sqlite3, sys, tempfile
-sys.path.insert(0, "/usr/local/lib/ha-mail")
-from ha_mail_replicator.mailbox import Mailbox
-for peer, (template, *names) in json.load(sys.stdin):
-    with tempfile.TemporaryDirectory() as work:
-        home, catalog = f"/srv/mail/{template}", ".replication/catalog.sqlite"
-        shutil.copytree(home, f"{work}/home", ignore=shutil.ignore_patterns("catalog.sqlite*", "synced.*"))
-        with (contextlib.closing(sqlite3.connect(f"{home}/{catalog}")) as source,
-              contextlib.closing(sqlite3.connect(f"{work}/home/{catalog}")) as target):
-            source.backup(target)
-        for name in names:
-            clone = Mailbox("/srv/mail", name)
-            shutil.copytree(f"{work}/home", clone.home.path)
-            clone.mark_synced(peer, "cloned", clone.home.scan().digest())
-"""
-# For a primary: ADDRESS MESSAGES. An import is much faster than one `doveadm save` for each message.
-IMPORT = r"""
-work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
-mkdir "$work/cur" "$work/new" "$work/tmp"
-python3 -c 'import pathlib, sys
-for number in range(int(sys.argv[2])):
-    pathlib.Path(sys.argv[1], f"{number}:2,").write_text(f"Subject: {number}\n\n" + ("x" * 76 + "\n") * 52)
-' "$work/cur" "$1"
-chown -R vmail: "$work"
-doveadm -o doveadm_port=0 -o mail_fsync=never import -u "$0" "maildir:$work" "" all
-sync -f /srv/mail
-"""
 
 
 def sql(statements):

@@ -8,6 +8,7 @@ Each site is the example inventory with other mail servers, four seats for each,
 import ipaddress
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -100,6 +101,8 @@ def measure(inventory, playbook):
 
 
 def main(sizes):
+    if wrong := [size for size in sizes if not re.fullmatch(r"[1-9]\d*:[1-9]\d*", size)]:
+        sys.exit(f"found {wrong[0]}, expected MAIL_SERVERS:ACCOUNTS, such as 5:10000")
     for size in sizes:
         servers, accounts = map(int, size.split(":"))
         with tempfile.TemporaryDirectory() as work:

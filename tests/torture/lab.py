@@ -169,10 +169,13 @@ class Node:
     def kill(self) -> None:
         """End the node without a closing packet."""
         self.run("sh", "-c", "; ".join(f"ip link set {link} down" for link in [*self.links(), "eth0"]))
-        # On saturated CPUs it reports a timeout after 5 s, although the node ends. `wait` fails if it does not.
+        # On saturated CPUs it reports a timeout after 5 s, although the node ends.
         run("podman", "kill", "--signal", "KILL", self.container, check=False)
         self.pid = 0
-        run("podman", "wait", self.container)
+        # `wait` also fails if the exit code is not recorded yet, as after a node with a thousand processes.
+        if run("podman", "wait", self.container, check=False).returncode:
+            state = ("podman", "inspect", "--format", "{{.State.Running}}", self.container)
+            wait_until(lambda: run(*state).stdout.strip() == "false", 60, f"{self.name} has ended")
         # Without this, a node that starts soon gets its interfaces as they were left: down.
         run("podman", "container", "cleanup", self.container)
 

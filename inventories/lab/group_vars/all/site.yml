@@ -51,6 +51,8 @@ mail_nameservers: ["{{ lab_wan_prefix }}.41"]
 mail_ntp_servers: []
 # Each mailbox lies on the disks of two mailservers. Another way: tests/layouts/shared.
 mail_store_strategy: replicated
+# `make scale` has 2,000 clients.
+mail_expected_accounts: 1000
 # The defaults, said once more, and a copy of all accepted mail: what the drills measure here is compared with what an inventory asks for.
 mail_objectives:
   rto: {smtp: 3, submission: 3, imap: 5, directory_write: 30, site: 900}

@@ -1,0 +1,1 @@
+"""Ten times the usual size, on the running lab."""

@@ -1,0 +1,125 @@
+"""Steps that send mail. Each one fails unless every accepted message is on both holders, once."""
+
+import collections
+import pathlib
+import re
+import secrets
+import statistics
+import time
+
+from tests.torture.lab import LabError
+
+from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS, WAIT_SECONDS
+
+APPENDS = 20
+USERS, STEADY_MESSAGES = 30, 300
+OVERLOAD_FACTOR, OVERLOAD_SECONDS = 3, 60
+POLL_SECONDS = 3
+MIN_ACCEPTED_SHARE = 0.1
+STORM_PER_SECOND, STORM_SECONDS = 20, 30
+
+
+def append(site):
+    """The median of an APPEND, which waits for the replica."""
+    numbers = {"ordinary_ms": ORDINARY, "large_mailbox_ms": LARGE, "many_folders_ms": MANY_FOLDERS}
+    return {name: round(statistics.median(site.run_client("append", n, APPENDS))) for name, n in numbers.items()}
+
+
+def wait_for_queues(site):
+    """Without flushing them, which would hide slow retries."""
+    deadline = time.monotonic() + WAIT_SECONDS
+    while site.is_queued():
+        if time.monotonic() > deadline:
+            raise LabError(f"the queues still have mail after {WAIT_SECONDS} s")
+        time.sleep(POLL_SECONDS)
+
+
+def stored(site, numbers, token, since):
+    """For the primaries and for the replicas: {(account, subject): [when each of its files was written]}."""
+    copies = [collections.defaultdict(list), collections.defaultdict(list)]
+    for number in numbers:
+        for found, node in zip(copies, site.holders(number), strict=True):
+            for path in map(pathlib.Path, site.messages(node, number)):
+                if (written := path.stat().st_mtime) >= since and (
+                    subject := re.search(rf"Subject: ({token}\S*)", path.read_text(errors="replace"))
+                ):
+                    found[number, subject[1]].append(written)
+    return copies
+
+
+def require_once(copies, expected):
+    for found in copies:
+        missing, doubled = expected - found.keys(), [key for key, times in found.items() if len(times) > 1]
+        if missing or doubled:
+            raise LabError(f"{len(missing)} messages are missing, {len(doubled)} doubled: {[*missing, *doubled][:5]}")
+
+
+def alias(site):
+    """One message to all accounts."""
+    token, began = secrets.token_hex(6), time.time()
+    if (outcome := site.run_client("one", f"all@{site.domain}", token)) != "accepted":
+        raise LabError(f"the message to the alias was not accepted: {outcome}")
+    accepted = time.time()
+    wait_for_queues(site)
+    site.wait_until_redundant()
+    copies = stored(site, range(site.accounts), token, began)
+    require_once(copies, {(number, token) for number in range(site.accounts)})
+    last = max(times[0] for times in copies[0].values())
+    return {"accepted_seconds": round(accepted - began, 1), "delivered_seconds": round(last - began)}
+
+
+def send(site, program, *arguments, recover=lambda: None):
+    """:returns: the outcomes, when the last sender ended, and when each accepted message was delivered"""
+    token, began = secrets.token_hex(6), time.time()
+    outcomes = site.run_client(program, token, ORDINARY, USERS, *arguments)
+    ended = time.time()
+    recover()
+    wait_for_queues(site)
+    site.wait_until_redundant()
+    copies = stored(site, range(ORDINARY, ORDINARY + USERS), token, began)
+    accepted = [subject for subject, outcome in outcomes.items() if outcome == "accepted"]
+    require_once(copies, {(ORDINARY + int(subject.rpartition("-")[2]) % USERS, subject) for subject in accepted})
+    counts = collections.Counter(outcomes.values())
+    if counts["5xx"] or len(accepted) < MIN_ACCEPTED_SHARE * len(outcomes):
+        raise LabError(f"found {dict(counts)}, expected no permanent refusal, and {MIN_ACCEPTED_SHARE:.0%} accepted")
+    return counts, ended, sorted(times[0] for times in copies[0].values())
+
+
+def _seat_states(site):
+    """Each has the time of its last change."""
+    states = (pathlib.Path(f"/proc/{node.pid}/root/run/ha-mail/vrrp") for node in site.lab.mailservers)
+    return [(path.name, path.read_text().split()[::2]) for one in states for path in sorted(one.glob("[!.]*"))]
+
+
+def _require_same_seats(site, before):
+    if moved := sorted({old[0] for old, new in zip(before, _seat_states(site), strict=True) if old != new}):
+        raise LabError(f"{', '.join(moved)} moved under overload, expected no seat to move")
+
+
+def login_storm(site):
+    """More logins than two slow cores can verify. Each has to succeed or to be deferred."""
+    site.wait_until_settled()
+    before = _seat_states(site)
+    outcomes = site.run_client("storm", ORDINARY, site.accounts - ORDINARY, STORM_PER_SECOND, STORM_SECONDS)
+    _require_same_seats(site, before)
+    if outcomes.keys() - {"logged in", "deferred"} or "logged in" not in outcomes:
+        raise LabError(f"found {outcomes}, expected only logins that succeeded or were deferred")
+    return outcomes
+
+
+def overload(site):
+    """Three times the rate that the service delivers, with the spam filter."""
+    site.wait_until_settled()
+    # postscreen delays the first contact of each address with each mail server.
+    send(site, "steady", 2 * len(SOURCE_HOSTS) * len(site.lab.mailservers) * 2)
+    _outcomes, _ended, delivered = send(site, "steady", STEADY_MESSAGES)
+    capacity, before = len(delivered) / (delivered[-1] - delivered[0]), _seat_states(site)
+    outcomes, ended, delivered = send(site, "flood", OVERLOAD_FACTOR * capacity, OVERLOAD_SECONDS)
+    _require_same_seats(site, before)
+    backlog = [written for written in delivered if written > ended]
+    return {
+        "capacity_per_second": round(capacity, 1),
+        **outcomes,
+        "backlog": len(backlog),
+        "drained_per_second": round(len(backlog) / (backlog[-1] - ended), 1) if backlog else None,
+    }
