@@ -79,10 +79,10 @@ def reaches_hosts(play: t.Any) -> bool:
     """Whether a play may touch another machine than this one."""
     if play.connection == "local":
         return False
-    if "{{" in str(play.hosts):
+    inventory, is_template = Inventory(play), "{{" in str(play.hosts)
+    hosts = inventory.manager.get_hosts("all" if is_template else play.hosts, ignore_limits=True)
+    if is_template and not hosts:
         return True
-    inventory = Inventory(play)
-    hosts = inventory.manager.get_hosts(play.hosts, ignore_limits=True)
     if [host.name for host in hosts] == ["localhost"]:
         hosts = inventory.manager.get_hosts(ignore_limits=True)  # such a play sends others
     for host in hosts:
