@@ -15,7 +15,7 @@ MIN_WAITING, MAX_WAIT_SECONDS = 8, 1.0
 MAX_WAITING = 200
 # One login is admitted after this time whatever the state: its result shows that the others are not waiting any more.
 PROBE_SECONDS = 1.0
-# Dovecot reports no result for a client that has left.
+# Without a result, a login stops counting as waiting after the first, and is forgotten after the second.
 GIVEN_UP_SECONDS, FORGET_SECONDS = 20, 120
 
 

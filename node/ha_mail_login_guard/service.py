@@ -4,6 +4,8 @@ A phone with last month's password tries the same one all day. Who guesses tries
 passwords came from one address for one account, and for all accounts together; that an office shares an address locks nobody out.
 Whoever has logged in from there before may go on for longer.
 
+It also defers IMAP logins while Dovecot is overloaded (admission.py).
+
 Dovecot asks on PORT of the loopback interface. Mailservers tell each other on PORT of their ADDRESS (UDP), signed with the key on standard input.
 Names of accounts and passwords come here, and leave, as digests only. All is kept in memory: after a restart it is learned anew.
 """

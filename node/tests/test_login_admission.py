@@ -27,7 +27,7 @@ def test_a_login_that_was_admitted_or_cannot_be_deferred_goes_on():
     assert state.admit("new", False, LATE)
 
 
-def test_clients_that_left_without_a_result_hold_nobody_up_for_long():
+def test_a_probe_login_clears_those_of_clients_that_have_left():
     state = behind()
     assert state.admit("probe", True, LATE + admission.PROBE_SECONDS)
     assert not state.admit("next", True, LATE + admission.PROBE_SECONDS)

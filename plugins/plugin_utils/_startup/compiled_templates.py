@@ -19,7 +19,7 @@ from types import CodeType
 
 # The length and the CRC-32 of the record that follows.
 HEADER = struct.Struct('=II')
-# An inventory may have a template for each account. A complete run of the collection compiles about 3,000.
+# Limits the memory, because an inventory may have a template for each account.
 MAX_TEMPLATES = 10_000
 
 
