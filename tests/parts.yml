@@ -788,7 +788,9 @@ environment:
   SHARES: '0'
   # What drills and the ledger do on a machine that does other things too: the lab's own rhythm (inventories/lab) fills two slow cores, and a service
   # without a core is not what a drill of one tier is about. Budgets are measured at that rhythm, by `make drills` on a machine of its own.
-  LEDGER: '{"rate": 1, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}'
+  # A probe gets the allowance too: on saturated cores a login takes about its default timeout of 2 s.
+  LEDGER: >-
+    {"rate": 0.5, "poll_interval": 3, "probe_timeout": 7, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}
   ALLOWANCE: '5'
   HEAL: '25'
   # The verdicts of an interrupted part may be about other code.
