@@ -93,8 +93,12 @@ class Link:
             for seat in owed
             if up and states[seat].role in SENDING and seat in theirs and theirs[seat].epoch == states[seat].epoch
         }
-        if self._owed - owed:
-            self.queue.discard(self._owed - owed)
+        # In every tick, because a hook that was delayed may queue its change after the seat has left.
+        jobs = self.queue.jobs()
+        starting = {seat for seat, state in states.items() if state.role is Role.STARTING}
+        if left := {job.seat for job in jobs} - owed - starting:
+            self.queue.discard(left)
+            jobs = self.queue.jobs()
         # While this node is a suspect it may have missed changes, so that forces a new catch-up too.
         keys = {seat: (states[seat].epoch, self.member.report["instance"]) for seat in ready}
         if keys != {seat: catch_up.key for seat, catch_up in self.catch_ups.items()}:
@@ -107,7 +111,7 @@ class Link:
         if more:
             self.queue.wake()
         oldest, bad_count, queued = dict[str, float](), collections.Counter[str](), set()
-        for job in self.queue.jobs() if ready or self.bad else ():
+        for job in jobs if ready or self.bad else ():
             queued.add(job.mailbox)
             if job.mailbox in self.bad:
                 bad_count[job.seat] += 1

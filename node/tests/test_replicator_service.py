@@ -144,9 +144,20 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
     link, moved = service.links["b"], "example.org/moved"
     link.catch_ups["s1"].backlog.add(moved)
     link.catch_ups["s1"].finished_at = 0
-    link.queue.add(moved, "s2", compare=True)
-    link._run(link.queue.take({"s2"}, 0))
+    with link.queue._changed:  # or the next tick would discard it
+        link.queue.add(moved, "s2", compare=True)
+        job = link.queue.take({"s2"}, 0)
+    link._run(job)
     assert link.is_in_sync("s1")
+
+
+def test_a_change_that_is_queued_after_its_seat_has_left_does_not_wait_forever(site):
+    site.give_address("s1", "b")
+    site.settle()
+    link = site.services["a"].links["b"]
+    time.sleep(1.5)  # until no worker waits for the seat any more, which would remove the job too
+    link.replicate(NAME, "s1", wait=False)
+    until(lambda: not link.queue.jobs())
 
 
 def test_a_closed_copy_on_the_primary_ends_its_syncs_before_one_fails(site):
