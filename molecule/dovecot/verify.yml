@@ -261,9 +261,8 @@
           retries: 30
           delay: 1
 
-    # With mail_internet, one from before a reload stays as long as it has clients.
     - name: Find auth's first process, which has connections and asks nothing over them
-      ansible.builtin.command: pgrep --exact --full dovecot/auth
+      ansible.builtin.command: pgrep --exact --full 'dovecot/auth( -o .*)?'
       register: __verify_first
       changed_when: false
 

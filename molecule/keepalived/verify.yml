@@ -28,7 +28,7 @@
   hosts: mailservers
   gather_facts: false
   vars:
-    __verify_keepalived_first: {keepalived: -10, ha-mail-dovecot-health: -10, mail-store-health: -10, etcd: -10, dovecot: -5, postfix: -5, patroni: -5}
+    __verify_keepalived_first: {keepalived: -18, ha-mail-dovecot-health: -18, mail-store-health: -18, etcd: -10, dovecot: -5, postfix: -5, patroni: -5}
   tasks:
     - name: Read the priority of each process and whether the kernel uses it
       ansible.builtin.shell: |
@@ -62,7 +62,7 @@
       changed_when: false
       failed_when: >-
         __verify_keepalived_classes.stdout_lines | map('split') | map('join', ' ')
-        not in [['allowed', 'RR 10', 'TS -10'], ['refused', 'TS -', 'TS -10']]
+        not in [['allowed', 'RR 10', 'TS -18'], ['refused', 'TS -', 'TS -18']]
 
 - name: Check that addresses stay where they are while a node has much to do, and when it stands still for a moment
   hosts: loadbalancers:mailservers
