@@ -6,7 +6,7 @@ DOCUMENTATION:
   description: Limits and memory of one mailserver for the accounts of a site.
   notes:
     - Internal. This filter serves the playbooks and roles of this collection; do not use it in new code of your own.
-  positional: mailservers
+  positional: mailservers, seats
   options:
     _input:
       description: Accounts that the site expects.
@@ -16,6 +16,10 @@ DOCUMENTATION:
       description: Number of mailservers.
       type: int
       required: true
+    seats:
+      description: Number of seats; 0 for four on each mailserver.
+      type: int
+      default: 0
 
 EXAMPLES: |
   dovecot_imap_process_limit: "{{ (500 | mail.ha.mailserver_size(3)).sessions }}"

@@ -1,15 +1,16 @@
-"""The table of sizes in the README of role dovecot is what the roles are configured with."""
+"""The table of sizes in docs/sizing.md is what the roles are configured with."""
 
 import pathlib
 import re
 
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives import sizing
 
-README = pathlib.Path(__file__).resolve().parents[2] / "roles/dovecot/README.md"
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/sizing.md"
 
 
 def test_the_table_says_what_is_configured():
-    rows = re.findall(r"^\| (\d+) \| (\d+) \| (\d+) \| ([\d.]+) GB \|$", README.read_text(encoding="utf-8"), re.M)
+    text = PAGE.read_text(encoding="utf-8").replace(",", "")
+    rows = re.findall(r"^\| (\d+) \| (\d+) \| (\d+) \| ([\d.]+) GB \|", text, re.M)
     assert len(rows) >= 4
     for accounts, mailservers, sessions, memory in rows:
         size = sizing.mailserver_size(int(accounts), int(mailservers))
@@ -18,3 +19,9 @@ def test_the_table_says_what_is_configured():
 
 def test_a_site_with_one_mailserver_has_a_size_too():
     assert sizing.mailserver_size(10, 1)["sessions"] == 1000
+
+
+def test_a_survivor_has_room_for_whole_seats():
+    assert sizing.mailserver_size(12_000, 3, 12)["sessions"] == 3 * 6000
+    assert sizing.mailserver_size(12_000, 6, 12)["sessions"] == 3 * 3000
+    assert sizing.mailserver_size(12_000, 1, 12)["sessions"] == 3 * 12_000

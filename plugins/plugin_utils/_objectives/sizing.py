@@ -13,16 +13,23 @@ MEGABYTES_OF_A_SESSION = 5
 MEGABYTES_BESIDE = 1500
 # What every mailserver gets, for it costs nothing until it is used.
 LEAST = {"sessions": 1000, "login_clients": 2000}
+USUAL_SEATS_PER_MAILSERVER = 4
 
 
-def mailserver_size(accounts: int, mailservers: int) -> dict[str, int]:
+def mailserver_size(accounts: int, mailservers: int, seats: int = 0) -> dict[str, int]:
     """Limits for one mailserver, while one of them is away.
 
     :param accounts: accounts that the site expects (mail_expected_accounts)
+    :param seats: of the site; 0 for the usual number
     :returns: ``sessions`` of IMAP, ``login_clients`` of one login process (there are two, which carry the sessions of other seats too), and the
         ``memory`` in MB that the node needs if all of them come
     """
-    people = math.ceil(accounts / max(1, mailservers - 1))
+    mailservers = max(1, mailservers)
+    seats = seats or USUAL_SEATS_PER_MAILSERVER * mailservers
+    # Seats move whole, so on a large site a few survivors take all the load of the lost node.
+    own_seats = math.ceil(seats / mailservers)
+    taken_seats = math.ceil(own_seats / max(1, mailservers - 1))
+    people = math.ceil(accounts * min(seats, own_seats + taken_seats) / seats)
     sessions = people * SESSIONS_OF_A_PERSON
     return {
         "sessions": max(LEAST["sessions"], sessions),

@@ -23,7 +23,9 @@ dovecot_password_page: "{{ __password_page }}"
 dovecot_ports: "{{ mail_ports }}"
 dovecot_services: "{{ __services | selectattr('daemon', 'equalto', 'dovecot') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Enough for all accounts while one mailserver is away.
-__mailserver_size: "{{ mail_expected_accounts | default(500) | mail.ha.mailserver_size(groups['mailservers'] | default([]) | length) }}"
+__mailserver_size: >-
+  {{ mail_expected_accounts | default(500)
+     | mail.ha.mailserver_size(groups['mailservers'] | default([]) | length, mail_seats | default([]) | length) }}
 dovecot_imap_process_limit: "{{ __mailserver_size.sessions }}"
 dovecot_login_client_limit: "{{ __mailserver_size.login_clients }}"
 dovecot_open_files: "{{ [16384, 3 * __mailserver_size.login_clients] | max }}"
