@@ -30,9 +30,10 @@ class Side:
         )
 
     def stored(self):
-        """Message files in all inboxes. Read from here, because a client would cost the nodes CPU time."""
-        pattern = f"srv/mail/{self.site['domain']}/*/mail/mailboxes/INBOX/dbox-Mails"
-        inboxes = [inbox for node in self.stores for inbox in pathlib.Path(f"/proc/{node.pid}/root").glob(pattern)]
+        """Message files in INBOX and Junk. Read from here, because a client would cost the nodes CPU time."""
+        pattern = f"srv/mail/{self.site['domain']}/*/mail/mailboxes/*/dbox-Mails"
+        folders = (one for node in self.stores for one in pathlib.Path(f"/proc/{node.pid}/root").glob(pattern))
+        inboxes = [one for one in folders if one.parent.name in ("INBOX", "Junk")]
         return sum(name.startswith("u.") for inbox in inboxes for name in os.listdir(inbox))
 
     def wait_for_files(self, expected):

@@ -1,5 +1,6 @@
 """Steps that lose a node or run a playbook."""
 
+import contextlib
 import pathlib
 import re
 import time
@@ -13,7 +14,6 @@ from .site import ORDINARY, WAIT_SECONDS, ask
 WATCHED, FIRST_IDLE = ORDINARY, ORDINARY + 1
 # By then TCP keepalive has ended the last session of a lost node.
 KEEPALIVE_SECONDS = 20
-WATCH_SECONDS = 10
 UPGRADED_PACKAGE = "libssl3t64"
 
 
@@ -47,16 +47,24 @@ def _session_megabytes(site):
     return total / 1024
 
 
-def _cut_power(site, node):
-    """When the node was lost, and the start and the end of each session that opened the watched mailbox."""
-    with site.client("watch", WATCHED) as watcher:
-        wait_until(lambda: len(ask(watcher)) > 10, 60, "the watched mailbox can be opened")
-        node.run("ip", "link", "set", node.interface, "down")
-        lost = time.time()
+@contextlib.contextmanager
+def _power_cut(site, node):
+    """Yields when the node was lost, and the seconds until a new session had opened the watched mailbox.
+
+    The node is frozen, and killed only afterwards: real survivors lose no CPU time to the end of its processes.
+    """
+    try:
+        with site.client("watch", WATCHED) as watcher:
+            wait_until(lambda: len(ask(watcher)) > 10, 60, "the watched mailbox can be opened")
+            cut = time.time()
+            node.freeze(True)
+            node.run("ip", "link", "set", node.interface, "down")
+            gone = time.time()
+            wait_until(lambda: any(began > gone for began, _ended in ask(watcher)), 300, "the mailbox opens again")
+            opened = min(ended for began, ended in ask(watcher) if began > gone)
+        yield cut, round(opened - cut, 1)
+    finally:
         node.kill()
-        time.sleep(WATCH_SECONDS)
-        wait_until(lambda: any(began > lost for began, _ended in ask(watcher)), 300, "the mailbox opens again")
-        return lost, ask(watcher)
 
 
 def _return_after_mail(site, node):
@@ -98,11 +106,10 @@ def failover(site):
         _wait_for_clients(site, clients)
         results["session_megabytes"] = round((_session_megabytes(site) - empty) / site.idle_clients, 1)
         try:
-            lost, visits = _cut_power(site, node)
-            results["closed_seconds"] = round(min(ended for began, ended in visits if began > lost) - lost, 1)
-            time.sleep(max(0, lost + KEEPALIVE_SECONDS - time.time()))
-            _wait_for_clients(site, clients)
-            results |= {"sessions_lost": ask(clients)["lost"], "reconnected_seconds": round(time.time() - lost)}
+            with _power_cut(site, node) as (lost, results["closed_seconds"]):
+                time.sleep(max(0, lost + KEEPALIVE_SECONDS - time.time()))
+                _wait_for_clients(site, clients)
+                results |= {"sessions_lost": ask(clients)["lost"], "reconnected_seconds": round(time.time() - lost)}
             results |= _return_after_mail(site, node)
         finally:
             node.start()
