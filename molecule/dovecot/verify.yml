@@ -262,7 +262,7 @@
           delay: 1
 
     - name: Find auth's first process, which has connections and asks nothing over them
-      ansible.builtin.command: pgrep --exact --full 'dovecot/auth( -o .*)?'
+      ansible.builtin.command: pgrep --exact --full '/usr/lib/dovecot/auth( -o .*)?'
       register: __verify_first
       changed_when: false
 

@@ -130,6 +130,12 @@ class Directory:
 
     def __init__(self) -> None:
         self.under_way: asyncio.Future[str] | None = None
+        self.answered_at = -math.inf  # the last success, even if it missed its deadline
+
+    async def _lookup(self) -> str:
+        if not (fault := await lookup()):
+            self.answered_at = time.monotonic()
+        return fault
 
     async def fault(self, deadline: float) -> str:
         """What is wrong, within so many seconds; a lookup of before does not count, it is waited for."""
@@ -137,7 +143,7 @@ class Directory:
             async with asyncio.timeout(deadline):
                 if self.under_way and not self.under_way.done():
                     await asyncio.shield(self.under_way)
-                self.under_way = asyncio.ensure_future(lookup())
+                self.under_way = asyncio.ensure_future(self._lookup())
                 return await asyncio.shield(self.under_way)
         except TimeoutError:
             return Late(f"no answer from the auth service within {deadline:g} s")
@@ -150,6 +156,7 @@ class Health:
         self.memory = memory
         self.directory = Directory()
         self.good_until = -math.inf
+        self.process_started_at = -math.inf
         self.told = -math.inf  # when the journal was told last that the processors are overloaded
         self.tolerated_at = -math.inf
         self.known: str | None = None  # the last verdict
@@ -181,7 +188,9 @@ class Health:
     def overloaded(self, since: float, waited_then: float) -> bool:
         """Whether the processors were overloaded since that moment, so that the last success counts still."""
         now, waited = moment()
-        if now > self.good_until + OVERLOADED or waited - waited_then < WAITING * (now - since):
+        # In a login storm every lookup waits behind password hashes, and may miss its deadline.
+        last_success = max(self.good_until, min(self.process_started_at, self.directory.answered_at))
+        if now > last_success + OVERLOADED or waited - waited_then < WAITING * (now - since):
             return False
         self.tolerated_at = now
         if now > self.told + 60:
@@ -193,6 +202,11 @@ class Health:
             )
         return True
 
+    async def _start(self, deadline: float) -> str:
+        if not (fault := await start(deadline)):
+            self.process_started_at = time.monotonic()
+        return fault
+
     async def find_out(self) -> str:
         """Check, remember a success, and say what has changed."""
         started, waited = moment()
@@ -200,7 +214,7 @@ class Health:
         is_overloaded = started - self.tolerated_at < RECENT_SECONDS
         deadline = max(DEADLINE, OVERLOADED / 2) if is_overloaded else DEADLINE
         try:
-            faults = await asyncio.gather(start(deadline), self.directory.fault(deadline))
+            faults = await asyncio.gather(self._start(deadline), self.directory.fault(deadline))
         finally:
             self.under_way = None
         fault = ", ".join(filter(None, faults))

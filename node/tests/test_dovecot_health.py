@@ -260,6 +260,27 @@ def test_an_overload_is_tolerated_for_as_long_as_late_answers_come(program, busy
     run(program, scene)
 
 
+@pytest.mark.parametrize("frozen", ["takes", "hangs"])
+def test_lookups_that_miss_every_deadline_are_tolerated_until_a_process_freezes(program, busy, monkeypatch, frozen):
+    monkeypatch.setattr(program, "OVERLOADED", 3)
+
+    async def answers_during(seconds, ask):
+        until, answers = program.time.monotonic() + seconds, []
+        while program.time.monotonic() < until and set(answers) <= {b"PONG\n"}:
+            answers.append(await later(0.1, ask))
+        return answers
+
+    async def scene(dovecot, ask):
+        busy(0.95)
+        assert await ask() == b"PONG\n"
+        dovecot.hangs = 1.7
+        assert set(await answers_during(5, ask)) == {b"PONG\n"}
+        setattr(dovecot, frozen, 8)
+        assert b"within" in (await answers_during(7, ask))[-1]
+
+    run(program, scene)
+
+
 async def later(seconds, ask):
     await asyncio.sleep(seconds)
     return await ask()

@@ -11,7 +11,7 @@ def test_whoever_asks_another_database_comes_home(stand_ins, tmp_path):
     program = stand_ins.program(
         "roles/dovecot/files/directory-homing", ("        kill ", "        end "), ("/proc/", f"{tmp_path}/")
     )
-    commands = ("dovecot/auth\0-o\0x=y", "dovecot/auth", "dovecot/auth\0-w", "proxymap\0-t\0unix")
+    commands = ("/usr/lib/dovecot/auth\0-o\0x=y", "/usr/lib/dovecot/auth", "dovecot/auth\0-w", "proxymap\0-t\0unix")
     for pid, words in enumerate(commands, 69):
         (tmp_path / str(pid)).mkdir()
         (tmp_path / str(pid) / "cmdline").write_text(f"{words}\0", encoding="ascii")
