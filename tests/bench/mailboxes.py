@@ -18,13 +18,15 @@ for peer, (template, *names) in json.load(sys.stdin):
             shutil.copytree(f"{work}/home", clone.home.path)
             clone.mark_synced(peer, "cloned", clone.home.scan().digest())
 """
-# For a primary: ADDRESS MESSAGES. An import is much faster than one `doveadm save` for each message.
+# For a primary: ADDRESS MESSAGES. An import is much faster than one `doveadm save` for each message. The file names
+# become GUIDs, and must differ between imports: a backup takes messages with the same GUID for copies.
 IMPORT = r"""
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 mkdir "$work/cur" "$work/new" "$work/tmp"
-python3 -c 'import pathlib, sys
+python3 -c 'import pathlib, sys, uuid
 for number in range(int(sys.argv[2])):
-    pathlib.Path(sys.argv[1], f"{number}:2,").write_text(f"Subject: {number}\n\n" + ("x" * 76 + "\n") * 52)
+    path = pathlib.Path(sys.argv[1], f"{uuid.uuid4().hex}:2,")
+    path.write_text(f"Subject: {number}\n\n" + ("x" * 76 + "\n") * 52)
 ' "$work/cur" "$1"
 chown -R vmail: "$work"
 doveadm -o doveadm_port=0 -o mail_fsync=never import -u "$0" "maildir:$work" "" all
