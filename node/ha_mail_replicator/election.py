@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
+import math
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -16,6 +17,8 @@ from dataclasses import replace
 # is gone. FAULT is keepalived's state in which the node never has it.
 READY, BEHIND, FAULT = 0, -253, -254
 HANDOVER_SECONDS, HANDOVER_UNHEALTHY_SECONDS = 2.0, 1.0
+# A handover syncs the mailbox of every session that it ends, so it may take this long while syncs complete.
+MAX_HANDOVER_SECONDS = 20.0
 # How long a node keeps an address for which it is refused, and how long it then stays away.
 REFUSAL_SECONDS, FAULT_SECONDS = 2.0, 3.0
 STORE_SECONDS = 5.0
@@ -109,6 +112,7 @@ class Inputs:
     stored_epoch: Epoch = NO_EPOCH
     in_sync: frozenset[str] = frozenset()  # nodes that have all but the very last of our changes
     flushed: frozenset[str] = frozenset()  # those that have all of them, with no session left here
+    synced_at: float = -math.inf  # when a sync to another holder last completed, after its catch-up
     incomplete: bool = False  # a mailbox could not be synced, so a handover has to count as unplanned
     forced: bool = False
     standing: Standing = Standing.LEADING
@@ -258,13 +262,26 @@ def _serve(state: State, inputs: Inputs, had_address_since: float) -> State:
     return _enter(_new_epoch(state, inputs) if inputs.silent else state, Role.PRIMARY, inputs)
 
 
+def _is_handover_overdue(state: State, inputs: Inputs, reachable: list[str]) -> bool:
+    elapsed = inputs.now - state.role_since
+    if not inputs.healthy:
+        return elapsed >= HANDOVER_UNHEALTHY_SECONDS
+    # Giving up would bring the address back here, and the next attempt would end all sessions again.
+    is_awaited = (
+        inputs.standing is Standing.LEADING
+        and not inputs.master_since
+        and any(inputs.views[name].state.master_since for name in reachable)
+    )
+    is_progressing = inputs.now - inputs.synced_at < HANDOVER_SECONDS
+    return elapsed >= (MAX_HANDOVER_SECONDS if is_awaited and is_progressing else HANDOVER_SECONDS)
+
+
 def _close(state: State, inputs: Inputs) -> State:
     reachable = [name for name in inputs.other_holders() if name in inputs.views and inputs.views[name].direct]
     ready = sorted(
         (name for name in reachable if name in inputs.flushed), key=lambda name: -inputs.views[name].state.master_since
     )
-    timeout = HANDOVER_SECONDS if inputs.healthy else HANDOVER_UNHEALTHY_SECONDS
-    if ready or not reachable or inputs.now - state.role_since >= timeout:
+    if ready or not reachable or _is_handover_overdue(state, inputs, reachable):
         floor = "" if inputs.incomplete else state.floor
         state = replace(state, successor=ready[0] if ready else "", floor=floor, intact=state.intact and not ready)
         return _enter(state, Role.REPLICA, inputs)

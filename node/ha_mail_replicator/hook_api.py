@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 MAX_LINE_BYTES, MAX_HEADERS = 1024, 50
 IDLE_SECONDS = 30
-# The address arrives before the promotion, and a handover may take two seconds.
+# The address arrives before the promotion, and a handover with few sessions may take two seconds.
 PROMOTION_WAIT_SECONDS = 3.0
 
 Response = tuple[int, str]

@@ -55,6 +55,7 @@ class CatchUp:
     backlog: set[str] = dataclasses.field(default_factory=set)
     finished_at: float = 0
     next_sweep: float = NEVER
+    synced_at: float = NEVER  # the last sync after it had finished, on the monotonic clock
 
 
 class Link:
@@ -135,6 +136,10 @@ class Link:
         """Whether no change of a seat is outstanding."""
         return not any(job.seat == seat and job.mailbox not in self.bad for job in self.queue.jobs())
 
+    def synced_at(self, seat: str) -> float:
+        """When a mailbox of a seat that has caught up was last synced."""
+        return catch_up.synced_at if (catch_up := self.catch_ups.get(seat)) else NEVER
+
     def confirmation(self, seat: str) -> tuple[str, int] | None:
         """For the report: the process that is in sync, and the time before which it has every change."""
         if not self.is_in_sync(seat):
@@ -199,6 +204,8 @@ class Link:
             self.degraded = False
             log.notice(f"writes wait for {self.name} again")
         self._last_error = ""
+        if (catch_up := self.catch_ups.get(job.seat)) and catch_up.finished_at:
+            catch_up.synced_at = time.monotonic()
         self.queue.done(job)
         self._progress(job)
 

@@ -127,6 +127,7 @@ class Seats:
             stored_epoch=self._stored.get(seat, State()).epoch,
             in_sync=in_sync,
             flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
+            synced_at=max((links[name].synced_at(seat) for name in holders if name in links), default=membership.NEVER),
             incomplete=closed and any(links[name].has_bad_mailbox(seat) for name in in_sync & set(holders)),
             forced=now < self.forced_until.get(seat, 0) and site.standing is Standing.LEADING,
             standing=site.standing,

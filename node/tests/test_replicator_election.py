@@ -24,6 +24,8 @@ class Site:
         self.master, self.alone_since = dict.fromkeys("abw", 0.0), {}
         self.heard = {node: {} for node in "abw"}
         self.booted, self.paired_since, self.forced = dict.fromkeys("abw", 0.0), {}, set()
+        # How long a closing node needs for its last syncs, and for how long they complete.
+        self.flush_seconds = self.progress_seconds = 0
         self.run(4)
 
     def reaches(self, one, other):
@@ -82,6 +84,8 @@ class Site:
             views = {name: view for name, view in self.heard[node].items() if self.now - view.asked_at < 1}
             others = frozenset(set(HOLDERS) - {node})
             witnessed_at = max((view.asked_at for view in self.heard[node].values()), default=0)
+            closing_since = before[node].role_since
+            is_flushed = node in synced and self.now >= closing_since + self.flush_seconds
             self.states[node] = election.step(
                 before[node],
                 Inputs(
@@ -99,7 +103,8 @@ class Site:
                     stored_epoch=before[node].epoch,
                     forced=node in self.forced,
                     in_sync=others if node in synced else frozenset(),
-                    flushed=others if node in synced else frozenset(),
+                    flushed=others if is_flushed else frozenset(),
+                    synced_at=min(self.now, closing_since + self.progress_seconds),
                 ),
             )
 
@@ -130,6 +135,38 @@ def test_a_death_is_an_unplanned_promotion_and_the_failback_is_a_handover():
     site.boot("a")
     assert site.run(6) == ["a"]
     assert first != second == site.states["a"].floor
+
+
+def begin_handover(flush_seconds, progress_seconds):
+    site = Site()
+    site.flush_seconds, site.progress_seconds, site.penalty["a"] = flush_seconds, progress_seconds, -250
+    while site.states["a"].role is not Role.CLOSING:
+        site.run(TICK)
+    return site
+
+
+def test_a_handover_goes_on_while_its_syncs_complete():
+    site = begin_handover(10, 10)
+    floor = site.states["a"].floor
+    assert (site.run(9), site.run(2)) == ([], ["b"])
+    assert site.states["b"].floor == floor
+
+
+@pytest.mark.parametrize(("progress_seconds", "seconds"), [(0, 2), (5, 7), (99, 20)])
+def test_a_handover_that_stalls_or_never_ends_is_given_up(progress_seconds, seconds):
+    site = begin_handover(99, progress_seconds)
+    site.run(seconds - 0.5)
+    assert site.states["a"].role is Role.CLOSING
+    site.run(1)
+    assert (site.states["a"].role, site.states["a"].successor) == (Role.REPLICA, "")
+    assert "b" not in site.run(1)
+
+
+def test_a_handover_ends_when_the_other_holder_dies():
+    site = begin_handover(99, 99)
+    site.run(5)
+    site.crash("b")
+    assert site.run(3) == ["a"]
 
 
 def test_with_only_the_link_cut_the_primary_stays_and_the_replica_gives_the_address_up():

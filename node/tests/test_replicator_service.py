@@ -116,6 +116,13 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.copies["b"].append("INBOX") == 3
 
 
+def test_the_election_hears_of_each_sync_after_the_catch_up(site):
+    began = time.monotonic()
+    site.copies["a"].append("INBOX")
+    assert site.hook("a", "committed") == 200
+    assert site.services["a"].seats.inputs("s1", time.monotonic()).synced_at >= began
+
+
 def test_a_script_is_on_the_replica_when_the_login_of_its_session_returns(site):
     service, script = site.services["a"], "sieve/rules.sieve"
     site.settle()
