@@ -189,7 +189,9 @@ class Health:
         """Whether the processors were overloaded since that moment, so that the last success counts still."""
         now, waited = moment()
         # In a login storm every lookup waits behind password hashes, and may miss its deadline.
-        last_success = max(self.good_until, min(self.process_started_at, self.directory.answered_at))
+        # After a failure that does not count, or the node would take its seats back with each late answer.
+        late_success = -math.inf if self.known else min(self.process_started_at, self.directory.answered_at)
+        last_success = max(self.good_until, late_success)
         if now > last_success + OVERLOADED or waited - waited_then < WAITING * (now - since):
             return False
         self.tolerated_at = now

@@ -281,6 +281,19 @@ def test_lookups_that_miss_every_deadline_are_tolerated_until_a_process_freezes(
     run(program, scene)
 
 
+def test_a_late_lookup_does_not_end_a_failure(program, busy, monkeypatch):
+    monkeypatch.setattr(program, "OVERLOADED", 2)
+
+    async def scene(dovecot, ask):
+        busy(0.95)
+        dovecot.hangs = 1.2
+        for _check in range(6):
+            assert b"within" in await ask()
+        assert dovecot.lookups > 1
+
+    run(program, scene)
+
+
 async def later(seconds, ask):
     await asyncio.sleep(seconds)
     return await ask()
