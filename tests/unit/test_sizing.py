@@ -25,3 +25,8 @@ def test_a_survivor_has_room_for_whole_seats():
     assert sizing.mailserver_size(12_000, 3, 12)["sessions"] == 3 * 6000
     assert sizing.mailserver_size(12_000, 6, 12)["sessions"] == 3 * 3000
     assert sizing.mailserver_size(12_000, 1, 12)["sessions"] == 3 * 12_000
+
+
+def test_with_racks_a_survivor_has_room_for_all_seats_of_a_lost_node():
+    assert sizing.mailserver_size(12_000, 3, 12, True)["sessions"] == 3 * 8000
+    assert sizing.mailserver_size(12_000, 6, 24, True)["sessions"] == 3 * 4000

@@ -16,11 +16,12 @@ LEAST = {"sessions": 1000, "login_clients": 2000}
 USUAL_SEATS_PER_MAILSERVER = 4
 
 
-def mailserver_size(accounts: int, mailservers: int, seats: int = 0) -> dict[str, int]:
+def mailserver_size(accounts: int, mailservers: int, seats: int = 0, has_racks: bool = False) -> dict[str, int]:
     """Limits for one mailserver, while one of them is away.
 
     :param accounts: accounts that the site expects (mail_expected_accounts)
     :param seats: of the site; 0 for the usual number
+    :param has_racks: replicas are in another rack, so one node may take all seats of a lost one
     :returns: ``sessions`` of IMAP, ``login_clients`` of one login process (there are two, which carry the sessions of other seats too), and the
         ``memory`` in MB that the node needs if all of them come
     """
@@ -28,7 +29,7 @@ def mailserver_size(accounts: int, mailservers: int, seats: int = 0) -> dict[str
     seats = seats or USUAL_SEATS_PER_MAILSERVER * mailservers
     # Seats move whole, so on a large site a few survivors take all the load of the lost node.
     own_seats = math.ceil(seats / mailservers)
-    taken_seats = math.ceil(own_seats / max(1, mailservers - 1))
+    taken_seats = own_seats if has_racks else math.ceil(own_seats / max(1, mailservers - 1))
     people = math.ceil(accounts * min(seats, own_seats + taken_seats) / seats)
     sessions = people * SESSIONS_OF_A_PERSON
     return {

@@ -25,7 +25,9 @@ dovecot_services: "{{ __services | selectattr('daemon', 'equalto', 'dovecot') | 
 # Enough for all accounts while one mailserver is away.
 __mailserver_size: >-
   {{ mail_expected_accounts | default(500)
-     | mail.ha.mailserver_size(groups['mailservers'] | default([]) | length, mail_seats | default([]) | length) }}
+     | mail.ha.mailserver_size(groups['mailservers'] | default([]) | length, mail_seats | default([]) | length,
+                               groups['mailservers'] | default([]) | map('extract', hostvars)
+                               | map(attribute='mail_rack', default='') | select | list | length > 0) }}
 dovecot_imap_process_limit: "{{ __mailserver_size.sessions }}"
 dovecot_login_client_limit: "{{ __mailserver_size.login_clients }}"
 dovecot_open_files: "{{ [16384, 3 * __mailserver_size.login_clients] | max }}"
