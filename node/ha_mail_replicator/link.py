@@ -137,8 +137,12 @@ class Link:
         return not any(job.seat == seat and job.mailbox not in self.bad for job in self.queue.jobs())
 
     def synced_at(self, seat: str) -> float:
-        """When a mailbox of a seat that has caught up was last synced."""
-        return catch_up.synced_at if (catch_up := self.catch_ups.get(seat)) else NEVER
+        """For a seat that has caught up: its last sync, or that of a closing seat, behind which its jobs may wait."""
+        catch_ups, states = self.catch_ups, self.service.seats.states
+        if seat not in catch_ups or not catch_ups[seat].finished_at:
+            return NEVER
+        closing = [name for name in catch_ups if states[name].role is Role.CLOSING]
+        return max(catch_ups[name].synced_at for name in (seat, *closing))
 
     def confirmation(self, seat: str) -> tuple[str, int] | None:
         """For the report: the process that is in sync, and the time before which it has every change."""

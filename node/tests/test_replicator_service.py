@@ -8,6 +8,7 @@ import shutil
 import socket
 import tempfile
 import time
+import types
 import urllib.error
 import urllib.request
 from unittest import mock
@@ -18,6 +19,7 @@ from replicator_copies import NAME, Copy
 from ha_mail import Problem
 from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail_replicator.election import Role
+from ha_mail_replicator.link import CatchUp, Link
 from ha_mail_replicator.service import Service
 from ha_mail_replicator.settings import Settings
 
@@ -121,6 +123,19 @@ def test_the_election_hears_of_each_sync_after_the_catch_up(site):
     site.copies["a"].append("INBOX")
     assert site.hook("a", "committed") == 200
     assert site.services["a"].seats.inputs("s1", time.monotonic()).synced_at >= began
+
+
+@pytest.mark.parametrize(("role", "expected"), [(Role.CLOSING, 9), (Role.PRIMARY, 1)])
+def test_a_seat_that_waits_behind_a_closing_one_is_not_stalled(role, expected):
+    states = {"s1": election.State(role), "s2": election.State(Role.CLOSING), "s3": election.State(Role.CLOSING)}
+    link = Link.__new__(Link)
+    link.service = types.SimpleNamespace(seats=types.SimpleNamespace(states=states))
+    link.catch_ups = {
+        "s1": CatchUp((), finished_at=1, synced_at=9),
+        "s2": CatchUp((), finished_at=1, synced_at=1),
+        "s3": CatchUp(()),
+    }
+    assert (link.synced_at("s2"), link.synced_at("s3")) == (expected, membership.NEVER)
 
 
 def test_a_script_is_on_the_replica_when_the_login_of_its_session_returns(site):
