@@ -3,15 +3,12 @@
     load.py deliver ADDRESS CONNECTIONS MESSAGES [RATE]   accepted and delivered messages per second through port 25 of ADDRESS; at most RATE
     load.py login ADDRESS CONNECTIONS LOGINS              IMAP logins per second
     load.py append ADDRESS MESSAGES                       milliseconds of each APPEND of the first account, one at a time
-    load.py closed ADDRESS SECONDS                        the longest time in which the first account could not open its inbox
 
 E2E_SITE names the file that describes the site: service_name, ca_file and passwords of the accounts. Prints JSON.
 """
 
 import concurrent.futures
-import contextlib
 import imaplib
-import itertools
 import json
 import math
 import os
@@ -123,30 +120,9 @@ def append(address, messages):
     return {"milliseconds": milliseconds[1:]}  # the first one opens the folder
 
 
-def closed(address, seconds):
-    """Ten new sessions a second, none of which waits for another."""
-    opened = [time.monotonic()]
-
-    def visit():
-        with contextlib.suppress(OSError, imaplib.IMAP4.error):
-            session = imap(address, USERS[0], 3)
-            if session.select("INBOX")[0] == "OK":
-                opened.append(time.monotonic())
-            session.logout()
-
-    with concurrent.futures.ThreadPoolExecutor(100) as pool:
-        for _visit in range(10 * seconds):
-            pool.submit(visit)
-            time.sleep(0.1)
-        opened.append(time.monotonic())
-    return {"closed_seconds": round(max(later - earlier for earlier, later in itertools.pairwise(sorted(opened))), 2)}
-
-
 if __name__ == "__main__":
     print(
         json.dumps(
-            {"deliver": deliver, "login": login, "append": append, "closed": closed}[sys.argv[1]](
-                sys.argv[2], *map(int, sys.argv[3:])
-            )
+            {"deliver": deliver, "login": login, "append": append}[sys.argv[1]](sys.argv[2], *map(int, sys.argv[3:]))
         )
     )

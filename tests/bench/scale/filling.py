@@ -7,10 +7,11 @@ import time
 
 from ansible_collections.mail.ha.plugins.module_utils._directory.passwords import make_hash
 from tests.bench.mailboxes import CLONE, IMPORT
+from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
 from tests.torture import cleanup
 from tests.torture.lab import LabError, in_parallel, wait_until
 
-from .site import LARGE, MANY_FOLDERS, MESSAGES_PER_ACCOUNT, ORDINARY, SOURCE_HOSTS, WAIT_SECONDS
+from .site import LARGE, MANY_FOLDERS, MESSAGES_PER_ACCOUNT, ORDINARY, SOURCE_HOSTS
 
 REPLICATOR_UNIT, BACKUP_TIMER = "ha-mail-replicator", "ha-mail-backup.timer"
 # For a primary: ADDRESS FOLDERS.
@@ -71,14 +72,14 @@ def fill(site):
     """The large mailbox and the folders are made on their primaries, so that their first copy can be timed."""
     if site.sql(f"SELECT name FROM mail.domains WHERE name = '{site.domain}'"):
         raise LabError(f"found the domain {site.domain}, expected a lab without it")
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     for node in _backup_hosts(site):
         node.run("systemctl", "stop", BACKUP_TIMER)  # the first backup would fall into some other step
     create_accounts(site)
     templates = range(ORDINARY, ORDINARY + len(site.seats))
     for number in (LARGE, MANY_FOLDERS, *templates):
         import_messages(site, number, MESSAGES_PER_ACCOUNT)
-    site.wait_until_redundant()
+    wait_until_redundant(site.lab)
     with replicators_stopped(site):
         clone(site, templates)
         import_messages(site, LARGE, site.large_messages - MESSAGES_PER_ACCOUNT)
@@ -86,7 +87,7 @@ def fill(site):
         primary.run("sh", "-ec", CREATE_FOLDERS, site.address(MANY_FOLDERS), str(site.folders), timeout=WAIT_SECONDS)
         primary.run("sync", "-f", "/srv/mail", timeout=WAIT_SECONDS)
         began = time.monotonic()
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     copy_seconds = round(time.monotonic() - began)
     site.require_equal_copies()
     messages = sum(sum(site.counts(node).values()) for node in site.lab.mailservers) // 2
@@ -109,5 +110,5 @@ def remove(site):
             site.lab.outside.run("ip", "address", "delete", address, "dev", "wan0")
     for node in _backup_hosts(site):
         node.run("systemctl", "start", BACKUP_TIMER)
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     return {}

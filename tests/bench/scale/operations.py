@@ -5,10 +5,11 @@ import pathlib
 import re
 import time
 
+from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
 from tests.torture.lab import ROOT, LabError, run, wait_until
 
 from . import traffic
-from .site import ORDINARY, WAIT_SECONDS, ask
+from .site import ORDINARY, ask
 
 # The watched account has no client in IDLE.
 WATCHED, FIRST_IDLE = ORDINARY, ORDINARY + 1
@@ -74,7 +75,7 @@ def _return_after_mail(site, node):
     def boot():
         began = time.monotonic()
         node.start()
-        site.wait_until_redundant()
+        wait_until_redundant(site.lab)
         results["redundant_seconds"] = round(time.monotonic() - began)
 
     traffic.send(site, "steady", traffic.USERS, recover=boot)
@@ -83,7 +84,7 @@ def _return_after_mail(site, node):
 
 def restart(site):
     """A mail server hands its seats over and shuts down, misses some mail, and boots again."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     node = site.holders(WATCHED)[0]
     try:
         node.run("systemctl", "stop", "keepalived")
@@ -93,14 +94,14 @@ def restart(site):
         results = _return_after_mail(site, node)
     finally:
         node.start()
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     site.require_equal_copies()
     return results
 
 
 def failover(site):
     """A mail server loses power under clients in IDLE, misses some mail, and boots again."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     node, empty, results = site.holders(WATCHED)[0], _session_megabytes(site), {}
     with site.client("idle", FIRST_IDLE, site.idle_clients) as clients:
         _wait_for_clients(site, clients)
@@ -113,13 +114,13 @@ def failover(site):
             results |= _return_after_mail(site, node)
         finally:
             node.start()
-        site.wait_until_settled()
+        wait_until_settled(site.lab)
     site.require_equal_copies()
     return results
 
 
 def check_health(site):
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     return {"seconds": play(site, "check-health")}
 
 
@@ -133,13 +134,13 @@ def prove_restore(site):
 
 def rebuild(site):
     """Of the replica of the large mailbox."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     node = site.holders(0)[1]
     run("podman", "rm", "--force", "--time", "0", node.container, timeout=WAIT_SECONDS)
     play(site, "lab-up", lab_only=node.name)
     seconds = play(site, "rebuild-node", node=node.name)
     node.inspect()
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     site.require_equal_copies()
     return {"seconds": seconds}
 
@@ -150,7 +151,7 @@ def _dovecot_pid(node):
 
 def upgrade(site):
     """Each mail server gets a package for which all its daemons are restarted."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     script = (ROOT / "tests/newer-packages").read_text(encoding="utf-8")
     try:
         for node in site.lab.mailservers:

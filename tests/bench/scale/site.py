@@ -9,7 +9,7 @@ import pathlib
 import subprocess
 
 from tests.torture.accounts import PARENT_DOMAIN, Accounts, database_leader, queued, sql
-from tests.torture.lab import NODE_ENVIRONMENT, REPLICATOR, LabError, wait_until
+from tests.torture.lab import NODE_ENVIRONMENT, LabError
 
 MIN_ACCOUNTS, MAX_ACCOUNTS = 100, 10_000
 MESSAGES_PER_ACCOUNT = 10
@@ -18,7 +18,6 @@ LARGE, MANY_FOLDERS, ORDINARY = 0, 1, 2
 # HAProxy allows one address 500 sessions.
 SOURCE_HOSTS = range(70, 78)
 CLIENTS = pathlib.Path(__file__).with_name("clients.py").read_text(encoding="utf-8")
-WAIT_SECONDS = 3600
 
 
 class Site:
@@ -75,26 +74,6 @@ class Site:
             found = [counts[node][number] for node in self.holders(number)]
             if len(set(found)) > 1 or found[0] < MESSAGES_PER_ACCOUNT:
                 raise LabError(f"the holders have {found} messages of {self.address(number)}, expected the same")
-
-    def wait_until_redundant(self):
-        for node in self.lab.mailservers:
-            wait_until(
-                lambda node=node: not node.failure_of(REPLICATOR, "wait", "300", timeout=WAIT_SECONDS),
-                WAIT_SECONDS,
-                f"{node.name} is fully redundant",
-            )
-
-    def wait_until_settled(self):
-        """Fully redundant, and each seat on its preferred holder."""
-
-        def is_at_home(node):
-            states = (node.status(node.replicator_settings()["port"]) or {}).get("seats", {})
-            preferred = [seat for seat, holders in self.lab.seats.items() if holders[0] == node.name]
-            return all(states.get(seat, {}).get("role") == "primary" for seat in preferred)
-
-        self.wait_until_redundant()
-        wait_until(lambda: all(map(is_at_home, self.lab.mailservers)), 600, "each seat is on its preferred holder")
-        self.wait_until_redundant()
 
     def is_queued(self):
         return any(queued(node, self.domain) for node in self.lab.mailservers)

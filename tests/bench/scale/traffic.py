@@ -7,9 +7,10 @@ import secrets
 import statistics
 import time
 
+from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
 from tests.torture.lab import LabError
 
-from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS, WAIT_SECONDS
+from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS
 
 APPENDS = 20
 USERS, STEADY_MESSAGES = 30, 300
@@ -61,7 +62,7 @@ def alias(site):
         raise LabError(f"the message to the alias was not accepted: {outcome}")
     accepted = time.time()
     wait_for_queues(site)
-    site.wait_until_redundant()
+    wait_until_redundant(site.lab)
     copies = stored(site, range(site.accounts), token, began)
     require_once(copies, {(number, token) for number in range(site.accounts)})
     last = max(times[0] for times in copies[0].values())
@@ -75,7 +76,7 @@ def send(site, program, *arguments, recover=lambda: None):
     ended = time.time()
     recover()
     wait_for_queues(site)
-    site.wait_until_redundant()
+    wait_until_redundant(site.lab)
     copies = stored(site, range(ORDINARY, ORDINARY + USERS), token, began)
     accepted = [subject for subject, outcome in outcomes.items() if outcome == "accepted"]
     require_once(copies, {(ORDINARY + int(subject.rpartition("-")[2]) % USERS, subject) for subject in accepted})
@@ -98,7 +99,7 @@ def _require_same_seats(site, before):
 
 def login_storm(site):
     """More logins than two slow cores can verify. Each has to succeed or to be deferred."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     before = _seat_states(site)
     outcomes = site.run_client("storm", ORDINARY, site.accounts - ORDINARY, STORM_PER_SECOND, STORM_SECONDS)
     _require_same_seats(site, before)
@@ -109,7 +110,7 @@ def login_storm(site):
 
 def overload(site):
     """Three times the rate that the service delivers, with the spam filter."""
-    site.wait_until_settled()
+    wait_until_settled(site.lab)
     # postscreen delays the first contact of each address with each mail server.
     send(site, "steady", 2 * len(SOURCE_HOSTS) * len(site.lab.mailservers) * 2)
     _outcomes, _ended, delivered = send(site, "steady", STEADY_MESSAGES)

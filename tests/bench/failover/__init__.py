@@ -1,0 +1,1 @@
+"""Failover times on an otherwise idle lab."""
