@@ -10,7 +10,7 @@ import time
 
 from tests.bench import settling
 from tests.torture import cleanup
-from tests.torture.accounts import Accounts, database_leader, sql
+from tests.torture.accounts import PARENT_DOMAIN, Accounts, database_leader, sql
 from tests.torture.lab import NODE_ENVIRONMENT, ROOT, Lab, LabError, wait_until
 
 from . import outages
@@ -101,6 +101,9 @@ def execute(arguments):
     lab = Lab(ROOT / ".cache")
     if lab.two_sites or not {"lb1", "fw1"} <= lab.nodes.keys():
         raise LabError(f"lab {lab.name!r} has another layout, expected the lab of plain `make lab`")
+    # The clean-up removes all domains below that one.
+    if domains := sql(database_leader(lab), f"SELECT name FROM mail.domains WHERE name LIKE 'scale%.{PARENT_DOMAIN}'"):
+        raise LabError(f"found {domains}, expected an idle lab; run `make scale STEPS=remove` first")
     accounts = Accounts(lab, 0)
     settling.wait_until_settled(lab)
     try:
@@ -117,7 +120,8 @@ def execute(arguments):
 
 def main():
     arguments = parse_arguments()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
     try:
         execute(arguments)
     except (LabError, KeyboardInterrupt) as error:

@@ -5,6 +5,7 @@ import json
 
 from tests.torture import faults
 from tests.torture.accounts import database_leader
+from tests.torture.lab import LabError
 from tests.torture.schedule import Fault
 
 
@@ -40,8 +41,10 @@ def _power_off(_lab, node):
         node.run("ip", "-batch", "-", stdin=commands)
         yield
     finally:
-        node.kill()
-        node.start()
+        try:
+            node.kill()
+        finally:
+            node.start()
 
 
 def _of_torture(injector_class, kind):
@@ -50,6 +53,8 @@ def _of_torture(injector_class, kind):
         injector = injector_class(Fault(kind, node.name, 0), lab, None)
         try:
             injector.inject()
+            if error := injector.details.get("text"):
+                raise LabError(f"the fault could not be injected: {error}")
             yield
         finally:
             injector.heal()
@@ -60,7 +65,7 @@ def _of_torture(injector_class, kind):
 # For each fault: what finds the node, and what breaks it.
 FAULTS = {
     "mailserver-power-off": (_leader, _power_off),
-    "mailserver-cut": (_leader, _of_torture(faults.Isolated, "isolated")),
+    "mailserver-cut": (_leader, _of_torture(faults.Isolated, "node-isolated")),
     "dovecot-killed": (_leader, _of_torture(faults.Daemon, "dovecot-killed")),
     "loadbalancer-power-off": (_load_balancer, _power_off),
     "haproxy-frozen": (_load_balancer, _of_torture(faults.Daemon, "haproxy-frozen")),
