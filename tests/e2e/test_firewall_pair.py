@@ -5,6 +5,7 @@ gaps are printed at the end and, as JSON, to PAIR_RESULTS. On a machine with oth
 5 unless given) is what fails the test; that a session breaks always does.
 """
 
+import contextlib
 import json
 import os
 import pathlib
@@ -271,6 +272,15 @@ def test_who_comes_back_learns_the_sessions_that_are_older(server):
     assert held.returncode == 0, errors
 
 
+def connect_from_fixed_ports(server):
+    """How many of 40 connections were answered, by IP version."""
+    said = {
+        version: node("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
+        for version, address in server.items()
+    }
+    return {version: json.loads(numbers) for version, numbers in said.items()}
+
+
 def restart_conntrackd(_active, standby):
     node(standby, "systemctl", "restart", "conntrackd")
 
@@ -282,20 +292,81 @@ def restart_conntrackd(_active, standby):
 )
 def test_what_a_standby_remembers_does_not_end_connections_of_the_active_member(act, moves, server):
     active, standby = roles()
-
-    def connect():
-        said = {
-            version: node("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
-            for version, address in server.items()
-        }
-        return {version: json.loads(numbers) for version, numbers in said.items()}
-
     # Both members keep a closed connection for 10 s (nf_conntrack_tcp_timeout_close), and for some seconds more until it is swept up.
-    assert connect() == {4: 40, 6: 40}
+    assert connect_from_fixed_ports(server) == {4: 40, 6: 40}
     act(active, standby)
     time.sleep(14)
-    assert connect() == {4: 40, 6: 40}, "some connections from ports that were used before stand still"
+    assert connect_from_fixed_ports(server) == {4: 40, 6: 40}, (
+        "some connections from ports that were used before stand still"
+    )
     assert roles() == ((standby, active) if moves else (active, standby))
+
+
+def add_entries(member, count):
+    """Adds entries to the kernel's table; no packet is sent."""
+    lines = (f"-I -p udp -s 192.0.2.9 -d 192.0.2.10 --sport {1 + port} --dport 9 -t 90\n" for port in range(count))
+    node(member, "conntrack", "--load-file", "-", input="".join(lines))
+
+
+def dropped_events(member):
+    """How often conntrackd's event socket was full, by the kernel's count."""
+    sockets = [line.split() for line in node(member, "cat", "/proc/net/netlink").splitlines()[1:]]
+    return sum(int(row[8]) for row in sockets if row[1] == "12" and int(row[3], 16))  # NETLINK_NETFILTER, with groups
+
+
+@pytest.fixture(name="overrun")
+def fixture_overrun():
+    """Freezes a member's conntrackd, and overflows its event socket."""
+
+    @contextlib.contextmanager
+    def overrun(member):
+        before = dropped_events(member)
+        node(member, "pkill", "--signal", "STOP", "-x", "conntrackd")
+        try:
+            add_entries(member, 20_000)
+            assert dropped_events(member) > before
+            yield
+        finally:
+            node(member, "pkill", "--signal", "CONT", "-x", "conntrackd")
+
+    yield overrun
+    for member in MEMBERS:
+        node(member, "conntrack", "-D", "-s", "192.0.2.9", check=False)
+
+
+def test_an_event_overrun_on_the_standby_does_not_end_connections_of_the_active_member(overrun, server):
+    active, standby = roles()
+    with overrun(standby):
+        pass
+    # By default conntrackd reads the kernel's table 30 s after an overrun; these connections are in it then.
+    time.sleep(24)
+    assert connect_from_fixed_ports(server) == {4: 40, 6: 40}
+    time.sleep(14)
+    assert connect_from_fixed_ports(server) == {4: 40, 6: 40}
+    assert roles() == (active, standby)
+
+
+def wait_until_copied(standby):
+    deadline = time.monotonic() + 45  # includes the pause after an earlier resync
+    while not live() <= connections(standby):
+        assert time.monotonic() < deadline, "the standby does not have the session"
+        time.sleep(0.5)
+
+
+def test_a_session_that_begins_during_an_event_overrun_survives_a_failover(overrun, server):
+    active, standby = roles()
+    command = ["podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", HOLD, server[4], "7000"]
+    with contextlib.ExitStack() as stack:
+        with overrun(active):
+            held = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE))
+            stack.callback(held.kill)
+            wait_for_sessions(1)
+        wait_until_copied(standby)
+        kill(active, standby)
+        start_again(active, standby)
+        assert roles() == (standby, active)
+        _said, errors = held.communicate(timeout=60)
+    assert held.returncode == 0, errors
 
 
 @pytest.mark.parametrize("fault", ["planned switchover", "active member killed"])

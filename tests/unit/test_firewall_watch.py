@@ -3,6 +3,7 @@ ours there."""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import subprocess
 import time
@@ -24,6 +25,7 @@ PROGRAMS = {
     "fping": "while sleep 0.05; do while read -r who; do echo \"$who : [0], 64 bytes, 0.05 ms (0.05 avg, 0% loss)\"; done <answers; done",
     "socat": "while sleep 0.05; do echo 'peer BACKUP '; cat peer; done",
     "conntrackd": '[ "$*" = "-s network" ] && cat statistics',
+    "overruns": "until [ -e end ]; do sleep 0.05; done; exit 1",
 }
 CONF = """sides="dmz wan"
 period={0}
@@ -47,6 +49,7 @@ class Watch:
         for old, new in (
             ("/run/ha-mail-firewall", f"{folder}/run"),
             ("/etc/ha-mail-firewall/running", str(folder)),
+            ("/usr/local/lib/ha-mail/firewall-overruns", "overruns"),
             ("=5000", "=1000"),
             ("sleep 1;", "sleep 0.1;"),
         ):
@@ -114,7 +117,8 @@ class Watch:
 def fixture_watch(tmp_path, request):
     made = Watch(tmp_path, **getattr(request, "param", {}))
     yield made
-    os.killpg(made.process.pid, 9)
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(made.process.pid, 9)
     made.process.wait()
 
 
@@ -142,3 +146,9 @@ def test_a_silent_side_is_given_up_in_time_however_often_the_others_answer(watch
         assert 0.8 < watch.wait_for_side(given_up=True) < 2
         watch.answer("127.0.0.2", "127.0.0.4")
         watch.wait_for_side(given_up=False)
+
+
+def test_the_watcher_ends_when_a_helper_process_does(watch):
+    watch.wait("heard heard", receiving=True)
+    (watch.folder / "end").touch()
+    assert watch.process.wait(timeout=20) == 1

@@ -107,3 +107,11 @@ def test_only_the_active_member_tells_of_connections(stand_ins, tmp_path, state,
     assert stand_ins.run(notify, "GROUP", "pair", state, "100") == (0, "")
     assert stand_ins.asked() == [f"logger -t ha-mail-firewall this member is {state}", *wanted]
     assert (tmp_path / "run/state").read_text() == f"{state}\n"
+
+
+def test_a_member_that_is_demoted_while_it_reads_its_table_does_not_send_it(stand_ins, tmp_path):
+    (tmp_path / "state").write_text("MASTER\n")
+    stand_ins.put("conntrackd", f"echo BACKUP >{tmp_path}/state")
+    states = stand_ins.program("roles/firewall_pair/files/firewall-states", ("/run/ha-mail-firewall", tmp_path))
+    assert stand_ins.run(states) == (0, "")
+    assert stand_ins.asked() == ["conntrackd -R"]

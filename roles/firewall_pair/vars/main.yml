@@ -1,5 +1,6 @@
 # The settings of a Linux member; other platforms have these functions built in.
-__firewall_pair_watch_digest: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch') | ansible.builtin.hash('sha256') }}"
+__firewall_pair_watch_digest: >-
+  {{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch', 'firewall-overruns') | ansible.builtin.hash('sha256') }}
 __firewall_pair_uplinks_source: "{{ role_path }}/../../node/bin/ha-mail-firewall-uplinks"
 __firewall_pair_uplinks_digest: >-
   {{ lookup('ansible.builtin.file', __firewall_pair_uplinks_source) | ansible.builtin.hash('sha256') }}
@@ -22,6 +23,9 @@ __firewall_pair_programs:
   - path: /usr/local/sbin/ha-mail-firewall
     mode: "0755"
     text: "{{ lookup('ansible.builtin.file', role_path ~ '/../../node/bin/ha-mail-firewall', rstrip=false) }}"
+  - path: /usr/local/lib/ha-mail/firewall-overruns
+    mode: "0755"
+    text: "{{ lookup('ansible.builtin.file', 'firewall-overruns', rstrip=false) }}"
   - {path: /usr/local/lib/ha-mail/ha-mail-firewall-watch, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch', rstrip=false) }}"}
   - {path: /usr/local/lib/ha-mail/firewall-notify, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-notify', rstrip=false) }}"}
   - {path: /usr/local/lib/ha-mail/firewall-states, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-states', rstrip=false) }}"}
