@@ -57,13 +57,16 @@ def judge(history: list[Record], copies: list[Record]) -> tuple[str, list[str]]:
     by_token = collections.defaultdict[str, list[Record]](list)
     for copy in copies:
         by_token[copy["token"]].append(copy)
-    problems, accepted, others = list[str](), 0, 0
+    sent = collections.defaultdict[str, list[Record]](list)
     for delivery in (record for record in history if record["op"] == "deliver"):
-        token, is_accepted = delivery["messages"][0]["token"], delivery["outcome"] == "ok"
-        found = by_token[token]
-        accepted, others = accepted + is_accepted, others + bool(found and not is_accepted)
-        if len(found) > 1 or (is_accepted and not found):
-            problems.append(f"the archive has {token} {len(found)} times, expected once")
+        sent[delivery["messages"][0]["token"]].append(delivery)
+    problems, accepted, others = list[str](), 0, 0
+    for token, deliveries in sent.items():
+        found, delivery = by_token[token], deliveries[0]
+        least = sum(one["outcome"] == "ok" for one in deliveries)
+        accepted, others = accepted + least, others + max(0, min(len(found), len(deliveries)) - least)
+        if not least <= len(found) <= len(deliveries):
+            problems.append(f"the archive has {token} {len(found)} times, expected {least if least > 1 else 'once'}")
         for copy in found:
             envelope = copy["envelope"]
             if not copy["intact"] or not envelope["accounts"] or bool(envelope["login"]) != delivery["submission"]:

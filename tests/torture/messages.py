@@ -33,8 +33,14 @@ def owner_of(token: str) -> str:
     return token.rpartition("-")[0]
 
 
+def with_body_of(token: str, other: str) -> str:
+    """The token OWNER-SERIAL_ORIGINAL of a message that has the body of another message of its owner."""
+    return f"{token}_{re.split('[-_]', other)[-1]}"
+
+
 def body(token: str) -> bytes:
     """The body with LF line ends: mostly under 2 kB, sometimes 60 kB."""
+    token = re.sub(r"-\d+_(\d+)$", r"-\1", token)
     rng = random.Random(token)
     lines = 800 if rng.random() < 0.03 else rng.randint(1, 25)
     return base64.encodebytes(rng.randbytes(57 * lines)) + f".end of {token}\n".encode()

@@ -51,6 +51,9 @@ def render(checks: list[Check], history: list[Record], events: list[Record], com
     outcomes = collections.Counter(
         record["outcome"] for record in history if record["op"] not in ("read", "pop3-read", "reconnect")
     )
+    kinds = collections.Counter(record["kind"] for record in history if "kind" in record and record["outcome"] == "ok")
+    if kinds:
+        lines.append(f"Accepted mail: {', '.join(f'{count} {kind}' for kind, count in sorted(kinds.items()))}.")
     faults = [event["kind"] for event in events if event["event"] == "fault"]
     lines.append(
         f"Changes: {outcomes['ok']} acknowledged, {outcomes['refused']} refused, {outcomes['unknown']} "

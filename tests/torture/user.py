@@ -16,7 +16,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from . import messages
+from . import messages, past
 from .clients import ERRORS, Account, Imap, Pop3, Refused, Sieve, Unconfirmed, expand, quote
 from .messages import RECENTLY_DELETED, STANDARD_FOLDERS
 
@@ -25,6 +25,9 @@ MEAN_PAUSE_SECONDS = 0.5
 MEAN_DELIVERY_PAUSE_SECONDS = 2.5
 MAX_OWN_FOLDERS = 6
 CROWDED_FOLDER = 60
+# Of the deliveries: those made from a fetched message, and those that repeat the previous one byte for byte.
+PAST_SHARE, IDENTICAL_SHARE = 0.5, 0.1
+MAX_FETCHED = 10
 # With two sites. Otherwise all sessions would gather at the site that failed least, and none would use a proxy.
 RECONNECT_SHARE = 0.05
 RENAMED_INBOX = "INBOX before its rename"
@@ -47,6 +50,7 @@ class User:
         # An unanswered DELETE may still run on a frozen server, and would destroy whatever was stored there since.
         self.abandoned_folders: set[str] = set()
         self.selected: dict[Imap, str] = {}  # the folder that a session read last
+        self.fetched: list[bytes] = []  # delivered messages, which the user may have deleted since
         self.stopping, self.output_lock = threading.Event(), threading.Lock()
 
     def write(self, record: Record) -> None:
@@ -105,7 +109,15 @@ class User:
         found = self.read(imap, folder)
         limit = len(found) // 3 if len(found) > CROWDED_FOLDER else 3
         chosen = self.rng.sample(found, min(len(found), self.rng.randint(1, limit)))
+        if folder == "INBOX" and found:
+            self.fetch(imap, found[-1]["uid"])
         return folder, sorted(chosen, key=lambda message: message["uid"])
+
+    def fetch(self, imap: Imap, uid: int) -> None:
+        """Download a message of the selected folder, to send it again later."""
+        for entry in imap.ok(imap.uid("FETCH", str(uid), "(BODY.PEEK[])")):
+            if isinstance(entry, tuple) and past.is_usable(entry[1]) and entry[1] not in self.fetched:
+                self.fetched = [*self.fetched, entry[1]][-MAX_FETCHED:]
 
     @staticmethod
     def uid_set(chosen: list[Record]) -> str:
@@ -249,17 +261,20 @@ class User:
             with self.operation("sieve", **changes):
                 sieve.command(command)
 
-    def send(self, submission: bool) -> None:
-        """Send a message to this user. A failed one is never repeated, so a duplicate is the service's doing."""
-        address, token = self.account.address, self.new_token()
+    def sender(self, submission: bool) -> str:
+        """The address from which this user gets mail."""
+        return str(self.account.address) if submission else "sender@foreign.test"
+
+    def send(self, content: bytes, kind: str, submission: bool) -> None:
+        """Send a message to this user. Each 250 counts as one message, also for content that was sent before."""
+        address, token = self.account.address, messages.token_in(content)
         with contextlib.closing(self.account.open(lambda account: account.smtp(submission))) as smtp:
-            sender = address if submission else "sender@foreign.test"
-            if smtp.mail(sender)[0] != 250 or smtp.rcpt(address)[0] != 250:
+            if smtp.mail(self.sender(submission))[0] != 250 or smtp.rcpt(address)[0] != 250:
                 raise Refused("sender or recipient")
             with self.operation(
-                "deliver", to="INBOX", messages=[{"token": token, "flags": []}], submission=submission
+                "deliver", to="INBOX", messages=[{"token": token, "flags": []}], submission=submission, kind=kind
             ) as record:
-                code, text = smtp.data(messages.compose(token, sender))
+                code, text = smtp.data(content)
                 record["answer"] = f"{code} {text.decode()}"
                 # 421 comes from a server that is going down, whatever it has done with the message.
                 if code != 250:
@@ -269,9 +284,19 @@ class User:
     def receive_mail(self) -> None:
         """Send messages until the user stops."""
         rng = random.Random(f"{self.seed} mail")
+        content, submission = b"", False
         while not self.stopping.wait(rng.uniform(0, 2 * MEAN_DELIVERY_PAUSE_SECONDS)):
+            choice = rng.random()
+            if content and choice < IDENTICAL_SHARE:
+                kind = "identical"
+            elif self.fetched and choice < IDENTICAL_SHARE + PAST_SHARE:
+                kind, submission = rng.choice(past.KINDS), rng.random() < 0.3
+                content = past.derive(kind, rng.choice(self.fetched), self.new_token(), self.sender(submission))
+            else:
+                kind, submission = "new", rng.random() < 0.3
+                content = messages.compose(self.new_token(), self.sender(submission))
             with contextlib.suppress(*ERRORS):
-                self.send(submission=rng.random() < 0.3)
+                self.send(content, kind, submission)
 
     def work(self) -> None:
         """Do random things until the user stops."""
