@@ -311,6 +311,10 @@ parts:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_forwards.py
     covers: [postsrsd, postfix, queue_journal, rspamd, 'plugins/*/mail_log*', tests/e2e/test_forwards.py]
     lab: cluster
+  duplicates:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_duplicates.py
+    covers: [dovecot, postfix, node/ha_mail/delivery.py, node/ha_mail/duplicates.py, tests/e2e/test_duplicates.py]
+    lab: cluster
   junk:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_junk.py
     covers: [dovecot, rspamd, tests/e2e/test_junk.py]

@@ -13,7 +13,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
 from ansible_collections.mail.ha.plugins.module_utils._health.maintenance import wanted
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckOptions, CheckResult
 from ansible_collections.mail.ha.plugins.module_utils._store import seat_placement
-from ha_mail import maintenance
+from ha_mail import duplicates, maintenance
 from ha_mail.metrics import Gauges
 from ha_mail_health import filesystems, hardware, tls
 from ha_mail_health.queue_check import QueueCheck
@@ -138,4 +138,6 @@ class Health:
             expected[labels], working[labels] = hardware.expected(device), job.result(now).get("working", 0)
         gauges.add("hardware_expected", "Disks, paths or links that the inventory lists.", ["kind", "name"], expected)
         gauges.add("hardware_working", "Disks, paths or links that work; 0 if unknown.", ["kind", "name"], working)
+        suppressed: dict[tuple[str, ...], float] = {(kind,): count for kind, count in duplicates.counts().items()}
+        gauges.add("duplicates_suppressed", "Duplicates suppressed since the node started.", ["kind"], suppressed)
         return gauges.text()

@@ -12,11 +12,10 @@ import dataclasses
 import json
 import math
 import os
-import re
 import time
 from collections.abc import Callable, Iterator
 
-from ha_mail import Problem, commands, doveadm
+from ha_mail import Problem, commands, delivery, doveadm, duplicates
 from ha_mail_journal import queue_file
 from ha_mail_journal.directory import AccountClosed, Directory, Target, Undeliverable, account_of
 from ha_mail_journal.exemptions import Exemptions
@@ -35,8 +34,6 @@ REPORT_SECONDS = 15
 LIST_FROM_DELIVERIES = 4
 # The prober no longer waits for an older message, and hours of them would delay the mail of users.
 PROBE_LIFETIME_SECONDS = 300
-# Postfix writes this at the start of a line. What a client says of itself (EHLO) comes after "from".
-QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 
 Store = Callable[[str, Message, Recipient, Target], None]
 
@@ -62,15 +59,10 @@ def stored_deliveries(address: str) -> set[tuple[str, str]]:
         # Without a port doveadm would read this node's copy.
         if commands.output("doveconf", "-h", "doveadm_port").strip() not in ("", "0"):
             command = doveadm.command(
-                "fetch", "hdr.received hdr.delivered-to", "savedsince", "7d", user=account_of(address), output="json"
+                "fetch", delivery.FETCH_FIELDS, "savedsince", "7d", user=account_of(address), output="json"
             )
             mails = json.loads(commands.output(*command, seconds=10))
-            # The topmost headers are ours; those below are the sender's.
-            return {
-                (found[1], mail["hdr.delivered-to"].partition("\n")[0].strip().lower())
-                for mail in mails
-                if (found := QUEUE_ID.search(mail["hdr.received"]))
-            }
+            return {(found.queue_id, found.recipient) for found in map(delivery.of_fetched, mails) if found}
     return set()
 
 
@@ -124,7 +116,11 @@ class Refill:
         self.attempts[target.mailbox] += 1
         if self.attempts[target.mailbox] == LIST_FROM_DELIVERIES:
             self.stored[target.mailbox] = stored_deliveries(target.address)
-        return (name, target.address.lower()) in self.stored.get(target.mailbox, ())
+        if (name, target.address.lower()) not in self.stored.get(target.mailbox, ()):
+            return False
+        evidence = f"the primary lists a message with this queue id for {target.address}"
+        duplicates.report(duplicates.REPLAY, account_of(target.address), name, evidence)
+        return True
 
     def _replay(
         self, copy: tuple[str, str, str], live_path: str | None, directory: Directory, store: Store, result: Result

@@ -9,6 +9,9 @@ header that says so, for Dovecot to look whether it is stored already. It comes 
 - or it arrived before this Postfix was started, or before this node was frozen: another node may have replayed it meanwhile;
 - or several of its recipients are the same mailbox: whoever is on two lists gets one copy.
 
+Postfix also asks about the Received headers of earlier passes through this node. Those have usually left the queue, and
+get no mark. Dovecot ignores a mark on any but the topmost one (ha_mail/delivery.py).
+
 In doubt it comes again. Only when nothing can be known at all the answer is "try later".
 """
 
@@ -98,8 +101,15 @@ def comes_again(queue_id: str, date: str, queue: str = QUEUE, history: History |
         touched = os.stat(f"{queue}/active/{queue_id}").st_mtime
         retried = touched >= arrived + TOUCHED and not (history and queue_id in history.first_pass)
         return retried or started >= arrived or same_mailbox_twice(f"{queue}/active/{queue_id}")
+    except FileNotFoundError:
+        return is_queued(queue_id, queue)
     except (OSError, ValueError):
         return True
+
+
+def is_queued(queue_id: str, queue: str) -> bool:
+    """A file may leave "active" during its delivery: a reload moves it to "incoming" and back, postsuper elsewhere."""
+    return any(os.path.exists(f"{queue}/{stage}/{queue_id}") for stage in ("incoming", "active", "hold", "maildrop"))
 
 
 @functools.lru_cache(maxsize=1000)

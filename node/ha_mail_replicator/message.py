@@ -8,17 +8,10 @@ import re
 import zlib
 from typing import NamedTuple
 
+from ha_mail import delivery
+
 HEADERS = re.compile(rb"[12] [^\n]*\n\x01\x02N .{8} ([0-9A-Fa-f]{16})[^\n]*\n")
 METADATA_MAGIC = b"\n\x01\x03\n"
-# What LMTP and our own Postfix put on top. Headers further down are the sender's and prove nothing.
-DELIVERED_TO = re.compile(rb"\AReturn-Path:[^\n]*\nDelivered-To: *([^\r\n]+)")
-QUEUE_ID = re.compile(
-    rb"^[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)|"
-    rb"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)",
-    re.MULTILINE,
-)
-# A replay to an account that was renamed names the address of the original, so that both have one id.
-ACCEPTED_FOR = re.compile(rb"^X-HA-Mail-Repeated-For:[^\n]*\nX-HA-Mail-Accepted-For: *([^\r\n]+)", re.MULTILINE)
 DELIVERY_PREFIX = "d:"
 HEAD_BYTES, CHUNK_BYTES = 8192, 1 << 18
 
@@ -39,14 +32,12 @@ class Message(NamedTuple):
     checksum: int | None  # CRC-32 of the message, without the metadata
 
 
-def _delivery(head: bytes) -> str:
-    headers = re.split(rb"\r?\n\r?\n", head, maxsplit=1)[0]
-    recipient, queue_id = DELIVERED_TO.search(head), QUEUE_ID.search(headers)
-    if not recipient or not queue_id:
+def _delivery(head: bytes, guid: str = "") -> str:
+    found = delivery.of_message(head, guid)
+    if not found or list(found.headers)[:2] != ["return-path", "delivered-to"]:
         return ""
-    recipient = ACCEPTED_FOR.search(headers, 0, queue_id.start()) or recipient
-    address = recipient[1].decode(errors="replace").strip().lower()
-    return f"{DELIVERY_PREFIX}{(queue_id[1] or queue_id[2]).decode()}:{address}"
+    # A replay to an account that was renamed names the address of the original, so that both have one id.
+    return f"{DELIVERY_PREFIX}{found.queue_id}:{found.headers.get('x-ha-mail-accepted-for', found.recipient).lower()}"
 
 
 def creation_order(guid: str) -> int:
@@ -80,4 +71,4 @@ def read(path: str, checksum: bool = True) -> Message:
         raise Damaged("it is truncated")
     # Imported messages may have any text as their GUID; ours becomes part of file names.
     name = guid[1].decode() if re.fullmatch(rb"[0-9a-f]{32}", guid[1]) else hashlib.sha256(guid[1]).hexdigest()[:32]
-    return Message(name, _delivery(head[headers.end() : end]), crc if checksum else None)
+    return Message(name, _delivery(head[headers.end() : end], name), crc if checksum else None)

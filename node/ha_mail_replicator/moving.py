@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from ha_mail import Problem
 from ha_mail_replicator import disk, opening, quarantine
+from ha_mail_replicator.catalog import Row
 from ha_mail_replicator.mailbox import Mailbox
 from ha_mail_replicator.observe import authority_of, observe
 from ha_mail_replicator.quarantine import Kept
@@ -72,8 +73,14 @@ def _inventory(copy: Mailbox) -> tuple[list[Kept], str]:
         for name, guid in copy.unreadable.items():
             quarantine.keep(copy, guid, name, copy.home.uids(name))
         folders = copy.catalog.folders()
+
+        def siblings(row: Row) -> list[int]:
+            """Imported messages may differ although they have one GUID, and then cannot stand for each other."""
+            others = copy.catalog.rows("guid = ? AND +folder = ? AND checksum <> ?", row.guid, row.folder, row.checksum)
+            return [other.uid for other in others]
+
         entries = [
-            Kept("", folders[row.folder].name, row.folder, row.uid, row.guid, row.id, 0, [], [])
+            Kept("", folders[row.folder].name, row.folder, row.uid, row.guid, row.id, 0, [], siblings(row))
             for row in copy.catalog.rows("1")
             if row[:2] not in copy.missing
         ]

@@ -311,7 +311,9 @@ class Sync:
         folders = catalog.folders()
         for ours in catalog.rows("guid = ?", row.guid):
             name = folders[ours.folder].name
-            if self.incoming.link(self.home.message(name, ours.uid), ours, row.key):
+            # Imported messages may differ although they have one GUID.
+            differs = None not in (ours.checksum, row.checksum) and ours.checksum != row.checksum
+            if not differs and self.incoming.link(self.home.message(name, ours.uid), ours, row.key):
                 state = index.read(self.home.folder(name))
                 name = registers.get(FOLDER + row.folder, Register(None, 0)).value or name
                 siblings = [one.uid for one in remote.rows[row.folder].values() if one.guid == row.guid and one != row]

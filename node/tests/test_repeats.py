@@ -106,7 +106,7 @@ def test_time_zones_are_understood(repeats, queue):
     assert not repeats.comes_again("4jZabc", "26 Nov 2026 12:39:25 +0530", queue)
 
 
-@pytest.mark.parametrize("key", [f"4jZgone {DATE}", "4jZabc 31 Feb 2026 07:09:25 +0000", "4jZabc "])
+@pytest.mark.parametrize("key", ["4jZabc 31 Feb 2026 07:09:25 +0000", "4jZabc "])
 def test_in_doubt_it_comes_again(repeats, queue, key):
     assert repeats.reply(f"repeated {key}", queue).startswith("OK PREPEND")
 

@@ -21,7 +21,8 @@ class Event(t.NamedTuple):
     Kinds of Postfix, with what ``data`` holds: arrived {client, login}, submitted {origin}, named {message_id}, queued {sender, size}, header {name, value,
     sender, recipient}, attempt {recipient, original, relay, status, answer}, refused {where, client, answer, sender, recipient}, expired {sender},
     notified {what, child}, broken {text}, removed, held, released, note {text}. Kinds of Dovecot, all with {user, session, message_id}: stored
-    {folder}, failed {folder, text}, forwarded {recipient}, rejected, discarded, repeated, passed {place, answer}, note {text}.
+    {folder}, failed {folder, text}, forwarded {recipient}, rejected, discarded, passed {place, answer}, note {text}.
+    Of our programs: repeated {user, what, evidence}, on any node; earlier releases logged only the user.
     Of rspamd: verdict {source, action, score, signed, reason}.
     """
 
@@ -63,6 +64,7 @@ _POSTFIX = [
         ('arrived', r'client=(?P<client>[^,]+)(?:, sasl_method=[^,]*)?(?:, sasl_username=(?P<login>[^,]*))?.*'),
         ('submitted', r'uid=\d+ from=<(?P<sender>.*?)>(?: orig_id=(?P<origin>\w+))?'),
         ('notified', r'(?P<what>sender [\w -]+ notification): (?P<child>\w+)'),
+        ('repeated', r'duplicate (?P<what>\w+) suppressed: user=<(?P<user>.*?)>, evidence: (?P<evidence>.*)'),
         ('removed', r'removed.*'),
         ('held', r'placed on hold'),
         ('released', r'released from hold'),
@@ -90,7 +92,7 @@ _SIEVE = [
         ('discarded', r'[Mm]arked message to be discarded .*'),
     )
 ]
-_REPEATED = re.compile(r'(?P<user>.*?): delivered before, and not stored again: .* id (?P<queue_id>\w+)\b.*', re.S)
+_REPEATED = re.compile(r'(?P<user>\S*): delivered before, and not stored again: .* id (?P<queue_id>\w+)\b.*', re.S)
 # Only rspamd's own prefix (process, task, module, place) may precede it, because other lines quote senders' text.
 _VERDICT = re.compile(
     r'(?:[^;]*; \w+; )?(?:[\w./:-]+: ){0,2}ha-mail verdict: queue_id=(?P<queue_id>\w+) source=(?P<source>\S+) '
@@ -120,9 +122,8 @@ def parse(line: str) -> Event | None:
     if program.startswith('rspamd'):
         data = _given(verdict) if (verdict := _VERDICT.fullmatch(text)) else {}
         return Event(time, program, data.pop('queue_id'), 'verdict', data) if data else None
-    if program == 'delivered-already':
-        again = _REPEATED.fullmatch(text)
-        return Event(time, program, again['queue_id'], 'repeated', {'user': again['user']}) if again else None
+    if program == 'delivered-already' and (again := _REPEATED.fullmatch(text)):
+        return Event(time, program, again['queue_id'], 'repeated', {'user': again['user']})
     message = _OF_A_MESSAGE.fullmatch(text)
     if not message:
         return None

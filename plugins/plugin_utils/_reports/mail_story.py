@@ -2,13 +2,15 @@
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
 """One story of each message from the log lines of all mailservers: how it came in, what each recipient got of it, and why. Pure functions.
 
-A message may be in the queues of several nodes, or several times in one: a filter sends it on, or somebody queues it again. Its Message-ID holds these
-copies together. Deliveries to mailboxes are logged by Dovecot on the node with the seat, which Postfix's own lines know by the session in Dovecot's answer.
+Each message that a client handed over has a story of its own, whatever its Message-ID. It may be queued again by a
+forward, an administrator, a Sieve redirect or a replay; only the last two have to be recognized by the Message-ID.
+Dovecot logs a delivery on the node with the seat, under the session that it names in its reply to Postfix.
 """
 
 from __future__ import annotations
 
 import dataclasses
+import math
 import re
 import typing as t
 
@@ -57,6 +59,17 @@ class Copy:
         """The first event of one of these kinds."""
         return next((event for event in self.events if event.kind in kinds), None)
 
+    @property
+    def message_id(self) -> str:
+        """With its angle brackets, or empty."""
+        name = named.data['message_id'] if (named := self.first('named')) else ''
+        return name if name.startswith('<') and name != '<>' else ''
+
+    @property
+    def begin(self) -> float:
+        """The time of its first event."""
+        return self.events[0].time if self.events else 0.0
+
 
 @dataclasses.dataclass
 class Fate:
@@ -99,11 +112,15 @@ def stories(answers: t.Mapping[str, t.Sequence[Answer]]) -> list[Story]:
     ]
     lines.sort(key=lambda line: line.event.time)
     copies = _copies(lines, answers)
-    groups: dict[str, list[Copy]] = {}
-    for copy in copies.values():
-        groups.setdefault(_name(copy, copies), []).append(copy)
+    groups = _groups(copies, lines)
     dovecot = _deliveries(lines, groups)
-    found = [_story(name, groups.get(name, []), dovecot.get(name, [])) for name in dict.fromkeys([*groups, *dovecot])]
+    # Following a Message-ID also finds other messages that have it.
+    followed = {name for some in answers.values() for answer in some[1:] for name in answer.get('queue_ids', [])}
+    found = [
+        _story(groups.get(name, []), dovecot.get(name, []))
+        for name in dict.fromkeys([*groups, *dovecot])
+        if name not in groups or not all(copy.queue_id in followed for copy in groups[name])
+    ]
     found += _refusals(lines)
     return sorted(found, key=lambda story: story.end, reverse=True)
 
@@ -125,15 +142,10 @@ def question(answers: t.Mapping[str, Answer]) -> dict[str, t.Any]:
     )
     ids: dict[str, None] = {}
     for copy in copies.values():
-        name = _name(copy, copies)
-        if name.startswith('<'):
-            ids[name] = None
-        else:
-            ids |= dict.fromkeys(
-                session
-                for event in copy.events
-                if event.kind == 'attempt' and (session := _session(event.data['answer']))
-            )
+        # A suppressed duplicate is logged under the queue id, on any node.
+        ids |= dict.fromkeys(filter(None, [copy.queue_id, copy.message_id]))
+        if not copy.message_id:
+            ids |= dict.fromkeys(_sessions(copy))
     begin = min((event.time for copy in copies.values() for event in copy.events), default=0.0)
     return {'ids': list(ids), 'since': f'@{int(begin) - mail_search.SLACK}'}
 
@@ -142,7 +154,7 @@ def _copies(lines: t.Iterable[Line], answers: t.Mapping[str, t.Sequence[Answer]]
     copies: dict[tuple[str, str], Copy] = {}
     for line in lines:
         queue_id = line.event.queue_id
-        if queue_id not in ('', mail_log.NO_QUEUE):
+        if queue_id not in ('', mail_log.NO_QUEUE) and line.event.kind != 'repeated':
             copies.setdefault((line.node, queue_id), Copy(line.node, queue_id, [])).events.append(line.event)
     for node, some in answers.items():
         for answer in some:
@@ -155,16 +167,51 @@ def _copies(lines: t.Iterable[Line], answers: t.Mapping[str, t.Sequence[Answer]]
     return copies
 
 
-def _name(copy: Copy, copies: t.Mapping[tuple[str, str], Copy]) -> str:
-    """What holds copies together: the Message-ID; without one, the place of the first copy, for one that is queued again says what it was before."""
-    seen = []
-    while copy not in seen:
-        seen.append(copy)
-        named, again = copy.first('named'), copy.first('submitted')
-        if named and named.data['message_id'] not in ('', '<>'):
-            return named.data['message_id']
-        copy = copies.get((copy.node, again.data.get('origin', '') if again else copy.first_pass), copy)
-    return f'{seen[-1].queue_id} on {seen[-1].node}'
+def _groups(copies: t.Mapping[tuple[str, str], Copy], lines: t.Sequence[Line]) -> dict[str, list[Copy]]:
+    """The copies of each message, the original first."""
+    groups: dict[str, list[Copy]] = {}
+    group_of: dict[tuple[str, str], str] = {}
+    redirects = [line for line in lines if line.event.kind == 'forwarded']
+    for copy in sorted(copies.values(), key=lambda copy: copy.begin or math.inf):
+        submitted = copy.first('submitted')
+        name = group_of.get((copy.node, submitted.data.get('origin', '') if submitted else copy.first_pass))
+        if submitted and not name:
+            name = _source_of(copy, groups, redirects)
+        name = group_of[copy.node, copy.queue_id] = name or f'{copy.queue_id} on {copy.node}'
+        groups.setdefault(name, []).append(copy)
+    return groups
+
+
+def _source_of(copy: Copy, groups: t.Mapping[str, t.Sequence[Copy]], redirects: t.Sequence[Line]) -> str:
+    """The message of which a local submission is a redirect or a replay, or ''."""
+    candidates = _with_message_id(copy.message_id, groups, copy.begin)
+    near = [
+        line.event
+        for line in redirects
+        if line.node == copy.node and line.event.data.get('message_id') == copy.message_id
+    ]
+    for event in sorted(near, key=lambda event: abs(event.time - copy.begin)):
+        for name in candidates:
+            if any(_same(event.data['session'], session) for one in groups[name] for session in _sessions(one)):
+                return name
+    if not near:
+        # Only what was left in the queue of another node is replayed.
+        candidates = [
+            name
+            for name in candidates
+            if any(one.node != copy.node and not one.first('removed') for one in groups[name])
+        ]
+    return candidates[-1] if candidates else ''
+
+
+def _with_message_id(message_id: str, groups: t.Mapping[str, t.Sequence[Copy]], time: float) -> list[str]:
+    """The messages with a Message-ID that had arrived at a time, the latest last; all of them if clocks differ."""
+    names = [name for name, copies in groups.items() if message_id and copies[0].message_id == message_id]
+    return [name for name in names if groups[name][0].begin <= time] or names
+
+
+def _sessions(copy: Copy) -> list[str]:
+    return [session for event in copy.events if event.kind == 'attempt' and (session := _session(event.data['answer']))]
 
 
 def _session(answer: str) -> str:
@@ -179,31 +226,41 @@ def _same(session: str, other: str) -> bool:
 
 
 def _deliveries(lines: t.Iterable[Line], groups: t.Mapping[str, t.Sequence[Copy]]) -> dict[str, list[Line]]:
-    """Dovecot's lines by message."""
-    sessions = {
-        session: name
-        for name, copies in groups.items()
-        for copy in copies
-        for event in copy.events
-        if event.kind == 'attempt' and (session := _session(event.data['answer']))
-    }
+    """Dovecot's lines and the suppressed duplicates, by message."""
+    by_session = {session: name for name, copies in groups.items() for copy in copies for session in _sessions(copy)}
+    by_queue_id = {copy.queue_id: name for name, copies in groups.items() for copy in copies}
     found: dict[str, list[Line]] = {}
     for line in lines:
-        if line.event.program != 'dovecot':
-            continue
-        data = line.event.data
-        name = data.get('message_id', '')
-        if name not in groups:
-            name = next(
-                (of for session, of in sessions.items() if _same(data['session'], session)),
-                name if name.startswith('<') else '',
-            )
+        event, name = line.event, ''
+        if event.kind == 'repeated':
+            name = by_queue_id.get(event.queue_id, event.queue_id)
+        elif event.program == 'dovecot':
+            session, message_id = event.data['session'], event.data.get('message_id', '')
+            name = by_session.get(session) or by_session.get(session.partition(':P')[0], '')
+            # Postfix has no session for a replay, or for an attempt without a reply.
+            if not name and message_id.startswith('<'):
+                name = (_with_message_id(message_id, groups, event.time) or [message_id])[-1]
         if name:
             found.setdefault(name, []).append(line)
-    return found
+    return {name: _without_own_discards(some) for name, some in found.items()}
 
 
-def _story(name: str, copies: list[Copy], dovecot: list[Line]) -> Story:
+def _without_own_discards(lines: list[Line]) -> list[Line]:
+    """Dovecot logs a suppressed delivery like a discard by the user's script. Merge the two lines into one."""
+    kept, pending = [], dict[tuple[str, str], list[Line]]()
+    for line in lines:
+        data = line.event.data
+        suppressed = pending.setdefault((line.node, data['user'].lower()), [])
+        if line.event.kind == 'repeated' and data.get('what', 'delivery') == 'delivery':
+            suppressed.append(line)
+        elif line.event.kind == 'discarded' and suppressed:
+            suppressed.pop(0).event.data['session'] = data['session']
+            continue
+        kept.append(line)
+    return kept
+
+
+def _story(copies: list[Copy], dovecot: list[Line]) -> Story:
     events = sorted(
         [Line(copy.node, event) for copy in copies for event in copy.events] + dovecot, key=lambda line: line.event.time
     )
@@ -227,8 +284,9 @@ def _story(name: str, copies: list[Copy], dovecot: list[Line]) -> Story:
             for user in dict.fromkeys(line.event.data['user'] for line in dovecot)
             if (fate := _in_mailbox(user, [line for line in dovecot if line.event.data['user'] == user]))
         ]
+    names = [copy.message_id for copy in copies] + [line.event.data.get('message_id', '') for line in dovecot]
     return Story(
-        message_id=name if name.startswith('<') else '',
+        message_id=next((name for name in names if name.startswith('<')), ''),
         sender=said('sender', 'queued', 'expired', 'refused', 'submitted')
         or next((entry['sender'] for entry in entries), ''),
         login=said('login', 'arrived'),
@@ -303,15 +361,10 @@ def _of_attempt(copy: Copy, event: mail_log.Event, dovecot: t.Sequence[Line]) ->
     fate = Fate(data['recipient'], '', data['answer'], event.time, copy.node, data.get('original', ''))
     session = _session(data['answer'])
     if data['status'] == 'sent' and session:
-        mine = [line for line in dovecot if _same(line.event.data['session'], session)] or [
+        mine = [line for line in dovecot if _same(line.event.data.get('session', ''), session)] or [
             line for line in dovecot if line.event.data['user'].lower() == data['recipient'].lower()
         ]
-        again = [
-            Line(copy.node, other)
-            for other in copy.events
-            if other.kind == 'repeated' and other.data['user'].lower() == data['recipient'].lower()
-        ]
-        found = _in_mailbox(data['recipient'], again or mine)
+        found = _in_mailbox(data['recipient'], mine)
         if found:
             return dataclasses.replace(found, recipient=data['recipient'], original=fate.original)
         fate.state, fate.text = (
@@ -335,6 +388,7 @@ def _in_mailbox(user: str, lines: t.Sequence[Line]) -> Fate | None:
         kind: [line for line in lines if line.event.kind == kind]
         for kind in ('stored', 'forwarded', 'rejected', 'discarded', 'failed', 'repeated')
     }
+    told['repeated'] = [line for line in told['repeated'] if line.event.data.get('what') != 'redirect']
     folders = ', '.join(dict.fromkeys(line.event.data['folder'] for line in told['stored']))
     further = ', '.join(dict.fromkeys(line.event.data['recipient'] for line in told['forwarded']))
     for kind, state, text in (

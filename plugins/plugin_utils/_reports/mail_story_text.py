@@ -193,7 +193,10 @@ def _words(line: Line) -> str:
         'forwarded': lambda: f"the filter of {data['user']} sends it on to {data['recipient']}",
         'rejected': lambda: f"the filter of {data['user']} refuses it",
         'discarded': lambda: f"the filter of {data['user']} discards it",
-        'repeated': lambda: f"{data['user']} has it already",
+        'repeated': lambda: (
+            f"duplicate {data.get('what', 'delivery')} for {data['user']} suppressed"
+            + (f": {data['evidence']}" if 'evidence' in data else '')
+        ),
         'passed': lambda: f"passed on to the seat of {data['user']} at {data['place']}",
         'verdict': lambda: _verdict(data),
         'note': lambda: data['text'],

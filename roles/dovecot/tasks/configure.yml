@@ -109,7 +109,7 @@
     name: node_library
   vars:
     __node_library_programs: >-
-      {{ __dovecot_programs + (['junk-learning', 'sieve-sendmail'] if dovecot_internet else []) }}
+      {{ __dovecot_programs + (['junk-learning'] if dovecot_internet else []) }}
 
 - name: Install Dovecot's helper scripts and units
   ansible.builtin.copy:

@@ -12,6 +12,7 @@ __dovecot_programs:
   - end-sessions
   - expired-mailboxes
   - mailbox-repair
+  - sieve-sendmail
 __dovecot_junk_folder: >-
   {{ dovecot_special_folders | selectattr('use', 'equalto', 'Junk') | map(attribute='name') | first | default('Junk') }}
 __dovecot_junk_spool: /var/lib/dovecot/junk-moves

@@ -1,0 +1,77 @@
+"""Identifies a delivery by the headers that its own pass through Postfix and Dovecot put on top of the message.
+
+They end with Postfix's Received header. Everything below it is the sender's text, and may be a copy of an earlier
+delivery. Within those headers a sender chooses the EHLO name and the addresses, but cannot begin a line.
+"""
+
+import datetime
+import re
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+FIELD = re.compile(r"([!-9;-~]+):[ \t]*(.*\n(?:[ \t].*\n)*)")
+BY_DOVECOT = re.compile(r"^[ \t]*by \S+ with LMTP", re.MULTILINE)
+BY_POSTFIX = re.compile(r"^[ \t]*by (\S+) \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
+DATE = re.compile(r";\s+\w{3}, +(\d+ \w{3} \d{4} \d\d:\d\d:\d\d [+-]\d{4})[^;]*\Z")
+# Postfix gives up a delivery after this time (lmtp_data_done_timeout).
+MAX_DELIVERY_SECONDS = 300
+# For "doveadm fetch", whose results of_fetched() reads.
+FETCH_FIELDS = "hdr.received hdr.delivered-to guid"
+
+
+class Delivery(NamedTuple):
+    """One pass of a message to one recipient."""
+
+    queue_id: str
+    recipient: str
+    received: str  # Postfix's header
+    headers: Mapping[str, str]  # the first of each name above it, by the name in lower case
+
+
+def time_of(received: str) -> int | None:
+    """The date of a Received header, in seconds since 1970."""
+    found = DATE.search(received)
+    try:
+        return int(datetime.datetime.strptime(found[1], "%d %b %Y %H:%M:%S %z").timestamp()) if found else None
+    except ValueError:
+        return None
+
+
+def subaddress(address: str) -> str:
+    """What tells two deliveries of a message to one mailbox apart. The rest of the address changes with a rename."""
+    return address.lower().rpartition("@")[0].partition("+")[2]
+
+
+def _was_uploaded(guid: str, dovecot_received: str) -> bool:
+    """A client may APPEND a changed copy with all our headers. Bytes 4 to 7 of a GUID tell when it was stored."""
+    delivered_at = time_of(dovecot_received) if re.fullmatch("[0-9a-f]{32}", guid) else None
+    if delivered_at is None:
+        return False
+    return int.from_bytes(bytes.fromhex(guid[8:16]), "little") > delivered_at + MAX_DELIVERY_SECONDS
+
+
+def _of_fields(fields: Iterable[tuple[str, str]], guid: str) -> Delivery | None:
+    above: dict[str, str] = {}
+    for name, value in fields:
+        if name == "received" and not BY_DOVECOT.search(value):
+            found = BY_POSTFIX.search(value)
+            if not found or not above.get("delivered-to") or _was_uploaded(guid, above.get("received", "")):
+                return None
+            return Delivery(found[2], above["delivered-to"].lower(), value.strip(), above)
+        above.setdefault(name, value.strip())
+    return None
+
+
+def of_message(head: bytes, guid: str = "") -> Delivery | None:
+    """The delivery that the beginning of a message names, if any. ``guid`` is that of a stored message."""
+    text, fields, position = head.decode(errors="replace"), [], 0
+    while field := FIELD.match(text, position):
+        fields.append((field[1].lower(), field[2]))
+        position = field.end()
+    return _of_fields(fields, guid)
+
+
+def of_fetched(mail: Mapping[str, str]) -> Delivery | None:
+    """The same from FETCH_FIELDS, where doveadm has joined the headers of one name with line feeds."""
+    received = [("received", value) for value in re.split(r"\n(?![ \t])", mail["hdr.received"])]
+    return _of_fields([("delivered-to", mail["hdr.delivered-to"].partition("\n")[0]), *received], mail.get("guid", ""))

@@ -1,0 +1,112 @@
+"""Each accepted message is delivered once, whatever its sender wrote into it.
+
+Runs on the control host of a lab (LAB) with Internet mail. Each test has an account of its own.
+"""
+
+import email.utils
+import re
+import time
+
+import lab_internet
+import pytest
+from test_junk import SENDER, activate, deliver, fixture_subject, fixture_user  # noqa: F401 - fixtures
+from test_node_loss import fixture_clients  # noqa: F401 - a fixture that all tests here use
+from test_second_copies import HERE, MAILSERVERS, until
+from test_store_cases import DELETED, fixture_domain, fixture_new_account  # noqa: F401 - fixtures
+from test_trace_message import on, report
+
+
+def compose(user, subject, body=b"Hello\r\n"):
+    return lab_internet.compose(SENDER, user.address, subject, body).decode()
+
+
+def submit(node, user, message):
+    on(node, "/usr/sbin/sendmail", "-f", SENDER, user.address, input=message)
+
+
+def wait_for_inbox(user, count):
+    until(lambda: len(user.view().get("INBOX", [])) >= count, 60, f"INBOX has {count} messages")
+
+
+def first_message(user):
+    """The stored text from Postfix's Received header on, and its queue id."""
+    wait_for_inbox(user, 1)
+    text = on(user.primary, *HERE, "fetch", "-u", user.address, "text", "mailbox", "INBOX", "1")
+    found = re.search(r"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)", text, re.MULTILINE)
+    return text[found.start() :], found[1]
+
+
+def purge(user):
+    for folder in ("INBOX", f'"{DELETED}"'):
+        user.imap("select", folder)
+        user.imap("store", "1:*", "+FLAGS", "(\\Deleted)")
+        user.imap("expunge")
+
+
+def received(queue_id):
+    return f"Received: by mail1 (Postfix, from userid 0)\n\tid {queue_id}; {email.utils.formatdate()}\n"
+
+
+def over_lmtp(user, text):
+    deliver(user, re.sub(r"\r?\n", "\r\n", text).encode())
+
+
+def suppressed(node, kind):
+    return int(on(node, "sh", "-c", f"cat /run/lock/ha-mail-duplicates.{kind} || echo 0"))
+
+
+@pytest.mark.parametrize("is_purged", [False, True])
+def test_a_message_that_is_sent_again_arrives_through_every_node(user, subject, is_purged):
+    submit(user.primary, user, compose(user, subject))
+    text, queue_id = first_message(user)
+    if is_purged:
+        purge(user)
+    for node in MAILSERVERS:
+        submit(node, user, f"X-HA-Mail-Repeated: {queue_id}\n{text}")
+    # As Postfix marks an earlier pass that is still queued for another recipient.
+    over_lmtp(user, f"{received('4NEW')}X-HA-Mail-Repeated: {queue_id}\n{text}")
+    count = len(MAILSERVERS) + (1 if is_purged else 2)
+    wait_for_inbox(user, count)
+    user.expect({"INBOX": [subject] * count})
+
+
+def test_a_repeated_delivery_is_suppressed_counted_and_traced(user, subject):
+    submit(user.replica, user, compose(user, subject, b"A line of a large message.\r\n" * 100_000))
+    text, queue_id = first_message(user)
+    before = suppressed(user.primary, "delivery")
+    over_lmtp(user, f"X-HA-Mail-Repeated: {queue_id}\n{text}")
+    user.expect({"INBOX": [subject]})
+    purge(user)
+    over_lmtp(user, f"X-HA-Mail-Repeated: {queue_id}\n{text}")
+    user.expect({})
+    assert suppressed(user.primary, "delivery") == before + 2
+    (story,) = report("trace-message", "-e", f"message_id={queue_id}", "-e", "trace_message_format=json")["messages"]
+    assert [fate["state"] for fate in story["fates"]] == ["delivered"]
+    assert re.search(rf"stored as UID \d+ in INBOX.*tombstone d:{queue_id}:", str(story["events"]))
+
+
+def test_sieve_redirects_each_delivery_once_whatever_its_message_id(user, subject):
+    activate(user, 'redirect "away@foreign.test";')
+    message, before = compose(user, subject), suppressed(user.primary, "redirect")
+    for queue_id in ("4ONE", "4TWO", "4ONE", "4THREE"):
+        over_lmtp(user, received(queue_id) + message)
+    assert suppressed(user.primary, "redirect") == before + 1
+    assert len(lab_internet.arrived(subject, count=3, seconds=60)) == 3
+    user.expect({})
+
+
+def test_a_redirect_loop_ends_in_a_mailbox(user, new_account, subject):
+    colleague = new_account("seat02")
+    activate(user, f'redirect "{colleague.address}";')
+    activate(colleague, f'redirect "{user.address}";')
+    submit(user.primary, user, compose(user, subject))
+    wait_for_inbox(user, 1)
+    user.expect({"INBOX": [subject]})
+
+
+def test_an_uploaded_copy_does_not_stand_for_a_delivery(user, subject):
+    earlier = email.utils.formatdate(time.time() - 3600)
+    top = f"Return-Path: <>\nDelivered-To: {user.address}\nReceived: from x\n\tby mail1 with LMTP; {earlier}\n"
+    on(user.primary, "doveadm", "save", "-u", user.address, input=top + received("4Q") + compose(user, "changed"))
+    over_lmtp(user, f"X-HA-Mail-Repeated: 4Q\n{received('4Q')}{compose(user, subject)}")
+    user.expect({"INBOX": ["changed", subject]})
