@@ -75,7 +75,10 @@ def _text(outcome: dict[str, Any], notes: list[str], only_look: bool) -> str:
             (f'{name}: {", ".join(keys) or "the origin of its password"}' for name, keys in outcome['updated'].items()),
         ),
         *_section('Skipped', (f'{name}: {reason}' for name, reason in outcome['skipped_entries'].items()), None),
+        f'Taken as passwords in clear: {len(outcome["in_clear"])}',
     ]
+    if outcome['shared']:
+        lines += _section('Same password as another account; check that it is no placeholder', outcome['shared'], None)
     for scheme, names in outcome['weak'].items():
         title = 'Locked, so no password works' if scheme == 'locked' else f'Weak hashes ({scheme}), which keep working'
         lines += _section(title, names, None)
@@ -109,5 +112,6 @@ class ActionModule(ActionBase):
             return {**result, 'failed': True, 'errors': errors, 'msg': '\n'.join([*errors, 'Nothing was written.'])}
         if not outcome.get('failed'):
             outcome['weak'] = entries.weak(given['accounts'])
+            outcome['in_clear'], outcome['shared'] = entries.in_clear(given['accounts'])
             outcome['text'] = _text(outcome, found.notes, self._task.check_mode)
         return {**result, **outcome}

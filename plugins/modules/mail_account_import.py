@@ -78,6 +78,18 @@ weak:
   returned: success
   type: dict
   sample: {MD5-CRYPT: [anna@example.org]}
+in_clear:
+  description: The accounts whose value in the files was taken as a password in clear.
+  returned: success
+  type: list
+  elements: str
+  sample: [anna@example.org, ben@example.org]
+shared:
+  description: Those of RV(in_clear) that have the same password as another, which may be a placeholder.
+  returned: success
+  type: list
+  elements: str
+  sample: [anna@example.org, ben@example.org]
 errors:
   description: All errors, with file, row and column.
   returned: failure

@@ -237,11 +237,12 @@ def test_the_latest_change_of_a_password_wins():
 @pytest.mark.parametrize(
     ("content", "cause"),
     [
-        (f"address,password\n{ANNA},{MD5}\n{BEN},E3f.eG5orBbi2", "among hashes"),
+        (f"address,password\n{ANNA},{MD5}\n{BEN},s3cr3t", "among hashes"),
         *(
             (f"address,password\n{ANNA},{value}", "may be a hash")
-            for value in ("*", "!" + MD5, "5en6G6MezRroT3XKqkdPOmY/BfQ=")
+            for value in ("E3f.eG5orBbi2", "!" + MD5, "5en6G6MezRroT3XKqkdPOmY/BfQ=")
         ),
+        (f"address,password\n{ANNA},*", "a placeholder"),
         (f"address,password\n{ANNA},1.23457E+11", "a number"),
         ("anna,one\nmail,two\nben,three", "no header"),
         ("address,password\na,Grö\n".encode() + "b,Grö".encode("cp1252"), "row 3 is not UTF-8"),

@@ -74,6 +74,13 @@ def combine(result: Result, inventory: Mapping[str, list[Entry]]) -> dict[str, A
     }
 
 
+def in_clear(accounts: Iterable[Entry]) -> tuple[list[str], list[str]]:
+    """The addresses whose cell was taken as a password in clear, and those of them that share it with another."""
+    found = {entry['address']: entry['password'] for entry in accounts if 'password' in entry}
+    uses = collections.Counter(found.values())
+    return list(found), [address for address, password in found.items() if uses[password] > 1]
+
+
 def weak(accounts: Iterable[Entry]) -> dict[str, list[str]]:
     """``{scheme, or "locked": addresses}``."""
     found = collections.defaultdict[str, list[str]](list)

@@ -9,6 +9,7 @@ import binascii
 import re
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import passwords
+from ansible_collections.mail.ha.plugins.plugin_utils._account_import import placeholders
 
 CLEAR = ('PLAIN', 'CLEAR', 'CLEARTEXT')
 # No password matches it.
@@ -41,10 +42,45 @@ _SYNONYMS = {'SHA': 'SHA1', 'LDAP-MD5': 'PLAIN-MD5', 'MD5': 'PLAIN-MD5', 'MD5RAW
 SCHEMES = {*CLEAR, *_DIGESTS, *_SELF_DESCRIBING, *_OTHERS, *_SYNONYMS, 'ARGON2'}
 # One guess costs an attacker a single hash, or nearly so.
 WEAK = {*_DIGESTS, 'MD5-CRYPT', 'DES-CRYPT'}
-_LIKE_A_HASH = re.compile(
-    r'[!*]+|!?\w*\$\w{1,10}\$\S{20,}|!?\{[A-Za-z][\w.-]{1,19}\}\S{12,}|\*?(([0-9a-f]{8}){4,16}|([0-9A-F]{8}){4,16})'
-    r'|[A-Za-z0-9+/]{22,}==?'
+_MAX_LENGTH = 1024
+_LOCK_MARKS = ('*', '!', '!!', '!*', 'x', '*LK*', '*NP*', '*LOCKED*')
+# These name their algorithm, so they are hashes even in a column of passwords.
+_LABELLED_HASH = re.compile(
+    r'[!*]*\$[\w,=.-]{1,40}\$\S{20,}'  # modular crypt and PHC
+    r'|[\w!*:-]+\$[\w,=.-]{1,40}\$[\w./+=$,-]{20,}'  # the same behind a label
+    r'|!*\$([1-9]|2[abxy]|g?y|apr1|(argon2|[bs]crypt|pbkdf2|sha\d|md5)[\w-]*)\$\S{6,}'  # the same, shortened
+    r'|!*\{[A-Za-z][^\s{}]{1,39}\}\S{12,}|(?i:\{(plaintext|noop|sasl|unix|kerberos|base64)\}).+'  # RFC 2307
+    r'|(?i:(grub\.)?(pbkdf2|[bs]?crypt|argon2|scram|s?sha-?\d|s?md[45]|ntlm))(id?)?([\d_-][\w-]*)?[$:.]\S{13,}'  # Django
+    r'|\*[0-9A-Fa-f]{40}'  # MySQL
 )
+# Digests, also beside a salt or a label. A generated password can look the same.
+_BARE_DIGEST = re.compile(r'[0-9a-f]{32}|[0-9A-F]{32}|[A-Za-z0-9+/_-]{22}=|^(?!\d+$)([0-9a-f]{16}|[0-9A-F]{16})$')
+_UNPADDED_DIGEST = re.compile(
+    rf'^!*{_CRYPT}{{2}}({_CRYPT}{{10}}[.26AEIMQUYcgkosw])+$'  # DES: the last character of a block has only four bits
+    rf'|^_{_CRYPT}{{19}}$'  # extended DES
+    r'|^\([GH][A-Za-z0-9+/]{19,}\)$'  # Domino
+    r'|^([A-Za-z0-9+/]{21}[AQgw]|[A-Za-z0-9+/]{27}|[A-Za-z0-9+/]{32})$'  # MD5, SHA-1 and SSHA in base64
+    r'|[A-Za-z0-9+/._-]{38}'
+)
+_WORD = re.compile(r'[A-Z]?[a-z]{3,}|\d{2,}|[._-]')
+_IF_REAL = 'If it really is the password, write {PLAIN} before it'
+
+
+def _may_be_hash(value: str) -> bool:
+    is_words = value in (value.lower(), value.upper()) or len(_WORD.sub('', value)) <= len(value) / 5
+    return bool(_BARE_DIGEST.search(value) or (_UNPADDED_DIGEST.search(value) and not is_words))
+
+
+def _self_describing(text: str) -> str:
+    """With its scheme; empty if it is no such hash."""
+    return next((f'{{{scheme}}}{text}' for scheme, shape in _SELF_DESCRIBING.items() if re.fullmatch(shape, text)), '')
+
+
+def _is_locked(text: str, is_clear: bool) -> bool:
+    """:param is_clear: the source has passwords, which may begin with the marks of shadow(5)"""
+    if text in _LOCK_MARKS or (text.startswith('!') and _LABELLED_HASH.fullmatch(text)):
+        return True
+    return not is_clear and text.startswith(('!', '*')) and not re.fullmatch(r'\*[0-9A-Fa-f]{40}', text)
 
 
 def _digest(scheme: str, encoding: str, text: str) -> str:
@@ -76,6 +112,19 @@ def _with_scheme(name: str, text: str) -> dict[str, str]:
     raise ValueError(f'found a damaged or shortened {name} hash')
 
 
+def _refuse_non_password(text: str) -> None:
+    if _LABELLED_HASH.fullmatch(text.strip('"\'')):
+        raise ValueError(
+            'found what may be a hash that is locked, damaged or of a scheme that Dovecot 2.4 cannot verify, expected '
+            f'one of docs/migrating.md. Give the account a new password. {_IF_REAL}'
+        )
+    if placeholders.is_placeholder(text):
+        raise ValueError(
+            'found a placeholder or a spreadsheet error, expected a password or a hash. Enter one, or remove the row. '
+            f'{_IF_REAL}'
+        )
+
+
 def read(value: str, default_scheme: str, expects_hash: bool) -> dict[str, str]:
     """``{password}`` or ``{password_hash}``.
 
@@ -83,18 +132,25 @@ def read(value: str, default_scheme: str, expects_hash: bool) -> dict[str, str]:
     :param expects_hash: whether the source usually has hashes
     :raises ValueError: with a sentence that does not repeat the value
     """
+    if len(value) > _MAX_LENGTH:
+        raise ValueError(f'found over {_MAX_LENGTH} characters, expected a password or a hash')
     name, rest = passwords.split_hash(value)
-    if name and name.partition('.')[0] not in SCHEMES and not expects_hash and not _LIKE_A_HASH.fullmatch(value):
+    if name and name.partition('.')[0] not in SCHEMES and not expects_hash and not _LABELLED_HASH.fullmatch(value):
         name, rest = None, value
-    if (name or default_scheme) not in CLEAR:
-        for scheme, shape in _SELF_DESCRIBING.items():
-            if re.fullmatch(shape, rest.strip()):
-                return {'password_hash': f'{{{scheme}}}{rest.strip()}'}
-        if expects_hash and (rest.startswith(('!', '*')) or rest == 'x'):
-            return {'password_hash': LOCKED}
+    text = rest.strip()
+    if placeholders.is_mask(text):
+        raise ValueError('found a mask as a placeholder, expected a password or a hash. Export those, or set a new one')
+    if name in CLEAR:
+        return {'password': rest}
+    if stored := _self_describing(text):
+        return {'password_hash': stored}
+    if expects_hash and _is_locked(text, (name or default_scheme) in CLEAR):
+        return {'password_hash': LOCKED}
+    if not name:
+        _refuse_non_password(text)
     if name or default_scheme:
         return _with_scheme(name or default_scheme, rest)
-    if expects_hash or _LIKE_A_HASH.fullmatch(value):
+    if expects_hash or _may_be_hash(text):
         raise ValueError(
             'found a value that may be a hash or a password, expected a hash with its scheme. Name the scheme with '
             '-e password_scheme=PLAIN-MD5, for example, or PLAIN for passwords'
