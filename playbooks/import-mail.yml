@@ -8,7 +8,7 @@
 #   -e address=anna@example.org,ben@example.org      instead of whole domains
 #   -e passwords=FILE     the users' passwords on the old server, if it has no master user
 #   -e workers=8          accounts at a time
-#   -e accept=used,shrunk,unreadable,offline         overrides the refusals that name one of these
+#   -e accept=used,shrunk,unreadable,truncated,offline    overrides the refusals that name one of these
 #   -e output=json
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml

@@ -5,15 +5,16 @@ from __future__ import annotations
 import contextlib
 import os
 import pathlib
+import re
 import shlex
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from imapclient import IMAPClient
 
 from ha_mail import Problem
 from ha_mail_backup.doveadm import one_line
-from ha_mail_import import source
+from ha_mail_import import content, source
 from ha_mail_import.settings import Settings, expand
 
 IMAP = "/usr/lib/dovecot/imap"
@@ -92,6 +93,78 @@ def _copy(settings: Settings, address: str, home: pathlib.Path) -> None:
             found[0].rename(home / "inbox")
 
 
+def _mail_files(home: pathlib.Path, is_mbox: bool) -> Iterator[pathlib.Path]:
+    yield from home.glob("inbox")
+    for directory, _directories, names in os.walk(home / "mail"):
+        if is_mbox or os.path.basename(directory) in ("cur", "new"):
+            yield from (pathlib.Path(directory, name) for name in names if not name.startswith("."))
+
+
+def _named_size(name: str) -> int:
+    """The uncompressed size in the name of a Maildir file; 0 if it has none."""
+    return int(found[1]) if (found := re.search(r",S=(\d+)", name)) else 0
+
+
+class _Files(source.Source):
+    """Adds the causes that Dovecot does not tell an IMAP client."""
+
+    def __init__(self, connect: Callable[[], IMAPClient], home: pathlib.Path) -> None:
+        # A message without a recorded UID may get another one in each copy, so its GUID has to identify it.
+        super().__init__(connect, has_guids=True)
+        self._home, self.tries_every_message = home, True
+        # Causes by the folder of an mbox file, or by the GUID of a Maildir file, which is its name without the flags.
+        self._not_mail, self._truncated = dict[str, str](), dict[str, str]()
+
+    def inspect(self, is_mbox: bool) -> None:
+        """:raises Problem: the old server encrypts its files"""
+        for path in _mail_files(self._home, is_mbox):
+            with path.open("rb") as file:
+                start = file.read(content.START_BYTES)
+            name = str(path.relative_to(self._home)).removeprefix("mail/")
+            if start.startswith(content.MAIL_CRYPT):
+                raise Problem(
+                    f"found files that are encrypted with Dovecot's mail_crypt, such as {name!r}, expected readable "
+                    "mail. Import by IMAP, so that the old server decrypts them: set mail_import.host instead of path."
+                )
+            cause, guid = content.why_not_mail(start), path.name.partition(":")[0]
+            if is_mbox:
+                self._not_mail["INBOX" if name == "inbox" else name] = cause
+            elif start.startswith(tuple(content.SUPPORTED.values())):
+                continue
+            elif cause:
+                self._not_mail[guid] = f"{cause}; see {name!r}"
+            elif cause := content.why_short(path.stat().st_size, _named_size(guid)):
+                self._truncated[guid] = f"{cause}; see {name!r}"
+
+    def _request(self, send: Callable[[IMAPClient], source.Result]) -> source.Result:
+        """A local process needs no backoff."""
+        try:
+            return send(self._connected())
+        except source.FAILURES:
+            self.close()
+            raise
+
+    def _cause(self, error: Exception) -> str:
+        log = (self._home / "errors").read_text(encoding="utf-8", errors="replace").replace(f"{self._home}/mail/", "")
+        found = re.search(r"(?:Error|Fatal|Panic): (.*)", log)
+        return f"Dovecot reports: {one_line(found[1])}" if found else super()._cause(error)
+
+    def examine(self, folder: str) -> source.Status:
+        try:
+            return super().examine(folder)
+        except source.Unreadable as error:
+            raise source.Unreadable("; ".join(filter(None, [self._not_mail.get(folder), str(error)]))) from None
+
+    def texts(self, headers: dict[int, source.Header]) -> Iterator[tuple[int, bytes | str]]:
+        truncated, readable = {} if self.accepts_truncated else self._truncated, {}
+        for uid, header in headers.items():
+            if cause := self._not_mail.get(header.guid) or truncated.get(header.guid):
+                yield uid, cause
+            else:
+                readable[uid] = header._replace(size=max(header.size, _named_size(header.guid)))
+        yield from super().texts(readable)
+
+
 @contextlib.contextmanager
 def opened(settings: Settings, address: str, home: pathlib.Path) -> Iterator[source.Source]:
     """:param home: an empty directory, which the caller removes"""
@@ -111,6 +184,6 @@ def opened(settings: Settings, address: str, home: pathlib.Path) -> Iterator[sou
             said = one_line((home / "errors").read_text(encoding="utf-8", errors="replace"))
             raise Problem(f"Dovecot cannot open these files: {said}") from None
 
-    # A message without a recorded UID may get another one in each copy, so its GUID has to identify it.
-    with contextlib.closing(source.Source(connect, has_guids=True)) as one:
+    with contextlib.closing(_Files(connect, home)) as one:
+        one.inspect(is_mbox=settings.format == "mbox")
         yield one

@@ -6,13 +6,14 @@ import contextlib
 import imaplib
 import re
 import ssl
+import time
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from imapclient import IMAPClient, imap_utf7
 
 from ha_mail import Problem
-from ha_mail_import import names
+from ha_mail_import import backoff, content, names
 from ha_mail_import.settings import Settings, expand
 
 TIMEOUT_SECONDS = 120
@@ -21,6 +22,9 @@ LATEST_TIME = 2**32 - 2
 BARE_NAME = re.compile(rb'''^(\([^)]*\) (?:NIL|"\\?.")) ([^"{ ][^" \\]*)$''')
 # The parser of imapclient raises ValueError.
 FAILURES = (OSError, imaplib.IMAP4.error, ValueError)
+MAX_FAILED_IN_A_ROW = 20
+
+Result = TypeVar("Result")
 
 
 class Unreadable(Problem):
@@ -131,6 +135,9 @@ class Source:
         self._connect, self._has_guids = connect, has_guids
         self._client: IMAPClient | None = None
         self._open: tuple[str, int] | None = None
+        self._failed_requests = self._failed_messages = 0  # in a row
+        self._has_waited_in_vain = False
+        self.tries_every_message = self.accepts_truncated = False
 
     def close(self) -> None:
         """The next request connects again."""
@@ -143,20 +150,50 @@ class Source:
         if not self._client:
             self._client = self._connect()
             self._client.folder_encode = self._client.normalise_times = False
-            if self._open and (before := self._open[1]) != self.examine(self._open[0]).uidvalidity:
-                raise Unreadable(f"its UIDVALIDITY was {before}, and has changed while it was read")
+            if self._open:
+                folder, before = self._open
+                if before != self._client.select_folder(folder, readonly=True).get(b"UIDVALIDITY"):
+                    raise Unreadable(f"its UIDVALIDITY was {before}, and has changed while it was read")
         return self._client
+
+    def _request(self, send: Callable[[IMAPClient], Result]) -> Result:
+        """Repeats it, with its login, while the server throttles. After a backoff in vain there is no other."""
+        pauses = backoff.Backoff()
+        if self._failed_requests:
+            time.sleep(backoff.reconnect_seconds(self._failed_requests))
+        while True:
+            try:
+                result = send(self._connected())
+            except (*FAILURES, Problem) as error:
+                self.close()
+                if backoff.is_temporary(str(error)) and not self._has_waited_in_vain:
+                    if seconds := pauses.next_seconds(str(error)):
+                        time.sleep(seconds)
+                        continue
+                    self._has_waited_in_vain = True
+                self._failed_requests += 1
+                raise
+            self._failed_requests = 0
+            return result
+
+    def _cause(self, error: Exception) -> str:
+        if backoff.THROTTLED.search(str(error)):
+            return f"the server keeps throttling ({_said(error)}). Repeat this later, or with -e workers=1"
+        return _said(error)
+
+    def _search(self, criteria: str | list[int]) -> list[int]:
+        return list(self._request(lambda client: client.search(criteria)))
 
     def folders(self) -> list[names.Listed]:
         """The user's own, without shared and public ones."""
         self._open = None
         try:
-            client = self._connected()
-            own, *others = client.namespace() if client.has_capability("NAMESPACE") else ((), (), ())
-            listed, subscribed = client.list_folders(), client.list_sub_folders()
+            own, *others = self._request(
+                lambda client: client.namespace() if client.has_capability("NAMESPACE") else ((), (), ())
+            )
+            listed, subscribed = self._request(lambda client: (client.list_folders(), client.list_sub_folders()))
         except FAILURES as error:
-            self.close()
-            raise Problem(f"the old server does not list the folders: {_said(error)}.") from None
+            raise Problem(f"the old server does not list the folders: {self._cause(error)}.") from None
 
         def raw(name: bytes | str | None) -> str:
             return name.decode("latin-1") if isinstance(name, bytes) else name or ""
@@ -189,15 +226,15 @@ class Source:
 
         :raises Unreadable: the server refuses
         """
-        self._open = None
+        self._open, self._failed_messages = None, 0
         try:
-            found = self._connected().select_folder(folder, readonly=True)
+            found = self._request(lambda client: client.select_folder(folder, readonly=True))
             status = Status(
                 found[b"UIDVALIDITY"], found.get(b"UIDNEXT", 1), found.get(b"HIGHESTMODSEQ", 0), found[b"EXISTS"]
             )
         except (*FAILURES, KeyError) as error:
             self.close()
-            raise Unreadable(_said(error)) from None
+            raise Unreadable(self._cause(error)) from None
         self._open = folder, status.uidvalidity
         return status
 
@@ -208,15 +245,12 @@ class Source:
             try:
                 end = HIGHEST_UID
                 if expected - count > 2 * UIDS_PER_SEARCH:
-                    end = max([0, *self._connected().search([count + UIDS_PER_SEARCH])])
+                    end = max([0, *self._search([count + UIDS_PER_SEARCH])])
                     end = end if end > last else HIGHEST_UID
                 # Not every server takes the highest UID as a number. "N:*" also finds the last message before N.
-                found = (
-                    self._connected().search(f"UID {last + 1}:{'*' if end == HIGHEST_UID else end}") if expected else []
-                )
+                found = self._search(f"UID {last + 1}:{'*' if end == HIGHEST_UID else end}") if expected else []
             except FAILURES as error:
-                self.close()
-                raise Unreadable(_said(error)) from None
+                raise Unreadable(self._cause(error)) from None
             page = sorted({uid for uid in found if last < uid <= end})
             yield from (page[start : start + UIDS_PER_FETCH] for start in range(0, len(page), UIDS_PER_FETCH))
             last, count = end, count + len(page)
@@ -226,15 +260,23 @@ class Source:
     ) -> Iterator[tuple[int, dict[bytes, Any] | str]]:
         """Each UID with its items, or with the reason why it has none. A request that fails is split."""
         try:
-            found = self._connected().fetch(uids, items)
+            found = self._request(lambda client: client.fetch(uids, items))
         except FAILURES as error:
-            self.close()
+            if backoff.THROTTLED.search(str(error)):
+                raise Unreadable(self._cause(error)) from None
             if uids[1:]:
                 yield from self._fetch(uids[: len(uids) // 2], items, needed)
                 yield from self._fetch(uids[len(uids) // 2 :], items, needed)
                 return
-            yield uids[0], _said(error)
+            self._failed_messages += 1
+            if self._failed_messages >= MAX_FAILED_IN_A_ROW and not self.tries_every_message:
+                raise Unreadable(
+                    f"{self._failed_messages} messages in a row failed ({self._cause(error)}). To try all others, "
+                    "run -e step=copy -e accept=unreadable"
+                ) from None
+            yield uids[0], self._cause(error)
             return
+        self._failed_messages = 0
         for uid in uids:
             values = found.pop(uid, {})
             yield uid, values if values.get(needed) is not None else "the server sends nothing for it"
@@ -255,16 +297,19 @@ class Source:
                 ),
             )
 
-    def texts(self, uids: Sequence[int]) -> Iterator[tuple[int, bytes | str]]:
+    def texts(self, headers: dict[int, Header]) -> Iterator[tuple[int, bytes | str]]:
         """Each UID with its message, or with the reason why it has none."""
-        for uid, values in self._fetch(uids, ["BODY.PEEK[]"], b"BODY[]"):
-            yield uid, values if isinstance(values, str) else values[b"BODY[]"] or "it is empty"
+        for uid, values in self._fetch(list(headers), ["BODY.PEEK[]"], b"BODY[]"):
+            if isinstance(values, str):
+                yield uid, values
+                continue
+            text, expected = values[b"BODY[]"], 0 if self.accepts_truncated else headers[uid].size
+            yield uid, content.why_not_mail(text) or content.why_short(content.crlf_size(text), expected) or text
 
     def existing(self, uids: Sequence[int]) -> set[int]:
         """Those of these messages that were not expunged meanwhile."""
         try:
-            self._connected().noop()
-            return set(self._connected().search(f"UID {','.join(map(str, uids))}"))
+            self._request(lambda client: client.noop())
+            return set(self._search(f"UID {','.join(map(str, uids))}"))
         except FAILURES:
-            self.close()
             return set(uids)

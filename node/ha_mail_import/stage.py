@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from ha_mail import Problem, files
 from ha_mail_import import names
+from ha_mail_import.content import crlf_size
 from ha_mail_import.source import Header, Source, Status, Unreadable
 
 SCHEMA = """
@@ -77,6 +78,11 @@ class Pulled:
             *[f"{more} more messages cannot be read."] * bool(more),
             *[f"the keywords {lost} were left out: expected at most 50 ASCII characters. Rename them."] * bool(lost),
         ]
+
+
+def lacks_mail(problems: list[str]) -> bool:
+    """Whether a pass has missed folders or messages. A stage records only the text of its problems."""
+    return any("cannot be read" in problem for problem in problems)
 
 
 def is_locked(directory: pathlib.Path) -> bool:
@@ -201,7 +207,7 @@ class Stage:
             guid = self.guid(folder.id, folder.uidvalidity, uid, header.received, content)
             self.path(guid).write_bytes(text)
             os.utime(self.path(guid), (header.received, header.received))
-            size = len(text) + text.count(b"\n") - text.count(b"\r\n")
+            size = crlf_size(text)
             rows.append(
                 (folder.id, uid, _identity(header), names.flags(header.flags)[0], header.received, size, guid, content)
             )
@@ -230,7 +236,7 @@ class Stage:
                     "UPDATE messages SET flags = ? WHERE folder = ? AND uid = ?", (flags, folder.id, uid)
                 )
         for batch in _batches(new):
-            texts = dict(source.texts(batch))
+            texts = dict(source.texts({uid: new[uid] for uid in batch}))
             failed.update({uid: text for uid, text in texts.items() if isinstance(text, str)})
             readable = {uid: text for uid, text in texts.items() if isinstance(text, bytes)}
             if replaced := readable.keys() & known.keys():

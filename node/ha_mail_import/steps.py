@@ -19,14 +19,14 @@ from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_import import directory, files, names, source, stragglers
 from ha_mail_import.mirror import Mirror, refuse_shrinking
 from ha_mail_import.settings import Settings
-from ha_mail_import.stage import Pulled, Stage
+from ha_mail_import.stage import Pulled, Stage, lacks_mail
 
 # Longer than a failover of a seat or of the database.
 RETRY_SECONDS, RETRY_PAUSE_SECONDS, LEAST_ATTEMPTS = 45, 3, 5
 COUNT_ATTEMPTS = 3
 # A fact of the stage: what the mailbox has lacked since its cut-over.
 UNSOLVED = "unsolved"
-ACCEPTABLE = ("used", "shrunk", "unreadable", "offline")
+ACCEPTABLE = ("used", "shrunk", "unreadable", "truncated", "offline")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -110,6 +110,9 @@ class Account:
     ) -> Pulled:
         """:param on_answer: called when the old server has listed the folders"""
         with self._opened(self.stage.directory / "work") as old:
+            # Otherwise the mail behind a run of damaged messages would never arrive.
+            old.tries_every_message |= "unreadable" in self.run.accepted or stragglers.has_begun(self.stage)
+            old.accepts_truncated = "truncated" in self.run.accepted
             listed = self._listed(old)
             on_answer()
             staged = 0 if stragglers.has_begun(self.stage) else self.stage.count()
@@ -222,6 +225,16 @@ class Account:
         self.report.problems += self._mirror()
         self._retry(self._confirm)
 
+    def _refuse_incomplete(self, problems: list[str]) -> None:
+        if lacks_mail(problems) and "unreadable" not in self.run.accepted:
+            self.report.problems += problems
+            accept = ",".join(sorted({*self.run.accepted, "unreadable"}))
+            raise Problem(
+                f"it was not cut over: found unreadable mail and {self.stage.count()} copied messages, expected all. "
+                f"Repair that and repeat this step, or go on without that mail: -e address={self.mailbox.address} "
+                f"-e accept={accept}."
+            )
+
     def _last_copy(self) -> None:
         if "offline" in self.run.accepted:
             if not self.state.began or not self.stage.folders():
@@ -231,6 +244,7 @@ class Account:
                 raise Problem(
                     "its last copy was interrupted. To open it without the rest: -e accept=offline,unreadable."
                 )
+            self._refuse_incomplete(known or [])
             self.report.problems += (
                 ["its last copy was interrupted, so mail may be missing."] if known is None else known
             )
@@ -238,15 +252,15 @@ class Account:
             self._retry(self._confirm)
             return
         # The long pass runs while mail is still relayed.
-        self._pull(self._close)
+        pulled = self._pull(self._close)
         altered = self._mirror()
         self._retry(self._confirm)
+        self._refuse_incomplete(pulled.problems())
         try:
             self._set_state(lambda: directory.close(self.mailbox, relays=False))
             pulled = self._pull(advance=lambda _count: None)
+            self._refuse_incomplete(pulled.problems())
             self.report.problems += pulled.problems()
-            if pulled.folder_problems and "unreadable" not in self.run.accepted:
-                raise Problem("it was not cut over. Repair that, or go on without it: -e accept=unreadable.")
             if pulled.has_changes:
                 altered = self._mirror()
                 self._retry(self._confirm)

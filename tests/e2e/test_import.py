@@ -85,6 +85,7 @@ def test_accounts_come_from_the_passwd_file_with_their_passwords(tmp_path):
     (tmp_path / "virtual").write_text(f"team@{DOMAIN} {MANY[1]},\n  {MANY[2]}\n")
     looked = play("import_accounts", "--check", "--diff", "-vvv", **files)
     assert "Would be added: 60" in looked and "Weak hashes (MD5-CRYPT), which keep working: 13" in looked
+    assert "Taken as passwords in clear: 1 " in looked
     assert not [secret for secret in (PASSWORD, *HASHES.values()) if secret[-10:] in looked]
     assert sql(f"SELECT count(*) FROM mail.domains WHERE name = '{DOMAIN}'") == ["0"]
     assert "Added: 60" in play("import_accounts", **files)
@@ -202,10 +203,12 @@ def test_a_bad_account_and_a_bad_message_are_named_and_stop_no_other(tmp_path):
     with source(master_user="", master_password=""):
         assert f"{OWN} not begun 30 0" in play("import_mail", "--check", succeeds=False, **given)
         output = play("import_mail", "-v", succeeds=False, **given)
-    assert f"{OWN} moved 30 30 30" in output and f"{DAMAGED} moved 30 29 29" in output and PASSWORD not in output
+    assert f"{OWN} moved 30 30 30" in output and f"{DAMAGED} relayed 30 29 29" in output and PASSWORD not in output
     assert "UID 26, cannot be read" in output and f"refuses the login {ABSENT}" in output
     assert users("login", ABSENT, PASSWORD) == "OK"
     same(OWN)
+    assert "accept=unreadable" in output and "UNAVAILABLE" in users("login", DAMAGED, PASSWORD)
+    assert step("cut-over", f"--address={DAMAGED}", "--accept=unreadable")[DAMAGED]["state"] == "moved"
     LAB.outside.run("chmod", "600", path)
     assert step("stragglers", f"--address={DAMAGED}")[DAMAGED]["primary"] == 30
     with source(ca=""):
@@ -288,8 +291,14 @@ def test_from_a_maildir_and_from_mbox_files():
     OPS.run("tee", f"{root}/{MBOX}/inbox", f"{root}/{MBOX}/sent-mail", stdin=mbox)
     listing = ("find", root, "-printf", "%p %s %T@\\n")
     OPS.run("chmod", "-R", "a+rX", root)
-    before = OPS.run(*listing)
     with source(host="", path=f"{root}/{{address}}/Maildir"):
+        extra = f"{root}/{FILES}/Maildir/cur/extra:2,"
+        for text, cause in (("CRYPTED\3\7", "mail_crypt"), ("BZh91AY&SY damaged", "Dovecot reports")):
+            OPS.run("install", "-m", "644", "/dev/stdin", extra, stdin=text)
+            report = step("cut-over", f"--address={FILES}")[FILES]
+            assert cause in report["problems"][0] and report["state"] != "moved"
+        OPS.run("rm", extra)
+        before = OPS.run(*listing)
         assert list(problems(step("cut-over", f"--address={FILES},{ABSENT}"))) == [ABSENT]
     with source(host="", path=f"{root}/{{address}}", format="mbox"):
         assert not problems(step("cut-over", f"--address={MBOX}"))
