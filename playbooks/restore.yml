@@ -7,6 +7,7 @@
 #   -e what=account     a whole account, with password, aliases, filters and mail; -e domain=example.org for those of a domain that are gone
 #      -e to=anna.old@example.org      under another address, if its own has a new owner
 #   -e what=directory   all domains, accounts and aliases as they were; --check --diff shows what differs
+#                       without a time: the directory of the mail disks, after all databases were lost
 #   -e what=learnt      what the spam filter had learnt; with a time, what it has learnt since is discarded
 #   -e what=all         everything, after site.yml has set up empty machines or empty mail disks
 #   -e at=2026-02-28T10:00      as it was then, in UTC
@@ -49,6 +50,9 @@
       {{ groups['backups'] | default([]) | map('extract', hostvars) | selectattr('__restore_ping.ping', 'defined')
          | map(attribute='inventory_hostname') }}
     __restore_program: &program [runuser, -u, ha-mail-backup, --, /usr/local/lib/ha-mail/backup]
+    __restore_was_lost: "{{ __directory_verdict.lost | default(false) }}"
+    # A check cannot look further, because it has not loaded the directory.
+    __restore_only_loads: "{{ __restore_was_lost and (ansible_check_mode or what == 'directory' and at is not defined) }}"
     # Each value follows its option after "=", so that none can be taken for an option.
     __restore_common: "{{ (['--at=' ~ at] if at | default('') else []) + (['--look'] if ansible_check_mode else []) }}"
     __restore_whose: >-
@@ -87,7 +91,7 @@
 
     - name: Check that a moment is given where it is needed
       ansible.builtin.assert:
-        that: what not in ['account', 'directory'] and at is not defined or ':' in at | default('') | string
+        that: what != 'account' and at is not defined or ':' in at | default('') | string
         fail_msg: "at: found '{{ at | default('') }}', expected a time before the loss, in UTC and without a blank; give one such as -e at=2026-02-28T10:00."
         quiet: true
 
@@ -98,6 +102,24 @@
           {{ __backups | map(attribute='name') | join(' and ') ~ ' cannot be reached by ssh, expected a backup host that answers.' if __backups else
           'The group backups has no host of its own, expected one that is neither a mailserver nor a database; only such hosts make backups.' }}
         quiet: true
+
+    - name: Load the directory of the mail disks if the databases have lost it
+      ansible.builtin.include_role:
+        name: directory
+        tasks_from: reload
+      vars:
+        __directory_backup_host: "{{ __restore_hosts | first }}"
+        __directory_backup_program: *program
+      when: what in ['directory', 'all']
+
+    - name: Check that a moment is given for a directory that is not lost
+      ansible.builtin.assert:
+        that: at is defined or __restore_was_lost
+        fail_msg: >-
+          at: found '', expected a time before the loss, in UTC and without a blank; give one such as
+          -e at=2026-02-28T10:00. If all databases are lost, run mail.ha.site first, and do what it says.
+        quiet: true
+      when: what == 'directory'
 
     - name: Find out which entries of the directory have to change
       ansible.builtin.command:
@@ -110,7 +132,7 @@
       no_log: true
       failed_when: false # the next task fails, and says why
       delegate_to: "{{ __restore_hosts | first }}"
-      when: what not in ['mail', 'learnt']
+      when: what not in ['mail', 'learnt'] and not __restore_only_loads
 
     - name: Check that they were found
       ansible.builtin.assert:
@@ -121,6 +143,7 @@
     - name: Save them, and what the next steps need
       ansible.builtin.set_fact:
         __restore_host: "{{ __restore_hosts | first }}"
+        __restore_is_done: "{{ __restore_only_loads }}"
         __restore_name: "{{ now(utc=true, fmt='%Y%m%d%H%M%S%f') }}"
         __restore_options: "{{ __restore_common }}"
         __restore_mail: >-
@@ -154,6 +177,7 @@
 
 - name: 3. Change the directory
   ansible.builtin.import_playbook: accounts.yml
+  when: not hostvars['localhost'].__restore_is_done
   vars:
     mail_domains: "{{ hostvars['localhost'].__restore_lists.mail_domains }}"
     mail_accounts: "{{ hostvars['localhost'].__restore_lists.mail_accounts }}"
@@ -167,7 +191,7 @@
     __restore_program: *program
   tasks:
     - name: Serve them
-      when: what == 'all' and __replicated
+      when: what == 'all' and __replicated and not hostvars['localhost'].__restore_is_done
       block:
         - name: Find them
           ansible.builtin.command: /usr/local/lib/ha-mail/replicator serve-empty
@@ -208,6 +232,10 @@
       {{ groups['mailservers'] | map('extract', hostvars) | selectattr('__restore_empty.rc', 'defined') | selectattr('__restore_empty.rc', 'equalto', 0)
          | map(attribute='__restore_empty.stdout') | map('from_json') | flatten }}
   tasks:
+    - name: Stop if only the lost directory was to be loaded
+      ansible.builtin.meta: end_play
+      when: hostvars['localhost'].__restore_is_done
+
     - name: Give it back
       when: __restore_is_needed
       check_mode: false
@@ -273,6 +301,10 @@
     __restore_result: "{{ __restore_given.stdout | default('{}', true) | from_json }}"
     __restore_came: "{{ 'would come' if ansible_check_mode else 'came' }} back"
   tasks:
+    - name: Stop if only the lost directory was to be loaded
+      ansible.builtin.meta: end_play
+      when: hostvars['localhost'].__restore_is_done
+
     - name: Say what came back
       mail.ha.show:
         text: |-

@@ -142,13 +142,25 @@
             - {state: present}
             - {state: absent}
             - {state: present}
-            - {mailbox: previous, expected: null} # that of the first owner has the usual name, which is not shown
-            - {mailbox: verify.test/next+2, expected: verify.test/next+2}
-            - {state: absent}
+            - {mailbox: previous}
           loop_control:
             label: "{{ item }}"
           register: verify_mailbox
-          failed_when: not verify_mailbox.changed or item.mailbox is defined and verify_mailbox.changes[0].after.mailbox | default(none) != item.expected
+          failed_when: not verify_mailbox.changed
+
+        - name: That was the first owner's, and the second one can be named
+          mail.ha.mail_account:
+            address: next@verify.test
+            mailbox: "{{ verify_mailbox.results[3].changes[0].before.mailbox }}"
+          register: verify_named
+          failed_when: >-
+            verify_named.changes[0].before.mailbox != verify_mailbox.results[1].changes[0].before.mailbox
+            or verify_named.changes[0].after.mailbox != verify_mailbox.results[3].changes[0].before.mailbox
+
+        - name: Remove that account
+          mail.ha.mail_account:
+            address: next@verify.test
+            state: absent
 
         - name: A new password is a change, and is not shown
           mail.ha.mail_account:
@@ -303,19 +315,21 @@
           INSERT INTO mail.accounts (address, password, seat) VALUES ('new@a.test', '{X}x', '{{ mail_seats[0].name }}') RETURNING mailbox
       register: __verify_given
       changed_when: false
-      failed_when: __verify_given.stdout_lines[0] != 'a.test/new+2'
+      failed_when: __verify_given.stdout_lines[0] is not match('a.test/new[+][0-9]{10}$')
       when: __verify_made.leader
 
     - name: Its mailbox is found under a name of its own when it is gone, at the seat that it had, until its time is over
       ansible.builtin.command:
         argv: "{{ __verify_psql + ['--quiet', '--command=' ~ __verify_gone] }}"
       vars:
+        __verify_number: "{{ __verify_given.stdout_lines[0].split('+')[1] }}"
+        __verify_row: new..{{ __verify_number }}@a.test|{{ mail_seats[0].name }}|a.test/new+{{ __verify_number }}|f
         __verify_gone: >-
           DELETE FROM mail.accounts WHERE address = 'new@a.test'; SELECT address, seat_name, mailbox, active FROM mail.stored_mailboxes WHERE mailbox ~ 'new';
           UPDATE mail.mailboxes SET kept_until = now() WHERE name ~ 'new'; SELECT count(*) FROM mail.stored_mailboxes WHERE mailbox ~ 'new'
       register: __verify_kept
       changed_when: false
-      failed_when: __verify_kept.stdout_lines != ['new..2@a.test|' ~ mail_seats[0].name ~ '|a.test/new+2|f', '0']
+      failed_when: __verify_kept.stdout_lines != [__verify_row, '0']
       when: __verify_made.leader
 
     - name: Remove it

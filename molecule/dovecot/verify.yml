@@ -103,7 +103,7 @@
             == (['127.0.0.1'] if dovecot_metrics_port | int else [])
           - __verify_settings.stdout_lines == ['required', 'TLSv1.2', 'sdbox'] + __syncing + ['yes', '2s']
           - >-
-            __verify_user.stdout | trim
+            __verify_user.stdout | trim | regex_replace('[+][0-9]+$', '')
             == dovecot_mail_path ~ '/' ~ mail_accounts[0].address.split('@')[1] ~ '/' ~ mail_accounts[0].address.split('@')[0]
           - __verify_sockets.results | map(attribute='stat.issock') | list == [true, true, true]
           - __verify_sockets.results | map(attribute='stat.mode') | unique == ['0660']
@@ -188,7 +188,6 @@
   gather_facts: false
   vars:
     __verify_account: "{{ __verify_served.stdout_lines | first }}"
-    __verify_home: "/srv/mail/{{ __verify_account.split('@')[1] }}/{{ __verify_account.split('@')[0] }}"
   tasks:
     # One each, for the sessions lock mailboxes.
     - name: Find accounts that this node serves
@@ -197,9 +196,15 @@
       register: __verify_served
       changed_when: false
 
+    - name: Find the home of the first one
+      ansible.builtin.command: doveadm user -f home {{ __verify_account }}
+      register: __verify_served_home
+      changed_when: false
+      when: __verify_served.stdout_lines | length > 0
+
     - name: Create such a session and wait until it is ended
       ansible.builtin.script:
-        cmd: orphan.py {{ __verify_account }} {{ __verify_home }}/mail/mailboxes/INBOX/dbox-Mails
+        cmd: orphan.py {{ __verify_account }} {{ __verify_served_home.stdout | trim }}/mail/mailboxes/INBOX/dbox-Mails
         executable: python3
       register: __verify_orphan
       changed_when: true
@@ -335,7 +340,7 @@
   gather_facts: false
   vars:
     __verify_token: again {{ inventory_hostname }} {{ __verify_cursor.stdout | hash('sha1') }}
-    __verify_mailbox: "/srv/mail/{{ mail_accounts[0].address.split('@')[1] }}/{{ mail_accounts[0].address.split('@')[0] }}/mail/mailboxes"
+    __verify_mailbox: "{{ __verify_user.stdout | trim }}/mail/mailboxes"
     __verify_server: >-
       {{ ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__verify_served') | map(attribute='stdout')) | selectattr(1)
          | map('first') | first }}

@@ -18,6 +18,7 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._directory import identity
 from ha_mail import Problem, commands
 from ha_mail_backup import periods, state
 from ha_mail_backup.periods import STAMP
@@ -62,6 +63,9 @@ def refresh(settings: Settings) -> None:
     epoch = periods.enter(settings, place(settings))
     there, now = copies(place(settings)), datetime.datetime.now(datetime.UTC)
     if not there or now - there[-1][0] > DAY or torn(settings):
+        if there:
+            # Databases that have lost the directory must not replace the copy that restores it.
+            commands.output("psql", "-XAtd", "service=directory", "-c", "SELECT FROM mail.active_domains LIMIT 0")
         half = place(settings) / "base/half"
         shutil.rmtree(half, ignore_errors=True)
         half.parent.mkdir(parents=True, exist_ok=True)
@@ -214,13 +218,17 @@ def _begin_anew(settings: Settings) -> None:
     (place(settings) / "torn").touch()
 
 
+def leader_system() -> str:
+    """PostgreSQL's identifier of the databases, also if they have no directory."""
+    return commands.output("psql", "-XAtd", "service=log replication=true", "-c", "IDENTIFY_SYSTEM").partition("|")[0]
+
+
 def _know(settings: Settings) -> None:
     """See whether these are the databases of before, or others that were founded since.
 
     :raises Problem: none of them leads
     """
-    said = commands.output("psql", "-XAtd", "service=log replication=true", "-c", "IDENTIFY_SYSTEM")
-    now, known = said.partition("|")[0], place(settings) / "system"
+    now, known = leader_system(), place(settings) / "system"
     before = known.read_text(encoding="utf-8").split() if known.exists() else []
     if before[:1] != [now]:
         if before:
@@ -286,7 +294,7 @@ def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: dat
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not started.returncode and time.monotonic() < deadline:
         answer = commands.run(
-            "psql", "-XAtd", f"host={data.parent} user=postgres dbname=mail", "-c", "SELECT pg_is_in_recovery()"
+            "psql", "-XAtd", f"host={data.parent} user=postgres dbname=postgres", "-c", "SELECT pg_is_in_recovery()"
         )
         if answer.stdout.strip() == "f":
             return
@@ -305,6 +313,8 @@ def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: dat
 def _configure(data: pathlib.Path, kept: pathlib.Path, when: datetime.datetime | None) -> None:
     """Settings of our own in the place of Patroni's."""
     control = dict(re.findall(r"(?m)^(\w+) setting: +(\d+)", commands.output(f"{TOOLS}/pg_controldata", str(data))))
+    # Until the next whole copy, the log that fits the present ones is the first that was set aside.
+    log = min(kept.glob("wal-until-*"), default=kept / "wal") if (kept / "torn").exists() else kept / "wal"
     settings = {
         "listen_addresses": "",
         "unix_socket_directories": str(data.parent),
@@ -315,7 +325,7 @@ def _configure(data: pathlib.Path, kept: pathlib.Path, when: datetime.datetime |
         "fsync": "off",
         "shared_buffers": "64MB",
         "log_min_messages": "warning",
-        "restore_command": f'cp "{kept}/wal/%f" "%p" || cp "{kept}/wal/%f.partial" "%p"',
+        "restore_command": f'cp "{log}/%f" "%p" || cp "{log}/%f.partial" "%p"',
         "recovery_target_action": "promote",
         **{name: control[old] for old, name in AS_LARGE.items() if old in control},
     }
@@ -345,7 +355,7 @@ def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, An
         return f"({', '.join(quoted(name) for name in ['', *names])})"
 
     every = "true" if not addresses and not domains else "false"
-    values = {"EVERY": every, "ADDRESSES": among(addresses), "DOMAINS": among(domains)}
+    values = {"EVERY": every, "ADDRESSES": among(addresses), "DOMAINS": among(domains), "IDENTITY": identity.QUERY}
     text = re.sub("|".join(values), lambda word: values[word[0]], LISTS)
     found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text, seconds=TIMEOUT_SECONDS))
     found["mailboxes"] = {account["address"]: account.pop("mailbox") for account in found["mail_accounts"]}
@@ -358,6 +368,7 @@ WITH a AS (SELECT * FROM mail.accounts WHERE EVERY OR address IN ADDRESSES OR do
                                          OR address IN (SELECT alias FROM mail.alias_destinations WHERE destination IN ADDRESSES))
 SELECT json_build_object(
     'system', (SELECT system_identifier::text FROM pg_control_system()),
+    'identity', (IDENTITY),
     'mail_domains', (SELECT coalesce(json_agg(json_build_object('name', name, 'catch_all', coalesce(catch_all, ''), 'enabled', enabled) ORDER BY name), '[]')
                      FROM mail.domains WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
     'mail_accounts', (SELECT coalesce(json_agg(json_build_object(

@@ -99,7 +99,27 @@ def _ownership(copies: Copies, then: accounts.Lists, now: accounts.Lists, by_add
         )
     }
     is_first_restore = then["system"] != current and of_lost_directory(copies) is not None
-    return accounts.Ownership(ids_today, kept, by_address and is_first_restore)
+    return accounts.Ownership(ids_today, kept, by_address and is_first_restore and then["identity"] != now["identity"])
+
+
+def _keep_ids(found: accounts.Lists) -> None:
+    """In a recreated directory, give returning accounts their former ids: legal holds and the archive refer to them."""
+    back = set(found["back"])
+    returning = {
+        found["mailboxes"][account["address"]]: account
+        for account in found["mail_accounts"]
+        if account["address"] in back and "mailbox" not in account
+    }
+    owners = directory.quoted(json.dumps({name: account["address"] for name, account in returning.items()}))
+    # Only an id that an interrupted restore has reserved is kept without a seat. Any other may have had an owner here.
+    for (name,) in mailboxes.ask(
+        "INSERT INTO mail.mailboxes AS m (name, address, kept_until) "
+        f"SELECT key, value, now() + interval '1 day' FROM json_each_text({owners}) "
+        "ON CONFLICT (name) DO UPDATE SET kept_until = excluded.kept_until "
+        "WHERE m.seat IS NULL AND m.kept_until IS NOT NULL AND m.address = excluded.address RETURNING name",
+        ["service=writer"],
+    ):
+        returning[name]["mailbox"] = name
 
 
 def changes(
@@ -131,6 +151,8 @@ def changes(
         ):
             then = directory.as_lists(dsn, addresses, domains)
         now = directory.as_lists("service=writer", [], [])
+        if lost and then["identity"] == now["identity"]:  # lost_directory.py has restored it
+            return {**NOTHING, "system": copies.systems.current}
         if (addresses and not then["mailboxes"].keys() & set(addresses) and not then["mail_aliases"]) or (
             domains and not then["mail_domains"]
         ):
@@ -144,7 +166,10 @@ def changes(
                 )
             then |= accounts.under_other_address(then, new_address)
         as_it_was = not addresses and not domains
-        found = accounts.wanted(then, now, _ownership(copies, then, now, as_it_was), as_it_was)
+        ownership = _ownership(copies, then, now, as_it_was)
+        found = accounts.wanted(then, now, ownership, as_it_was)
+    if ownership.by_address and not only_look:
+        _keep_ids(found)
     earlier = {
         address: intent
         for address, intent in state.read(settings).get("creating", {}).items()

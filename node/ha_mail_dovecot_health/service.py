@@ -18,9 +18,10 @@ import socket
 import sys
 import time
 
+from ha_mail import directory_id
+
 CHECK = "/run/dovecot/health-check"
 AUTH = "/run/dovecot/auth-health"
-QUESTION = b"USER\t1\tnobody@health.invalid\tprotocol=health\n"
 # Seconds.
 DEADLINE = 2
 PATIENCE = 120  # longer than the longest lookup, which Dovecot ends after 60
@@ -89,9 +90,10 @@ async def denied() -> str | None:
 
     A lookup over a connection whose database has just gone fails once, and each worker has such a connection.
     """
+    question = f"USER\t1\t{directory_id.probe_address()}\tprotocol=health\n".encode()
     reader, writer = await connected(AUTH)
     try:
-        writer.write(b"VERSION\t1\t0\n" + QUESTION)
+        writer.write(b"VERSION\t1\t0\n" + question)
         failures = 0
         async for line in reader:
             if line.startswith(b"NOTFOUND\t"):
@@ -102,7 +104,7 @@ async def denied() -> str | None:
                 failures += 1
                 if failures == 5:
                     return "directory lookups fail"
-                writer.write(QUESTION)
+                writer.write(question)
     except ConnectionResetError:
         pass
     finally:

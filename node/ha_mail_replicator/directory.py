@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from ha_mail import Problem, log
+from ha_mail import Problem, directory_id, log
 
 os.environ.setdefault("PGSERVICEFILE", "/etc/ha-mail/pg_service.conf")
 
@@ -30,7 +30,7 @@ class Place(NamedTuple):
 def places(service: str = LEADER) -> list[Place]:
     """All mailboxes. A replica of the database may not know the latest changes.
 
-    :raises Problem: no database answers
+    :raises Problem: no database answers for the directory of this node
     """
     import psycopg2  # noqa: PLC0415 - most commands need no database, and the import takes 0.1 s
 
@@ -38,6 +38,7 @@ def places(service: str = LEADER) -> list[Place]:
         connection = psycopg2.connect(f"service={service} tcp_user_timeout=10000 options=-cstatement_timeout=30s")
         try:
             with connection.cursor() as cursor:
+                cursor.execute("SELECT FROM mail.stored_mailbox(%s)", (directory_id.probe_address(),))
                 cursor.execute(QUERY)
                 return sorted(Place(*row) for row in cursor)
         finally:

@@ -12,7 +12,7 @@ import traceback
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from ha_mail import Problem, files, log
+from ha_mail import Problem, directory_id, files, log
 from ha_mail_replicator import backup_api, disk, hook_api, opening, peer_api, scrubber, sieve_barrier, stores, wire
 from ha_mail_replicator.directory import Placement
 from ha_mail_replicator.election import RECEIVING, SENDING, SERVING, Role
@@ -43,6 +43,7 @@ class Service:
                 f"{settings.mark} is not there, expected the mark of this node's mail disk. Is the disk "
                 "mounted? If it is a new one, run site.yml with --tags mail_store."
             )
+        directory_id.require_own(settings.root)
         self.settings, self.stopping = settings, threading.Event()
         self.instance = os.urandom(6).hex()
         # Sessions that began under an earlier process go on using its secret.

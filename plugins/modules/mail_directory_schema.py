@@ -205,9 +205,7 @@ def apply(params, maintenance, roles, create, migrations, seats):
     for statement, values, _words in roles:
         maintenance.execute(statement, values or None)
     if create:
-        # The builtin locale sorts alike on every node and release, unlike the C library's.
-        maintenance.execute(f"CREATE DATABASE {params['database']} TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER builtin "
-                            "BUILTIN_LOCALE 'C.UTF-8' LOCALE 'C'")
+        maintenance.execute(f"CREATE DATABASE {params['database']} {schema.DATABASE_OPTIONS}")
     if not migrations and not seats:
         return
     with connection.connected(options_for(params, params['database'])) as link, link.cursor() as cursor:

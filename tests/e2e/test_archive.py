@@ -114,7 +114,7 @@ def test_a_message_is_found_with_its_envelope_and_exported(tmp_path):
     )
     message = one(subject=mark)
     assert (message["login"], message["bcc"]) == (HELD, "hidden@foreign.test")
-    assert message["accounts"] == f"{DOMAIN}/held {DOMAIN}/other"
+    assert [name.partition("+")[0] for name in message["accounts"].split()] == [f"{DOMAIN}/held", f"{DOMAIN}/other"]
     output = play("search_archive", "-e", "subject='$HOME \"7 6\"'", address=OTHER, reason="{{ x }}")
     assert f"{mark} {{{{ 7*6 }}}} $HOME" in output
     assert "YEAR-MONTH-DAY" in play("search_archive", succeeds=False, since="03/04/2026", reason="test")

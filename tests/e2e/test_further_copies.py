@@ -31,7 +31,7 @@ from test_second_copies import (
 )
 
 SITE = pathlib.Path(__file__).resolve().parents[2] / "inventories/lab/group_vars/all/site.yml"
-MAILBOX = "/srv/mail/alpha.test/anna"
+MAILBOX = "/srv/mail/alpha.test/anna*"
 
 
 def whole():
@@ -73,7 +73,7 @@ def fixture_three_copies():
     assert {
         node
         for node in MAILSERVERS
-        if run("podman", "exec", f"{LAB}-{node}", "test", "-d", MAILBOX, check=False).returncode == 0
+        if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"test -d {MAILBOX}", check=False).returncode == 0
     } == set(holders(ANNA))
 
 
@@ -134,7 +134,7 @@ def test_both_holders_lose_a_mailbox(nodes):
     before, seat = mails(first, ANNA), seat_of(ANNA)
     with stopped(SERVICE, first, second):
         for node in (first, second):
-            on(node, "rm", "-r", MAILBOX)
+            on(node, "sh", "-c", f"rm -r {MAILBOX}")
     until(whole, 120, "three copies")
     until(lambda: all(mails(node, ANNA) == before for node in nodes), 60, "all mail is back")
     since = store(first)

@@ -140,7 +140,7 @@ def test_an_account_that_is_gone_for_good():
         f"UPDATE mail.mailboxes SET kept_until = now() - interval '2 hours' WHERE address = '{DAVE}'",
     )
     on("mail1", "systemctl", "start", "ha-mail-expired-mailboxes")
-    assert on("mail1", "sh", "-c", "ls /srv/mail/beta.test").split().count("dave") == 0
+    assert "dave" not in [name.partition("+")[0] for name in on("mail1", "ls", "/srv/mail/beta.test").split()]
     _result, said = restore("--check", what="account", address=DAVE, at=moment)
     assert "entries of the directory would be as they were" in said and "doesn't exist" in on(
         "mail1", "sh", "-c", f"doveadm user {DAVE} 2>&1 || true"
@@ -225,7 +225,7 @@ def damaged(command, again):
         ),
         # The largest one is proved every night. The next backup has to fetch it anew: test_a_good_backup_is_one.
         (
-            f"cd {KEPT}/present/mail/alpha.test/anna && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm",
+            f"cd {KEPT}/present/mail/alpha.test/anna* && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm",
             "true",
             "cannot be read",
         ),

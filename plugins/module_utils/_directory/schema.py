@@ -10,6 +10,8 @@ import hmac
 import os
 import re
 
+# The builtin locale sorts alike on every node and release, unlike the C library's.
+DATABASE_OPTIONS = "TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8' LOCALE 'C'"
 _VERIFIER = re.compile(r'SCRAM-SHA-256\$(\d+):([A-Za-z0-9+/=]+)\$([A-Za-z0-9+/=]+):([A-Za-z0-9+/=]+)')
 _MIGRATION = re.compile(r'(\d{3})-[a-z0-9-]+\.sql')
 

@@ -12,3 +12,4 @@ directory_writer_connections: 10
 directory_writer_timeout: 30s
 directory_timeout: 60
 directory_removed_mailbox_days: 30
+directory_adopt_stores: ""

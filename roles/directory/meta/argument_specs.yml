@@ -83,3 +83,9 @@ argument_specs:
         description: >-
           Days for which the mailbox of a removed account is retained and can be reassigned. A month covers mistakes
           that are found after a holiday.
+      directory_adopt_stores:
+        type: str
+        default: ""
+        description: >-
+          For one run, if the directory is lost and has no backup. The identity of the mail stores that a new directory
+          takes over, as the refusal names it.

@@ -32,3 +32,7 @@ __directory_ways:
       host={{ directory_hosts | join(',') }} port={{ directory_port }} user=mail_writer dbname=mail connect_timeout=5
       target_session_attrs=read-write sslmode=verify-full sslrootcert={{ directory_ca_file }}
     query: SELECT count(*) FROM mail.schema_migrations
+# After read_stores.yml: by mail server, its stores that have mailboxes, or none if it could not be read.
+__directory_stores: >-
+  {{ dict(__directory_stores_read.results | default([]) | map(attribute='__directory_store_node') | zip(
+            __directory_stores_read.results | default([]) | map(attribute='stores') | map('default', none))) }}

@@ -99,6 +99,12 @@
   ansible.builtin.include_tasks: compare.yml
   when: mail_store_renew_copy | bool and __mail_store_has_copy and not ansible_check_mode
 
+- name: Bind the store to the directory
+  ansible.builtin.include_role:
+    name: directory
+    tasks_from: mark_store
+  when: __directory_store is defined
+
 - name: Check the health
   ansible.builtin.include_tasks: health.yml
   when: not ansible_check_mode

@@ -7,6 +7,14 @@ directory_writer_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/dir
 __directory_access: >-
   {{ {'active': 'write', 'passive': 'read'}.get(__site_mode | default('closed'), 'none') if __two_sites else 'write' }}
 
+# The mail stores that have to belong to the directory.
+__directory_database_nodes: "{{ groups['databases'] }}"
+__directory_store_nodes: "{{ groups['mailservers'] }}"
+__directory_store:
+  paths: "{{ [dovecot_mail_path, dovecot_next_mail_path] | select | list }}"
+  brick: "{{ cluster_gate_mail_store_volume.brick_path if cluster_gate_mail_store_engine == 'glusterfs' else '' }}"
+__directory_holders: "{{ __seats | items2dict(key_name='name', value_name='holders') }}"
+
 # How Postfix and Dovecot reach the directory: first the replica on this node over the UNIX socket, if there is one, then the
 # other databases over TLS. Every replica can answer reads.
 __directory_socket: "{{ ['/run/postgresql'] if __is_database else [] }}"
@@ -21,7 +29,7 @@ __directory_registers:
                "--dbname=host=/run/postgresql port={{ directory_port }} user=mail_reader dbname=mail connect_timeout=5",
                "--command=SELECT (SELECT count(*) FROM mail.routes WHERE address = 'a@invalid'), \
                (SELECT count(*) FROM mail.logins WHERE username = 'a@invalid')"]
-        remedy: Look at "journalctl -u patroni".
+        remedy: Look at "journalctl -u patroni". If all databases were lost, run mail.ha.restore -e what=directory.
       - name: directory, as written at the leader
         argv: "{{ (__directory_if_active if __two_sites else []) + __directory_write_check }}"
         environment: {PGPASSWORD: "{{ directory_writer_password }}"}
