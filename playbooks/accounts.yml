@@ -4,11 +4,13 @@
 # An account that gets another seat, address or mailbox, is disabled or removed is paused while it changes: its sessions end on all mailservers, and
 # deliveries are put off, for some seconds. So no two nodes write to a mailbox. A pause ends by itself within two minutes, even if this run dies; then
 # run it again.
+# A password reset closes the account's sessions without a pause. The directory remembers which mail servers still have to do that.
 #   -e accounts_without=mail3        this mailserver is switched off, so nobody is logged in there
 #   -e reason=... -e person=NAME     for the audit trail of the archive
 #
 # For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS, unless it has
 # one from an import or from LDAP. A password that its user has changed stays until the one in the inventory, or in that file, changes.
+# reset_password=ADDRESS,... generates new ones.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:
@@ -36,6 +38,10 @@
 - name: Update the directory
   hosts: localhost
   gather_facts: false
+  module_defaults: &restoring
+    # A restore names every field, but must not take imported ones over for the inventory.
+    mail.ha.mail_directory:
+      partial: "{{ __restore_lists is defined }}"
   vars: &accounts
     __accounts_nodes: >-
       {{ groups['databases'] | map('extract', hostvars) | selectattr('__accounts_ping.ping', 'defined')
@@ -47,11 +53,16 @@
     __accounts_old_names: "{{ __accounts_wanted | map(attribute='renamed_from', default='') | select | list }}"
     __accounts_names: "{{ (__accounts_wanted | map(attribute='address') | list) + __accounts_old_names }}"
     __accounts_present: "{{ __accounts_names | map('regex_replace', '^', __accounts_place) | select('file') | map('basename') | list }}"
-    __accounts_files: "{{ __accounts_wanted | mail.ha.password_files(__accounts_present, make=not ansible_check_mode, exempt=__accounts_exempt) }}"
+    __accounts_files: >-
+      {{ __accounts_wanted | mail.ha.password_files(__accounts_present, make=not ansible_check_mode,
+                                                    exempt=__accounts_exempt + (__accounts_generated if ansible_check_mode else [])) }}
     __accounts_paths: "{{ __accounts_files.values() | map('regex_replace', '^', __accounts_place) | list }}"
     __accounts_passwords: "{{ dict(__accounts_files | zip(query('mail.ha.secret', *__accounts_paths, length=24) if __accounts_paths else [])) }}"
     __accounts_complete: "{{ __accounts_wanted | mail.ha.with_passwords(__accounts_passwords, placeholder='made in the real run', exempt=__accounts_exempt) }}"
-    __accounts_exempt: "{{ __accounts_from_elsewhere.stdout_lines | default([]) }}"
+    __accounts_exempt: "{{ __accounts_compared.exempt }}"
+    __accounts_generated: "{{ __accounts_compared.generated }}"
+    __accounts_off: "{{ [accounts_without | default('')] | flatten | map('split', ',') | flatten | map('trim') | select | list }}"
+    __accounts_far: "{{ __far_site.mailservers | default({}) | list }}"
     # What role directory writes.
     __directory_node: "{{ __accounts_nodes | first }}"
     __accounts_modes: "{{ __accounts_nodes | map('extract', hostvars, '__site_mode') | list if __two_sites else ['active'] }}"
@@ -83,27 +94,19 @@
         quiet: true
         fail_msg: "None of {{ groups['databases'] | join(', ') }} can be reached by ssh; account changes need one of them."
 
-    - name: Find the accounts whose password comes from an import or from LDAP
-      ansible.builtin.command:
-        argv: [psql, --no-psqlrc, -Atq, --set=ON_ERROR_STOP=1, "--port={{ directory_port }}", --host=/run/postgresql, --username=mail_reader, mail]
-        stdin: |
-          SELECT to_regclass('mail.accounts_without_given_password') IS NOT NULL AS has_view \gset
-          \if :has_view
-          SELECT w ->> 'address' FROM json_array_elements($${{ __accounts_wanted | mail.ha.only_keys('address', 'renamed_from') | to_json }}$$) w
-          JOIN mail.accounts_without_given_password a ON a.address IN (w ->> 'address', w ->> 'renamed_from');
-          \endif
-      register: __accounts_from_elsewhere
-      changed_when: false
-      check_mode: false
+    - name: Compare the password files with the directory
+      mail.ha.mail_password_files:
+        <<: &files
+          connection: "{{ __directory_writer }}"
+          path: "{{ __accounts_place }}"
+          accounts: >-
+            {{ __accounts_wanted | selectattr('address', 'in', __accounts_wanted | mail.ha.password_files([]))
+               | mail.ha.only_keys('address', 'renamed_from') }}
+          encrypted: "{{ mail_secrets_encrypted | default(false) | bool }}"
+        reset: "{{ [reset_password | default('')] | flatten | map('split', ',') | flatten | map('trim') | select | list }}"
+        removed: "{{ __accounts_wanted | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | map(attribute='address') | list }}"
+      register: __accounts_compared
       delegate_to: "{{ __directory_node }}"
-      when: (__accounts_wanted | mail.ha.password_files(__accounts_present)).values() | difference(__accounts_present) | length > 0
-
-    # A fact, because the next task creates the files.
-    - name: Record which accounts get a new password
-      ansible.builtin.set_fact:
-        __accounts_generated: >-
-          {{ (__accounts_wanted | mail.ha.password_files(__accounts_present, exempt=__accounts_exempt)).values()
-             | difference(__accounts_present) | sort }}
 
     - name: Write the changes, unless they require ending sessions
       ansible.builtin.include_role:
@@ -122,7 +125,7 @@
           active site. Run this with the inventory of {{ __far_site.name }}; nothing was changed.
       when: "'active' not in __accounts_modes"
 
-# From here on nothing is done, and no mailserver is asked, unless changes wait for a pause.
+# No mailserver is asked, unless changes wait for a pause or sessions have to be closed.
 - name: Find the mail servers that may have sessions of these accounts
   hosts: mailservers
   gather_facts: false
@@ -147,11 +150,10 @@
   gather_facts: false
   vars:
     <<: *accounts
-    __accounts_off: "{{ [accounts_without | default('')] | flatten | map('split', ',') | flatten | map('trim') | select | list }}"
     __accounts_awake: >-
       {{ groups['mailservers'] | map('extract', hostvars) | selectattr('__accounts_reached.ping', 'defined') | map(attribute='inventory_hostname') | list }}
     __accounts_silent: "{{ groups['mailservers'] | difference(__accounts_awake + __accounts_off) }}"
-    __accounts_wrong: "{{ __accounts_off | difference(groups['mailservers'] | difference(__accounts_awake)) }}"
+    __accounts_wrong: "{{ __accounts_off | difference(__accounts_far) | difference(groups['mailservers'] | difference(__accounts_awake)) }}"
   tasks:
     - name: Pause the affected accounts
       when: __directory_written.waiting | length > 0
@@ -210,6 +212,7 @@
 - name: Change the accounts that are paused
   hosts: localhost
   gather_facts: false
+  module_defaults: *restoring
   vars: &changing
     <<: *accounts
     __accounts_busy: >-
@@ -308,5 +311,53 @@
       loop_control:
         label: "{{ item.address }}"
 
+    - name: Record which password files are in effect
+      mail.ha.mail_password_files:
+        <<: *files
+        removed: >-
+          {{ __directory_written.disturbed | map(attribute='address') | difference(__directory_written.disturbed | map(attribute='new_address')) }}
+        record_only: true
+      delegate_to: "{{ __directory_node }}"
+      when: __directory_written is changed and not ansible_check_mode
+
     - name: Show which passwords are new
       ansible.builtin.import_tasks: tasks/show-new-passwords.yml
+
+    # Also those that an interrupted run or a single module has left.
+    - name: Find the accounts whose sessions must be closed
+      mail.ha.mail_revocations:
+        connection: "{{ __directory_writer }}"
+        nodes: "{{ groups['mailservers'] + __accounts_far }}"
+      delegate_to: "{{ __directory_node }}"
+      register: __accounts_revoked
+      changed_when: ansible_check_mode and __accounts_revoked.pending | default([]) | length > 0
+
+- name: Close the sessions of revoked logins
+  hosts: mailservers
+  gather_facts: false
+  tasks:
+    - name: Close IMAP, POP3, ManageSieve and submission sessions
+      ansible.builtin.command:
+        argv: [/usr/local/lib/ha-mail/end-sessions, revoke]
+        stdin: >-
+          {{ {'revocations': __accounts_due, 'position': hostvars['localhost'].__accounts_revoked.position,
+              'store': __mail_places, 'ports': __accounts_ports} | to_json }}
+      vars:
+        __accounts_due: "{{ hostvars['localhost'].__accounts_revoked.pending | selectattr('nodes', 'contains', inventory_hostname) | list }}"
+        __accounts_ports: >-
+          {{ postfix_services | selectattr('protocol', 'equalto', 'submission') | map(attribute='name')
+             | map('regex_replace', '^', 'proxied_') | map('extract', postfix_ports) | list }}
+      ignore_unreachable: true
+      register: __accounts_closed
+      changed_when: false
+      failed_when: false # the next play judges all of them together
+      when: not ansible_check_mode and __accounts_due | length > 0
+
+- name: Check that the sessions are closed everywhere
+  hosts: localhost
+  gather_facts: false
+  vars: *accounts
+  tasks:
+    - name: Finish the revocations
+      ansible.builtin.include_tasks: tasks/finish-revocations.yml
+      when: not ansible_check_mode and __accounts_revoked.pending | length > 0

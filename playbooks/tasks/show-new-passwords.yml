@@ -1,4 +1,4 @@
-# The end of accounts.yml. __accounts_generated: the addresses whose password files were missing when it began.
+# The end of accounts.yml. __accounts_generated: the addresses that got a new password.
 - name: Show where the new passwords are
   mail.ha.show:
     text: |
@@ -14,5 +14,6 @@
   vars:
     __next_accounts_written: true
   when:
+    - __accounts_compared is not changed # no reset
     - __accounts_generated | length > 0
     - __accounts_generated | length == mail_accounts | mail.ha.needs_password | length

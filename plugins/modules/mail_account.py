@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - Creates, changes or removes an account in the ha-mail directory.
   - A password is hashed again only if the present hash does not belong to it or is weaker than wanted.
-  - Sessions are left alone. For a change that ends some, use C(playbooks/accounts.yml).
+  - Sessions stay open. After a password reset, the next run of C(mail.ha.accounts) closes them.
 options:
   address:
     description: Address of the account, which is also its login name. It is stored in lower case.

@@ -12,7 +12,7 @@ description:
   - Creates, changes and removes all listed domains, accounts and aliases in one transaction, so either all changes are made or none.
   - >-
     Each entry is a complete description, as in an inventory: settings that it leaves out get their defaults. Only the seat and the password of
-    an existing account are kept.
+    an existing account are kept, and imported settings until an entry names them.
   - Objects that are not listed are left alone.
 options:
   domains:
@@ -130,6 +130,13 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  partial:
+    description:
+      - Whether settings that an entry leaves out are kept, as in M(mail.ha.mail_account). Imported settings then stay
+        marked as imported, even if an entry names them.
+    type: bool
+    default: false
+    version_added: 1.2.0
   probes:
     description:
       - Internal, for role prober. Marks the accounts as probe accounts, which backups and restores leave out, and
@@ -309,6 +316,7 @@ def main():
             }},
             'pause': {'type': 'str'},
             'replicated': {'type': 'bool', 'default': False},
+            'partial': {'type': 'bool', 'default': False},
             'probes': {'type': 'bool', 'default': False},
             'keep_mailbox': {'type': 'int', 'default': 30},
             **connection.PASSWORD_ARGUMENTS,
@@ -319,8 +327,11 @@ def main():
     repeated = addresses.check_repeated(wanted)
     if repeated:
         module.fail_json(msg='. '.join(repeated))
-    complete = directory.as_probes(wanted) if module.params['probes'] else directory.with_defaults(wanted)
-    connection.run(module, complete, pause=module.params['pause'], keep_mailbox=module.params['keep_mailbox'],
+    if module.params['probes']:
+        wanted = directory.as_probes(wanted)
+    elif not module.params['partial']:
+        wanted = directory.with_defaults(wanted)
+    connection.run(module, wanted, pause=module.params['pause'], keep_mailbox=module.params['keep_mailbox'],
                    replicated=module.params['replicated'], **connection.password_settings(module.params))
 
 

@@ -112,7 +112,7 @@ def test_messages_that_somebody_deleted():
 def fixture_passwords():
     """The control node forgets the password of an account that is removed; other tests need one that it knows."""
     yield
-    playbook("accounts")
+    playbook("accounts", "-e", f"reset_password={DAVE}")
 
 
 @pytest.mark.usefixtures("passwords")

@@ -18,6 +18,14 @@ with open(sys.argv[1]) as arguments, open(os.environ["TRIPS"], "a") as trips:
     trips.write(arguments.read().strip() + "\\n")
 print(json.dumps({"accepted_seconds": 0.1, "delivered_seconds": 0.2}))
 """
+EMPTY_DIRECTORY = """#!/usr/bin/python3
+# WANT_JSON
+import json, os, sys
+with open(sys.argv[1]) as file:
+    given = json.load(file)
+new = [one["address"] for one in given.get("accounts", []) if not os.path.exists(given["path"] + one["address"])]
+print(json.dumps({"generated": new, "exempt": [], "pending": []}))
+"""
 DIRECTORY = """
 - set_fact: {__directory_written: {waiting: [], disturbed: [], count: "{{ __directory_accounts | length }}"}}
 """
@@ -32,6 +40,7 @@ class LocalSite(Site):
         self.playbooks = directory / "playbooks"
         self.environment["TRIPS"] = str(directory / "trips")
         self.write("library/round_trip.py", ROUND_TRIP)
+        self.write("library/empty_directory.py", EMPTY_DIRECTORY)
         self.write("roles/directory/tasks/accounts.yml", DIRECTORY)
         self.write("roles/replicator/tasks/main.yml", "[]")
         self.write(
@@ -43,6 +52,8 @@ class LocalSite(Site):
         for name in ("accounts.yml", "check-limit.yml", "check-release.yml", "check-service.yml"):
             text = (ROOT / "playbooks" / name).read_text().replace("mail.ha.mail_round_trip", "round_trip")
             text = text.replace("/etc/ha-mail-probe", f"{directory}/probe").replace("when: __replicated", "when: false")
+            for module in ("mail.ha.mail_password_files", "mail.ha.mail_revocations"):
+                text = text.replace(module, "empty_directory")
             self.write(name, text)
         self.file("secrets/ca").mkdir(parents=True)
         self.file("secrets/ca/ca.crt").write_text("certificate\n")

@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.mail.ha.plugins.module_utils._directory import (
     addresses,
     directory,
+    imported_fields,
     password_sources,
     passwords,
 )
@@ -88,6 +89,10 @@ def plan(state: State, given: Mapping[str, Any]) -> tuple[list[Entry], list[str]
     :param given: ``{accounts, aliases, faulty}``, without passwords in clear
     """
     accounts, aliases, skipped = _select(state, given)
+    for account in accounts.values():
+        account[imported_fields.KEY] = imported_fields.ACCOUNT_FIELDS.intersection(account)
+    for alias in aliases:
+        alias[imported_fields.KEY] = ['enabled'] if alias['enabled'] is False else []
     places = {entry['address']: entry['place'] for entry in [*given['accounts'], *given['aliases']]}
     domains = {addresses.domain_of(entry['address']) for entry in [*accounts.values(), *aliases]}
     wanted = {

@@ -10,7 +10,7 @@ Shapes of the lists (keys with ``?`` are optional)::
     domains   [{name, catch_all?, enabled?, senders?, state?}]
     accounts  [{address, password?, password_hash?, quota?, seat?, forward?, keep?, send_as?, renamed_from?, keep_old_address?, mailbox?, enabled?,
                 state?}]
-    aliases   [{address, destinations, enabled?, state?}]
+    aliases   [{address, destinations?, enabled?, state?}]
 """
 
 from __future__ import annotations
@@ -275,6 +275,10 @@ def check_aliases(aliases, accounts, domains):
         if not check_address(entry['address']) and domain_of(entry['address']) not in names:
             errors.append(_unknown_domain(place, entry['address']))
         destinations = entry.get('destinations')
+        if 'destinations' not in entry and 'enabled' in entry:
+            # It keeps those that it has. The plan refuses an alias that does not exist, and checks its routes.
+            usable[entry['address']] = []
+            continue
         if not isinstance(destinations, list) or not destinations:
             errors.append(f'{place}: destinations must be a list of at least one address')
             continue

@@ -20,7 +20,16 @@ except ImportError:
 else:
     PSYCOPG2_IMPORT_ERROR = None
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import directory, directory_moves, password_sources, passwords, pausing, spelling
+from ansible_collections.mail.ha.plugins.module_utils._directory import (
+    directory,
+    directory_moves,
+    imported_fields,
+    password_sources,
+    passwords,
+    pausing,
+    revocations,
+    spelling,
+)
 
 CONNECT_TIMEOUT = 5
 # Seconds within which every database has to have what the leader has, when nobody may ask one that has not.
@@ -230,7 +239,7 @@ def read_state(cursor, with_passwords_of=()):
     # As JSON, because a directory before schema 11 lacks the columns.
     cursor.execute('SELECT address, to_jsonb(a) FROM mail.accounts a WHERE address = ANY (%s)', (list(with_passwords_of),))
     for address, row in cursor.fetchall():
-        state['accounts'][address].update({key: row[key] for key in password_sources.KEYS if row.get(key) is not None})
+        state['accounts'][address].update({key: row[key] for key in (*password_sources.KEYS, imported_fields.KEY) if row.get(key) is not None})
     cursor.execute('SELECT name, address, kept_until IS NOT NULL, seat FROM mail.mailboxes '
                    'WHERE returned AND kept_until IS NULL OR kept_until > now() ORDER BY kept_until DESC, name')
     state['mailboxes'] = {name: {'address': address, 'kept': kept, 'seat': seat}
@@ -243,6 +252,11 @@ def read_state(cursor, with_passwords_of=()):
                    'JOIN mail.alias_destinations t ON t.alias = l.address GROUP BY l.address')
     state['aliases'] = {address: {'destinations': destinations, **({} if enabled else {'enabled': False}), **({'login': True} if login else {})}
                         for address, enabled, login, destinations in cursor.fetchall()}
+    if not revocations.is_supported(cursor):
+        return {**state, 'old_schema': True}
+    cursor.execute('SELECT address, to_jsonb(a) FROM mail.aliases a WHERE imported_fields IS NOT NULL')
+    for address, row in cursor.fetchall():
+        state['aliases'].get(address, {})[imported_fields.KEY] = row[imported_fields.KEY]
     return state
 
 
@@ -253,7 +267,7 @@ def apply(cursor, changes):
         cursor.execute(b';'.join(batch))
 
 
-def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, replicated=False, **settings):
+def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, replicated=False, warn=None, **settings):
     """Read the state, plan, and apply the changes in one transaction.
 
     :param options: connection options
@@ -261,6 +275,7 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, repl
     :param pause: with a text, changes that disturb accounts are made only while these are paused under that name
     :param keep_mailbox: days for which removed mailboxes are kept; None for the database's own default
     :param replicated: whether only the holders of a seat have its mailboxes
+    :param warn: called with a sentence if sessions stay open
     :returns: ``(changes, errors, disturbed, written)``: as of :func:`directory.plan` and :func:`directory_moves.disturbed`, and whether the
         changes were made
     """
@@ -281,6 +296,9 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, repl
             if disturbed and keep_mailbox is not None:
                 cursor.execute('SET LOCAL mail.keep_days = %s', (str(keep_mailbox),))
             apply(cursor, changes)
+            revoked = revocations.needed(wanted.get('accounts') or [], changes, disturbed, is_paused=bool(pause))
+            # Without a pause, run() warns of disturbed accounts.
+            _revoke(cursor, state, revoked, pause, None if disturbed and pause is None else warn)
             if disturbed and pause:
                 # Who gets an address that another one had waits too, until nobody remembers that.
                 pausing.begin(cursor, pause, {entry[key] for entry in disturbed for key in ('address', 'new_address')})
@@ -290,6 +308,20 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, repl
     if reached:
         wait_for_replicas(options, reached)
     return changes, errors, disturbed, written
+
+
+def _revoke(cursor, state, revoked, pause, warn):
+    if not revoked:
+        return
+    names = ', '.join(sorted(revoked)[:20])
+    if state.get('old_schema'):
+        warning = (f'{names}: sessions may stay open, because the directory is of an older release. Run mail.ha.upgrade; '
+                   'until then, restart dovecot and postfix on each mail server to close them')
+    else:
+        revocations.add(cursor, revoked)
+        warning = f'{names}: the next run of mail.ha.accounts closes the open sessions' if pause is None else ''
+    if warning and warn:
+        warn(warning)
 
 
 def _check_paused(cursor, pause, disturbed):
@@ -311,7 +343,7 @@ def run(module, wanted, **settings):
     def work():
         if 'scheme' in settings:
             passwords.complete_cost(settings['scheme'], settings['cost'])
-        return converge(module.params['connection'], wanted, module.check_mode, **settings)
+        return converge(module.params['connection'], wanted, module.check_mode, warn=module.warn, **settings)
 
     changes, errors, disturbed, written = result_of(module, work)
     if errors:

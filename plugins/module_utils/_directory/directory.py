@@ -13,7 +13,7 @@ The state of the directory::
 
 ``password`` may be None for accounts that are not to be changed: hashes are read only where they are needed. ``forward``,
 ``keep``, ``send_as`` and an alias's ``enabled`` and ``login`` are there only where they are set, for most have none of them.
-So are the keys of password_sources.py.
+So are the keys of password_sources.py and imported_fields.py. A directory without migration 014 has ``old_schema``.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from __future__ import annotations
 import collections
 import copy
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, password_sources, passwords, probe_accounts
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, imported_fields, password_sources, passwords, probe_accounts
 
 DEFAULT_QUOTA = '1GB'
 KINDS = ('domains', 'accounts', 'aliases')
@@ -44,13 +44,17 @@ def least_loaded_seat(state, load=None):
 def with_defaults(wanted):
     """Complete descriptions, as lists of an inventory are: what is left out has its default and is not kept as it is.
 
-    Seat and password stay out: an account keeps those it has.
+    Seat and password stay out: an account keeps those it has. :func:`plan` applies no default to an imported field.
     """
     defaults = {'domains': {'catch_all': '', 'enabled': True},
                 'accounts': {'quota': DEFAULT_QUOTA, 'enabled': True, 'forward': [], 'keep': True, 'send_as': []},
                 'aliases': {'enabled': True}}
-    return {kind: [{**defaults[kind], **{key: value for key, value in entry.items() if value is not None}}
-                   for entry in wanted.get(kind) or []] for kind in KINDS}
+
+    def complete(kind, entry):
+        named = {key: value for key, value in entry.items() if value is not None}
+        return {**defaults[kind], **named, imported_fields.DEFAULTED: sorted(defaults[kind].keys() - named.keys())}
+
+    return {kind: [complete(kind, entry) for entry in wanted.get(kind) or []] for kind in KINDS}
 
 
 def as_probes(wanted):
@@ -134,6 +138,7 @@ def _set_account(state, entry, load, scheme, cost, update_password):
         errors.append(f'account {address}: there is an alias of that address, which would take its mail away; remove the alias first, '
                       'and write where a copy goes into `forward` of the account')
     old = state['accounts'].get(address)
+    entry = imported_fields.without_defaults(entry, old or {})
     new = dict(old or {'password': None, 'quota_bytes': addresses.parse_quota(DEFAULT_QUOTA), 'seat': None, 'enabled': True})
     if not password_sources.follows_ldap(entry, new):
         new['enabled'] = _given(entry, 'enabled', new['enabled'])
@@ -169,7 +174,7 @@ def _set_account(state, entry, load, scheme, cost, update_password):
     except ValueError as error:
         errors.append(f'account {address}: {error}')
     if not errors:
-        state['accounts'][address] = new
+        state['accounts'][address] = new if state.get('old_schema') else imported_fields.track(entry, old or {}, new)
         load[new['seat']] += 1
         if old:
             load[old['seat']] -= 1
@@ -226,6 +231,7 @@ def _set_alias(state, entry):
         errors.append(f'alias {address}: there is an account of that address, whose mail the alias would take away; '
                       'give the alias another address')
     old = state['aliases'].get(address, {})
+    entry = imported_fields.without_defaults(entry, old)
     if destinations is None:
         destinations = old.get('destinations')
     if not destinations:
@@ -241,6 +247,8 @@ def _set_alias(state, entry):
         state['aliases'][address] = {'destinations': sorted(destinations), **({} if enabled else {'enabled': False})}
         if old.get('login') and sorted(destinations) == old['destinations']:
             state['aliases'][address]['login'] = True
+        if not state.get('old_schema'):
+            state['aliases'][address] = imported_fields.track(entry, old, state['aliases'][address])
     return errors
 
 
@@ -325,12 +333,14 @@ def statements(change):
                  'seat = excluded.seat, enabled = excluded.enabled, keep = excluded.keep, mailbox = excluded.mailbox',
                  (name, after['password'], after['quota_bytes'], after['seat'], after['enabled'], after.get('keep', True), after.get('mailbox'))),
                 *password_sources.statements(name, change['before'] or {}, after),
+                *imported_fields.statements(change),
                 *(_list_statements('mail.account_forwards', 'account', 'destination', name, after.get('forward', []))
                   if change['before'] or after.get('forward') else []),
                 *(_list_statements('mail.account_senders', 'account', 'sender', name, after.get('send_as', []))
                   if change['before'] or after.get('send_as') else [])]
     return [('INSERT INTO mail.aliases (address, enabled, login) VALUES (%s, %s, %s) ON CONFLICT (address) DO UPDATE '
              'SET enabled = excluded.enabled, login = excluded.login', (name, after.get('enabled', True), after.get('login', False))),
+            *imported_fields.statements(change),
             *_list_statements('mail.alias_destinations', 'alias', 'destination', name, after['destinations'])]
 
 

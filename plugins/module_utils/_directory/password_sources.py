@@ -8,6 +8,7 @@ hash that each gave last (migration 011), and a repetition is no change.
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -40,6 +41,22 @@ def follows_ldap(entry: Mapping[str, Any], account: Mapping[str, Any]) -> bool:
     has_password = any(entry.get(key) is not None for key in ('password', 'password_hash'))
     is_taken_over = has_password and not was_given_before(entry, account) if is_from_ldap(account['password']) else True
     return not is_taken_over and not entry.get('ldap_id') and entry.get('password_sources') is None
+
+
+def compare(entry: Mapping[str, Any], accounts: Mapping[str, Account]) -> dict[str, Any] | None:
+    """How an entry's password relates to the administrator's last one, without its hash. None for a new account."""
+    account = accounts.get(entry['address']) or accounts.get(entry.get('renamed_from', ''))
+    if not account:
+        return None
+    given, uses_ldap = str(account.get(ADMINISTRATOR, account['password'])), is_from_ldap(account['password'])
+    return {
+        'awaits_rename': entry['address'] not in accounts,
+        'fingerprint': hashlib.sha256(given.encode()).hexdigest()[:16],
+        'matches': any(passwords.verify(entry.get('password'), one) for one in {given, account['password']}),
+        'is_from_ldap': uses_ldap,
+        'is_external': uses_ldap or not given or IMPORTED in account,
+        'is_resettable': bool(given) and not uses_ldap,
+    }
 
 
 def _replaced(account: Account, password: str) -> Account:

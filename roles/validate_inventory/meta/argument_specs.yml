@@ -690,8 +690,8 @@ argument_specs:
           destinations:
             type: list
             elements: str
-            required: true
-            description: Addresses that its mail goes to, here or elsewhere.
+            description: >-
+              Addresses that its mail goes to, here or elsewhere. Required, except to enable, disable or remove an alias.
           enabled:
             type: bool
             default: true

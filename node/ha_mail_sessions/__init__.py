@@ -1,0 +1,1 @@
+"""Closes the sessions of accounts whose credentials were revoked."""
