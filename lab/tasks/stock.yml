@@ -1,4 +1,5 @@
 # What Debian's installer or its cloud image leaves. Only once, because site.yml then changes the node.
+# The installer omits sudo if root has a password.
 - name: Finish the installation
   ansible.builtin.shell:
     creates: /etc/lab-stock
@@ -22,7 +23,7 @@
       mkdir -p /etc/systemd/resolved.conf.d
       printf '[Resolve]\nDNS={{ hostvars.outside.lab_wan_address }}\nFallbackDNS=\n' \
           >/etc/systemd/resolved.conf.d/hoster.conf
-      apt-get -qq install systemd-resolved libnss-resolve libnss-myhostname ifupdown- </dev/null
+      apt-get -qq install sudo systemd-resolved libnss-resolve libnss-myhostname ifupdown- </dev/null
       ln -sf /run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
       systemctl restart systemd-resolved
       find /var/lib/apt/lists /var/cache/apt -type f -delete

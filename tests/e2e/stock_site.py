@@ -8,6 +8,7 @@ import yaml
 from hoster_lab import LAB, NODES, ROOT, address, on, public, run, until
 
 LAB_SECRETS = ROOT / "tests/layouts/hoster/secrets" / LAB / "ssh"
+WITHOUT_SUDO = "mail1"
 USER = "postmaster@ha.test"
 # Standard input has the password. Sends a message in and one out if a subject is given; prints the subjects in INBOX.
 # It trusts only public CAs, and writes complete messages, because the spam filter has its default thresholds.
@@ -40,13 +41,14 @@ def lab_up(*arguments):
 
 
 def create_machines():
-    """Fresh machines that refuse root logins; returns their lines for known_hosts."""
+    """Fresh machines of which one has no sudo and the others refuse root logins; returns their lines for known_hosts."""
     run("lab/down")
     lab_up()
     for node in NODES:  # the control host is only in the management network; the routes go with it
         run("ip", "route", "replace", public(node), "via", address(node, "eth0"))
     known_hosts = run("ssh-keyscan", *map(public, NODES)).stdout
-    for node in NODES:
+    on(WITHOUT_SUDO, "! command -v sudo")
+    for node in set(NODES) - {WITHOUT_SUDO}:
         on(node, "echo PermitRootLogin no >/etc/ssh/sshd_config.d/test.conf; systemctl reload ssh")
     return known_hosts
 
@@ -54,6 +56,12 @@ def create_machines():
 def answers():
     machines = ",".join(map(public, NODES))
     return ["domain=HA.test.", f"machines={machines}", "free=none", "user=admin", "backup=none", "alerts=webhook"]
+
+
+def log_in_as_root_without_sudo(inventory):
+    """The site's ansible_become stays on, and must do no harm there."""
+    (inventory / "host_vars").mkdir(exist_ok=True)
+    (inventory / f"host_vars/{WITHOUT_SUDO}.yml").write_text("ansible_user: root\n")
 
 
 def store_url_command(screen):

@@ -1,4 +1,4 @@
-"""The README's path, on three stock machines at a hoster, as a sudo user with encrypted secrets.
+"""The README's path, on three stock machines at a hoster, with encrypted secrets. One has no sudo, two no root login.
 
 The tests build on each other. They make and remove the machines of LAYOUT=hoster themselves; KEEP=1 leaves them.
 """
@@ -19,6 +19,7 @@ from stock_site import (
     assert_both_monitors_page,
     create_machines,
     lab_up,
+    log_in_as_root_without_sudo,
     pages,
     publish_all_records,
     publish_first_records,
@@ -93,6 +94,7 @@ def test_new_site():
     KNOWN_HOSTS.write_text(create_machines())
     screen = run("tools/new-site", str(SITE), *answers(), "encrypt=yes").stdout
     use_lab_internet(SITE)
+    log_in_as_root_without_sudo(SITE)
     run(*store_url_command(screen), env=ENVIRONMENT | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT)})
     playbook("check-inventory")
 

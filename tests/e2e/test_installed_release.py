@@ -19,6 +19,7 @@ from stock_site import (
     answers,
     assert_both_monitors_page,
     create_machines,
+    log_in_as_root_without_sudo,
     pages,
     publish_all_records,
     publish_first_records,
@@ -95,6 +96,7 @@ def test_a_new_site_carries_mail(user):
     installed = modification_times(user.home / INSTALLATION)
     screen = user.run("ansible-playbook", "mail.ha.new_site", *(f"-e{answer}" for answer in answers()))
     use_lab_internet(user.site / "inventory")
+    log_in_as_root_without_sudo(user.site / "inventory")
     user.own_home()
     user.run(*store_url_command(screen))
     records_file = user.home / "records.json"

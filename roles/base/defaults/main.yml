@@ -1,4 +1,4 @@
-base_packages: [chrony, unattended-upgrades, openssl, socat]
+base_packages: [chrony, unattended-upgrades, openssl, socat, sudo]
 base_hostname: "{{ inventory_hostname }}"
 base_domain: internal
 base_hosts: []

@@ -5,7 +5,7 @@ argument_specs:
       base_packages:
         type: list
         elements: str
-        description: Debian packages of this role.
+        description: Debian packages of this role. Keep sudo, which role directory needs and Debian's installer may omit.
       base_hostname:
         type: str
         description: Short host name. It is the name in the inventory, so that logs and inventory agree.

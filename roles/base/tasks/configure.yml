@@ -87,6 +87,7 @@
     name: "{{ base_admin_user }}"
     shell: /bin/bash
     password: '*'
+  register: __base_admin
   when: base_admin_keys | length > 0
 
 - name: Install the administrators' ssh keys
@@ -94,7 +95,8 @@
     user: "{{ base_admin_user }}"
     key: "{{ base_admin_keys | join('\n') }}"
     exclusive: true
-  when: base_admin_keys | length > 0
+  # In check mode on a bare node the user does not exist.
+  when: base_admin_keys | length > 0 and (not ansible_check_mode or __base_admin.home is defined)
 
 - name: Let the administrators use sudo
   ansible.builtin.template:
