@@ -1,5 +1,6 @@
-# Fails if a release with a newer data format has configured any node, also one outside --limit. Changes nothing.
-# Every playbook that changes nodes imports this one first.
+# Fails if a release with a newer data format has configured any node, or if the nodes use other secrets than this run
+# has (docs/secrets.md). It also reads nodes outside --limit, and changes nothing.
+# Every playbook that changes nodes imports this one first, and sets __release_skip on later imports that contain it.
 - name: Check that this release may change the cluster
   # With localhost and the firewalls, so that it runs under any --limit.
   hosts: loadbalancers:mailservers:databases:monitors:backups:localhost:firewalls
@@ -14,9 +15,14 @@
       {{ ansible_play_hosts | map('extract', hostvars, '__release_read') | map(attribute='results', default=[])
          | flatten }}
   tasks:
+    - name: Skip the check if the importing playbook says so
+      ansible.builtin.meta: end_play
+      when: __release_skip | default(false)
+
     # A node that is down or hangs must not block a repair. site.yml checks each node again before it changes it.
-    - name: Read which release configured each node
+    - name: Read which release configured each node, and compare its secrets
       mail.ha.node_release:
+        secrets: report
         path: "{{ hostvars[item].__release_path | default(omit) }}"
       delegate_to: "{{ item }}"
       loop: >-
@@ -29,15 +35,19 @@
       ignore_unreachable: true
       ignore_errors: true # failed_when does not apply to a timeout
 
-    - name: Refuse to run over a newer format
+    - name: Refuse to run over a newer format or with other secrets
       ansible.builtin.assert:
-        that: __release_refused | length == 0
+        that: __release_refused | length == 0 and __release_secrets == ''
         fail_msg: >-
           {% for refusal, results in __release_refused | groupby('refusal') %}{{
-          results | map(attribute='item') | sort | join(', ') }}: {{ refusal }} {% endfor %}No node was changed.
+          results | map(attribute='item') | sort | join(', ') }}: {{ refusal }} {% endfor %}{{
+          (__release_secrets ~ ' No node was changed.') | trim }}
         quiet: true
       vars:
         __release_refused: "{{ __release_results | selectattr('refusal', 'defined') | selectattr('refusal') }}"
+        __release_secrets: >-
+          {{ __release_results | selectattr('secrets', 'defined') | items2dict(key_name='item', value_name='secrets')
+             | mail.ha.secrets_refusal }}
       run_once: true
       any_errors_fatal: true
 
@@ -56,7 +66,9 @@
 
     - name: Name the nodes whose release is unknown
       ansible.builtin.debug:
-        msg: The release of {{ __release_unread | sort | join(', ') }} could not be read, and was not checked.
+        msg: >-
+          The release of {{ __release_unread | sort | join(', ') }} could not be read, and was not checked. Neither were
+          the secrets there.
       vars:
         __release_unread: "{{ __release_results | rejectattr('refusal', 'defined') | map(attribute='item') }}"
       when: __release_unread | length > 0

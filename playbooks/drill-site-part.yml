@@ -111,6 +111,7 @@
       block:
         - name: Read which release configured the node
           mail.ha.node_release:
+            secrets: require
             path: "{{ __release_path | default(omit) }}"
           register: __drill_release
 

@@ -3,6 +3,9 @@
 #   ansible-playbook -i inventories/mysite playbooks/firewalls.yml [--check --diff]
 # A firewall undoes every change by itself unless the change is confirmed over a new login. For a pair that already carries mail, use
 # roll-firewalls.yml, which also checks that connections survive.
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: 1. Find the active member and compare the policy
   hosts: firewalls
   connection: mail.ha.netmiko

@@ -6,6 +6,9 @@
 - name: Find the archive
   ansible.builtin.import_playbook: find-archive.yml
 
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Legal holds
   hosts: archive_host
   gather_facts: false

@@ -43,7 +43,7 @@
 
 # site.yml would replace a missing secret with a new one. The node's DKIM signatures would then fail, and it would
 # refuse the bounces of other nodes' forwards. The play needs a mail server's variables, but does not connect to it.
-- name: Check that the secrets of Internet mail exist
+- name: Check that the secrets of Internet mail and backups exist
   hosts: mailservers[0]
   gather_facts: false
   tasks:
@@ -55,6 +55,14 @@
         quiet: true
       vars: {mail_secrets_make: false, ansible_connection: local}
       when: __internet and node in cluster_gate_nodes
+
+    # No other node has them, so check-release.yml had nothing to compare.
+    - name: Read the keys of a backup host without creating any
+      ansible.builtin.assert:
+        that: "[backup_archive_key, archive_secret] | to_json | length > 0"
+        quiet: true
+      vars: {mail_secrets_make: false, ansible_connection: local}
+      when: node in __backups | map(attribute='name') and 'backup_archive' not in mail_secrets_replace | default('')
 
 # Before the lock: the first attempt usually stops here, and its lease would block the next AWX job.
 - name: Check the host key of the new machine

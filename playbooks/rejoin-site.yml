@@ -6,6 +6,9 @@
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
 
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Rejoin a site
   hosts: localhost
   gather_facts: false

@@ -5,6 +5,9 @@
 #                           one, else this machine)
 #   -e roll_deadline=900    seconds after which a member undoes the change by itself if this run dies
 # It shows what differs, and saves the old configuration of both members in mail_state_dir/firewalls/, with the time in the file names.
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: 1. Check the pair and compare the policy
   hosts: firewalls
   connection: mail.ha.netmiko

@@ -80,6 +80,7 @@
 # All traffic crosses this pair, so it comes first. While one of the two is dead, --skip-tags firewall_pair sets up and repairs everything else.
 - name: Set up the firewall pair, if the site has its own
   import_playbook: firewalls.yml
+  vars: {__release_skip: true}
   tags: [firewall_pair]
 
 # A play without roles, so that it sees the same variables as play 8 and upgrade.yml.
@@ -107,6 +108,10 @@
     - name: Record which release configures this node
       mail.ha.node_release:
         record: true
+        # For a node that did not answer check-release.yml.
+        secrets: >-
+          {{ 'ignore' if inventory_hostname in __release_read.results | default([]) | selectattr('secrets', 'defined')
+                                               | map(attribute='item') else 'require' }}
         path: "{{ __release_path | default(omit) }}"
       tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]
 
@@ -128,6 +133,7 @@
 
 - name: Set up the witness, if the two sites have one
   import_playbook: witness.yml
+  vars: {__release_skip: true}
   tags: [witness]
 
 - name: 2. etcd

@@ -9,6 +9,12 @@
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
 
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+  vars:
+    # A switch installs no secret, and the disaster may have destroyed them.
+    __release_skip: "{{ confirm | default('') | string != '' }}"
+
 - name: Switch to a site
   hosts: localhost
   gather_facts: false

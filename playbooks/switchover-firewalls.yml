@@ -1,6 +1,9 @@
 # Makes the other firewall active and keeps all connections: before work on the active one, or to test that the other can take over.
 #   ansible-playbook -i inventories/mysite playbooks/switchover-firewalls.yml [--check]
 # Refused if the pair is not healthy, because sessions would be lost.
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Switch the firewall pair over
   hosts: firewalls
   connection: mail.ha.netmiko

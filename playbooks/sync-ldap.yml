@@ -6,6 +6,9 @@
   vars:
     __limit_hosts: [localhost]
 
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: Find a mail server to work from
   hosts: mailservers
   gather_facts: false

@@ -4,6 +4,9 @@
 #   -e upgrade=security     security updates only; all by default
 #   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
 #   -e stop_after=1         the standby only, to see how it does before it carries traffic
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: 1. Check the pair, and see what there is to upgrade
   hosts: firewalls
   connection: mail.ha.netmiko

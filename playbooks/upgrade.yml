@@ -283,6 +283,7 @@
 
 - name: 6. Upgrade the firewalls
   import_playbook: upgrade-firewalls.yml
+  vars: {__release_skip: true}
   when: hostvars['localhost'].__upgrade_firewalls == 'yes'
 
 - name: Unlock the cluster

@@ -1,5 +1,8 @@
 # Sets up the host mail_witness, which holds the third member of the etcd that two sites share. Part of site.yml.
 # Either site's inventory gives the same result. If the host is unreachable, this only warns.
+- name: Check the release and the secrets
+  ansible.builtin.import_playbook: check-release.yml
+
 - name: The witness of the two sites
   hosts: "{{ groups['witnesses'] | default([]) or '!all' }}" # no warning where there is no such group
   gather_facts: false

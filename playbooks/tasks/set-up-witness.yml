@@ -11,6 +11,7 @@
 - name: Record which release configures the witness
   mail.ha.node_release:
     record: true
+    secrets: require
     path: "{{ __release_path | default(omit) }}"
 
 - name: Apply the roles of the witness

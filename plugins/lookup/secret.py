@@ -11,6 +11,7 @@ version_added: 0.12.0
 short_description: A secret that is made once and kept in a file on the control node
 description:
   - Reads a secret from a file, which may be encrypted with ansible-vault. Creates the file if there is none.
+  - It does not know whether a missing secret is in use. The playbooks check that first, with M(mail.ha.node_release).
   - In check mode nothing is written. A missing secret is replaced by a placeholder, which for a password is the same on all hosts.
   - A secret is one line of text, or a key or certificate in PEM form.
   - A new password consists of ASCII letters and digits. A new file has mode 0600, and directories that are made for it have mode 0700.

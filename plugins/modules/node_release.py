@@ -27,6 +27,31 @@ options:
     description: The record. It is outside C(/etc/ha-mail), whose absence marks a new machine.
     type: path
     default: /etc/ha-mail-release
+  secrets:
+    description:
+      - V(report) compares the secrets that the node uses with those of the run, and creates none. It needs the
+        variables of the collection's playbooks.
+      - V(require) also fails, before anything is recorded, if one is missing or different.
+    type: str
+    choices: [ignore, report, require]
+    default: ignore
+  fingerprints:
+    description: Internal. With it the action plugin asks for fingerprints of the node's secrets.
+    type: dict
+    suboptions:
+      key:
+        description: HMAC key for this call.
+        type: str
+        required: true
+      groups:
+        description: The node's groups.
+        type: list
+        elements: str
+        required: true
+      root:
+        description: Root of the node's file system.
+        type: path
+        required: true
 author:
   - ha-mail (@ha-mail)
 attributes:
@@ -57,13 +82,18 @@ refusal:
   returned: success
   type: str
   sample: ''
+secrets:
+  description: For each secret in use, V(same), V(replaced), V(missing), V(different), V(outdated) or V(unreadable).
+  returned: unless O(secrets=ignore)
+  type: dict
+  sample: {ca/ca.key: same, backup_archive: missing}
 '''
 
 import pathlib
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.mail.ha.plugins.module_utils._operations import node_record, release
+from ansible_collections.mail.ha.plugins.module_utils._operations import installed_secrets, node_record, release
 
 
 def main() -> None:
@@ -74,10 +104,22 @@ def main() -> None:
             'record': {'type': 'bool', 'default': False},
             'version': {'type': 'str'},
             'path': {'type': 'path', 'default': '/etc/ha-mail-release'},
+            'secrets': {'choices': ['ignore', 'report', 'require'], 'default': 'ignore', 'no_log': False},
+            'fingerprints': {
+                'type': 'dict',
+                'options': {
+                    'key': {'type': 'str', 'required': True, 'no_log': True},
+                    'groups': {'type': 'list', 'elements': 'str', 'required': True},
+                    'root': {'type': 'path', 'required': True},
+                },
+            },
         },
     )
     path, version = pathlib.Path(module.params['path']), module.params['version']
     found, refusal = release.inspect(path, version)
+    if request := module.params['fingerprints']:
+        fingerprints = installed_secrets.read(pathlib.Path(request['root']), request['groups'], request['key'])
+        module.exit_json(changed=False, found=found, refusal=refusal, fingerprints=fingerprints)
     wanted = {'version': version, 'format': release.FORMAT}
     if not module.params['record'] or found == wanted:
         module.exit_json(changed=False, found=found, refusal=refusal)

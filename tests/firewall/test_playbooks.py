@@ -56,6 +56,7 @@ class Site:
     def variables(self, rules):
         """What a site gives; its service catalogue is the project's own."""
         return {
+            "__release_skip": True,  # the nodes do not exist
             "mail_admin_networks": SITE["admin_networks"],
             "mail_service_vips": [dict(vip, name=f"vip{number}", vrid=50 + number) for number, vip in enumerate(SITE["vips"], 1)],
             "mail_firewall": {"zones": [dict(zone, interface=MEMBER["interfaces"][zone["name"]]) for zone in SITE["zones"]],
@@ -70,7 +71,7 @@ class Site:
         hosts = {name: dict(logs_in, ansible_host=device.address[0], ansible_port=device.address[1])
                  for name, device in zip(self.members, self.pair.devices)}
         groups = {**GROUPS, "databases": GROUPS["mailservers"], "monitors": GROUPS["loadbalancers"], "backups": GROUPS["loadbalancers"]}
-        children = {group: {"hosts": {name: HOSTVARS[name] for name in names}} for group, names in groups.items()}
+        children = {group: {"hosts": {name: dict(HOSTVARS[name], ansible_connection="local") for name in names}} for group, names in groups.items()}
         (self.folder / "hosts.yml").write_text(yaml.safe_dump({"all": {
             "vars": self.variables(rules), "hosts": {"nobody": {"ansible_host": "127.0.0.1", "ansible_port": 1}},
             "children": {"firewalls": {"hosts": hosts}, **children}}}), encoding="utf-8")

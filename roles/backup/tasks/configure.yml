@@ -31,9 +31,9 @@
   ansible.builtin.import_role:
     name: node_library
   vars:
-    __node_library_programs: [backup, backup-health]
+    __node_library_programs: [backup, backup-check-key, backup-health]
 
-# Passwords and the key of the archive.
+# These files contain passwords.
 - name: Configure the programs
   ansible.builtin.template:
     src: "{{ item }}.j2"
@@ -41,8 +41,19 @@
     owner: root
     group: ha-mail-backup
     mode: '0640'
-  loop: [settings.json, dovecot.conf, pg_service.conf, archive.key]
+  loop: [settings.json, dovecot.conf, pg_service.conf]
   no_log: true
+  notify: Restart ha-mail-backup-log
+
+- name: Install the key of the repositories, if it opens them
+  ansible.builtin.template:
+    src: archive.key.j2
+    dest: /etc/ha-mail/backup/archive.key
+    owner: root
+    group: ha-mail-backup
+    mode: '0640'
+    validate: /usr/local/lib/ha-mail/backup-check-key %s
+  diff: false # no_log would also hide the reason of a refusal
   notify: Restart ha-mail-backup-log
 
 - name: Install the units

@@ -18,7 +18,7 @@
               | community.crypto.x509_certificate_info).public_key
         fail_msg: >-
           {{ inventory_hostname }} trusts another CA than '{{ __certificates_ca_crt }}', expected the same;
-          restore the site's secrets from a backup. If the CA was replaced on purpose, run mail.ha.site.
+          restore the site's secrets from a backup. If the CA was replaced on purpose, see docs/secrets.md.
         quiet: true
 
     - name: Show the certificates that are due

@@ -68,6 +68,11 @@ argument_specs:
         type: bool
         default: false
         description: Whether new secrets are written encrypted with the vault password of the run, which every run then needs.
+      mail_secrets_replace:
+        type: raw
+        description: >-
+          Files or folders of mail_secrets_dir that this run may replace on the nodes; see docs/secrets.md. Give it with
+          -e for one run, separated by commas.
       mail_state_dir:
         type: path
         description: >-
@@ -1250,7 +1255,7 @@ argument_specs:
       lab_stock:
         type: str
         choices: [installer, cloud]
-        description: Makes the node like one from Debian's installer or cloud image, with the sudo user admin.
+        description: Makes the node like one from Debian's installer, without sudo, or cloud image, with the sudo user admin.
       lab_rent1_prefix:
         type: str
         description: First three octets of the subnet of the first rented machine.

@@ -1,0 +1,26 @@
+"""A key is installed only if it opens the repositories. With the real restic."""
+
+import shutil
+
+import pytest
+
+from ha_mail_backup import archive, key_check
+from ha_mail_backup.settings import Place, Settings
+
+
+@pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+def test_a_key_must_open_local_and_remote_repositories(tmp_path, monkeypatch):
+    def host(name, *repositories):
+        return Settings(str(tmp_path / name), 1, "slot", 1, {}, 1, tuple(Place("far", one) for one in repositories))
+
+    (tmp_path / "key").write_text("right\n")
+    monkeypatch.setattr(archive, "KEY", str(tmp_path / "key"))
+    old = host("old")
+    assert key_check.refusal(old, b"any\n", replaces=False) == ""
+    archive.create(old)
+    assert key_check.refusal(old, b"right\n", replaces=True) == ""
+    assert "wrong password" in key_check.refusal(old, b"wrong\n", replaces=False)
+    assert "at far" in key_check.refusal(host("new", archive.local(old)), b"wrong\n", replaces=False)
+    unusable = host("new", "nobackend:path")
+    assert key_check.refusal(unusable, b"any\n", replaces=False) == ""
+    assert "at far" in key_check.refusal(unusable, b"any\n", replaces=True)
