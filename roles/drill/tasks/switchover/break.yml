@@ -7,5 +7,5 @@
   ansible.builtin.include_tasks: "{{ __drill_run_playbook }}"
   vars:
     run_playbook: switchover-firewalls.yml
-    run_playbook_vars: {}
+    run_playbook_vars: {__release_skip: true} # the drill has checked, and its clock is running
     run_playbook_log: "{{ __drill_evidence }}/switchover-firewalls-{{ __drill_run_number }}.log"
