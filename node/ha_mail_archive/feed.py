@@ -20,6 +20,7 @@ from ha_mail_archive.chain import Damaged
 from ha_mail_archive.records import MESSAGE, Data, Prepared
 from ha_mail_archive.second_copy import COPY_WAIT_SECONDS
 from ha_mail_archive.settings import Settings
+from ha_mail_backup import headers
 from ha_mail_journal import kept, queue_file
 from ha_mail_journal.archive_spool import SETTLE_SECONDS
 from ha_mail_journal.links import Link
@@ -31,7 +32,7 @@ BATCH_BYTES = 8_000_000
 # For so long a replay, or the second pass of a forward, waits for its original.
 ORIGINAL_WAIT_SECONDS = 300
 # Of a Received header that Postfix has written, for SMTP or for sendmail.
-QUEUE_ID = re.compile(r"^(?:Received:)?[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
+QUEUE_ID = re.compile(r"^(?:Received:)?[ \t]+by (\S+) \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 KEY = re.compile(f"{kept.QUEUE.pattern}/{kept.ID.pattern}")
 
 
@@ -143,9 +144,11 @@ def original_of(key: str, message: Message) -> str:
     if (name := message.attributes.get("full_name", "")).startswith(queue_file.REPLAY_MARK):
         return name.removeprefix(queue_file.REPLAY_MARK)
     if message.attributes.get("content_filter") == "smtp:":
-        ids = QUEUE_ID.findall(message.content[:20_000].decode("ascii", "replace"))
-        if ids[1:] and key.endswith(f"/{ids[0]}"):
-            return f"{key.partition('/')[0]}/{ids[1]}"
+        # The two passes wrote the two topmost Received fields. Anything below them is the sender's text.
+        received = [field for field in headers.fields(message.content) if field.lower().startswith(b"received:")]
+        second, first = (QUEUE_ID.search(field.decode("ascii", "replace")) for field in [*received, b"", b""][:2])
+        if first and second and first[1] == second[1] and key.endswith(f"/{second[2]}"):
+            return f"{key.partition('/')[0]}/{first[2]}"
     return ""
 
 

@@ -95,7 +95,13 @@ class Index:
 
     def forget_key(self, key: str) -> None:
         """Have a message fetched again."""
+        if number := self.number_of(key):
+            self.add_key(f"damaged/{number}", number)
         self.database.execute("DELETE FROM keys WHERE key = ?", (key,))
+
+    def was_damaged(self, number: int) -> bool:
+        """Whether a key of this record was forgotten, so that its other keys prove nothing either."""
+        return bool(self.number_of(f"damaged/{number}"))
 
     def number_of(self, key: str) -> int:
         """0 for an unknown key."""

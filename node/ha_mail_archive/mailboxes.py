@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import gzip
+import json
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from ha_mail import Problem
 from ha_mail_archive import chain, directory, feed, holds, index, records, state, store
@@ -12,6 +14,7 @@ from ha_mail_archive.chain import Damaged
 from ha_mail_archive.records import MESSAGE, Prepared
 from ha_mail_archive.settings import Settings
 from ha_mail_archive.store import Actor
+from ha_mail_backup import headers
 from ha_mail_backup import settings as backup_settings
 from ha_mail_backup import store as backup_store
 from ha_mail_backup.mailboxes import Mailbox
@@ -22,8 +25,13 @@ FEED_WAIT_SECONDS = 60
 TWINS_TRIED = 10
 
 
-def _key(mailbox: Mailbox, message: backup_store.Message) -> str:
-    return f"mailbox/{chain.digest(f'{mailbox.name} {message.guid} {message.size}'.encode())[:40]}"
+def _key(mailbox: Mailbox, *parts: object) -> str:
+    return f"mailbox/{chain.digest(' '.join(map(str, [mailbox.name, *parts])).encode())[:40]}"
+
+
+def _place_key(mailbox: Mailbox, message: backup_store.Message) -> str:
+    """Saves reading a message again. A GUID alone cannot, because different messages may share one."""
+    return _key(mailbox, message.folder, message.uid, message.guid)
 
 
 def _wait_for_feed(settings: Settings, newest: float) -> None:
@@ -35,67 +43,81 @@ def _wait_for_feed(settings: Settings, newest: float) -> None:
 def _is_known(session: store.Session, mailbox: Mailbox, key: str, received: float) -> bool:
     """A message that has expired is taken in again only under a hold."""
     number = session.index.number_of(key)
-    return bool(number) and not (session.index.has_expired(number) and holds.covers(session, mailbox.name, received))
+    if session.index.has_expired(number):
+        return not holds.covers(session, mailbox.name, received)
+    return bool(number) and (session.index.is_removed(number) or not session.index.was_damaged(number))
 
 
-def _intact_twin(session: store.Session, mailbox: Mailbox, fingerprint: str) -> int:
+def _needs_reading(session: store.Session, mailbox: Mailbox, message: backup_store.Message) -> bool:
+    # The key of earlier releases counts where its record is gone and cannot be compared: erased mail must not return.
+    old_key = _key(mailbox, message.guid, message.size)
+    keys = [_place_key(mailbox, message), *[old_key] * session.index.is_removed(session.index.number_of(old_key))]
+    return not any(_is_known(session, mailbox, key, message.received) for key in keys)
+
+
+def _stands_for(line: bytes, archived: bytes, record: Prepared) -> bool:
+    """Whether an archived message with the same fingerprint, and so the same body, makes a record unnecessary."""
+    envelope, text = json.loads(line), gzip.decompress(record.compressed).partition(b"\n")[2]
+    if envelope["source"] == "mailbox":
+        return archived == text and bool(envelope["time"] == record.data["time"])
+    # A delivered message has the Received field with its own queue id. The sender's copy of it only lacks fields.
+    return set(headers.accepted_fields(text)) <= set(headers.fields(archived))
+
+
+def _intact_twin(session: store.Session, mailbox: Mailbox, record: Prepared) -> int:
     """The number of a readable record of the same message, or 0."""
-    same = f"terms: {index.term('f', fingerprint)} AND terms: {index.term('p', mailbox.name)}"
+    assert record.extract
+    same = f"terms: {index.term('f', record.extract.fingerprint)} AND terms: {index.term('p', mailbox.name)}"
     for row in map(session.index.row, list(session.index.match(same, TWINS_TRIED))):
         with contextlib.suppress(Damaged):
-            if row and records.verified(session.root, row.number, row.file):
+            if row and _stands_for(*records.read(session.root, row.number, row.file), record):
                 return row.number
     return 0
 
 
-def _store(settings: Settings, mailbox: Mailbox, batch: list[Prepared]) -> int:
-    """Returns how many were new."""
+def _store(settings: Settings, mailbox: Mailbox, batch: list[Prepared], places: Iterable[str] = ()) -> int:
+    """Returns how many were new.
+
+    :param places: the place key of each record
+    """
     new = dict[str, Prepared]()
     with store.session(settings) as session:
         for record in batch:
-            assert record.extract
-            fingerprint = record.extract.fingerprint
-            if number := _intact_twin(session, mailbox, fingerprint):
+            if _is_known(session, mailbox, record.key, record.data["time"]):
+                continue
+            if number := _intact_twin(session, mailbox, record):
                 session.index.add_key(record.key, number)
-            elif not _is_known(session, mailbox, record.key, record.data["time"]):
-                new.setdefault(fingerprint, record)
+            else:
+                new.setdefault(record.key, record)
         session.append(list(new.values()))
+        for place, record in zip(places, batch, strict=False):
+            session.index.add_key(place, session.index.number_of(record.key))
     return len(new)
-
-
-def _fetch(live: backup_store.Live, messages: list[backup_store.Message]) -> Iterator[tuple[int, bytes]]:
-    """The UID and text of messages of one folder."""
-    for uid_set in backup_store.uid_sets(message.uid for message in messages):
-        values = live.runner.values("fetch", "uid text", *live.within(messages[0].folder), "uid", uid_set)
-        yield from ((int(uid), content) for uid, content in zip(values, values, strict=False))
 
 
 def _pass(settings: Settings, mailbox: Mailbox, live: backup_store.Live, address: str) -> tuple[int, bool]:
     """Returns how many messages were stored, and whether a message moved away before it was read."""
     live.folders()
-    listed = {_key(mailbox, message): message for message in live.messages()}
-    folders = dict[str, dict[int, backup_store.Message]]()
+    listed = live.messages()
     with store.session(settings) as session:
-        for key, message in listed.items():
-            if not _is_known(session, mailbox, key, message.received):
-                folders.setdefault(message.folder, {})[message.uid] = message
-    newest = max((message.received for folder in folders.values() for message in folder.values()), default=0)
-    _wait_for_feed(settings, min(newest + 1, time.time()))
-    stored, batch, size = 0, list[Prepared](), 0
-    for guid, unread in folders.items():
-        for uid, content in _fetch(live, list(unread.values())):
-            message = unread.pop(uid)
-            envelope = {
-                "source": "mailbox",
-                "time": message.received,
-                "folder": live.names.get(guid, ""),
-                "accounts": {address: mailbox.name},
-            }
-            batch.append(records.prepare(MESSAGE, envelope, feed.crlf(content), _key(mailbox, message)))
-            size += batch[-1].memory_bytes
-            if len(batch) == store.LARGEST_BATCH or size > feed.BATCH_BYTES:
-                stored, batch, size = stored + _store(settings, mailbox, batch), [], 0
-    return stored + _store(settings, mailbox, batch), any(folders.values())
+        unread = {message for message in listed if _needs_reading(session, mailbox, message)}
+    _wait_for_feed(settings, min(max((message.received for message in unread), default=0) + 1, time.time()))
+    stored, batch, size = 0, dict[str, Prepared](), 0
+    for message, content in live.texts(sorted(unread)):
+        unread.remove(message)
+        envelope = {
+            "source": "mailbox",
+            "time": message.received,
+            "folder": live.names.get(message.folder, ""),
+            "accounts": {address: mailbox.name},
+        }
+        text = feed.crlf(content)
+        record = records.prepare(MESSAGE, envelope, text, _key(mailbox, message.guid, chain.digest(text)))
+        batch[_place_key(mailbox, message)] = record
+        size += record.memory_bytes
+        if len(batch) == store.LARGEST_BATCH or size > feed.BATCH_BYTES:
+            stored, batch, size = stored + _store(settings, mailbox, list(batch.values()), batch), {}, 0
+    return stored + _store(settings, mailbox, list(batch.values()), batch), bool(unread)
 
 
 def _take_in(settings: Settings, mailbox: Mailbox, address: str) -> int:

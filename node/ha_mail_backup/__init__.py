@@ -14,5 +14,5 @@ With two sites, periods says when there is work, and keeps the WAL of different 
 
 Backing up: run, fetch, manifest, remotes, prove. Restoring mail: restore, copies, messages, whole, plan, transfer,
 replace, pause. Restoring the directory: recovery, accounts. Other systems: archive (restic), directory and mailboxes
-(PostgreSQL), doveadm and store (Dovecot), replicator.
+(PostgreSQL), doveadm and store (Dovecot), replicator. Telling messages apart: identity, headers, collisions.
 """

@@ -120,25 +120,27 @@ class Local:
 
     def checksums(self) -> dict[tuple[str, int], str]:
         """``{(folder GUID, UID): SHA-256 of the text}``."""
-        found: dict[tuple[str, int], str] = {}
-        command = self._command("fetch", ["mailbox-guid uid size.physical text", "all"], (), "pager")
+        return {(folder, uid): hashlib.sha256(text).hexdigest() for folder, uid, text in self.texts("all")}
+
+    def texts(self, *query: str) -> Iterator[tuple[str, int, bytes]]:
+        """The folder GUID, UID and text of each message that a search query finds. The caller has to read them all."""
+        command, head_lines = self._command("fetch", ["mailbox-guid uid size.physical text", *query], (), "pager"), 4
         # Not a second pipe: doveadm writes a line for each damaged message, and would block.
         with tempfile.TemporaryFile() as errors:
             with subprocess.Popen(
                 command, env=self._environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=errors
             ) as reader:
                 assert reader.stdout
-                while head := b"".join(reader.stdout.readline() for _line in range(5 if found else 4)):
+                while head := b"".join(reader.stdout.readline() for _line in range(head_lines)):
                     if not (fields := PAGE.fullmatch(head)):
                         reader.kill()
                         break
-                    text = reader.stdout.read(int(fields[3]))
-                    found[fields[1].decode(), int(fields[2])] = hashlib.sha256(text).hexdigest()
+                    yield fields[1].decode(), int(fields[2]), reader.stdout.read(int(fields[3]))
+                    head_lines = 5  # with the form feed between messages
             errors.seek(0)
             said = errors.read().decode(errors="replace")
         if reader.returncode or head:
-            raise Problem(f"the copy in the backup cannot be read: {one_line(said)}")
-        return found
+            raise Unreadable(f"the copy in the backup cannot be read: {one_line(said)}")
 
 
 @functools.cache
@@ -269,8 +271,9 @@ class Remote:
 
     def checksums(self) -> dict[tuple[str, int], str]:
         """As :meth:`Local.checksums`."""
-        values = self.values("fetch", "mailbox-guid uid text", "all")
-        return {
-            (folder.decode(), int(uid)): hashlib.sha256(text).hexdigest()
-            for folder, uid, text in zip(values, values, values, strict=False)
-        }
+        return {(folder, uid): hashlib.sha256(text).hexdigest() for folder, uid, text in self.texts("all")}
+
+    def texts(self, *query: str) -> Iterator[tuple[str, int, bytes]]:
+        """As :meth:`Local.texts`."""
+        values = self.values("fetch", "mailbox-guid uid text", *query)
+        return ((folder.decode(), int(uid), text) for folder, uid, text in zip(values, values, values, strict=False))

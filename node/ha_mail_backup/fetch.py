@@ -8,13 +8,14 @@ import dataclasses
 import os
 import re
 import shutil
+import subprocess
 import tempfile
 import threading
 import time
 from collections.abc import Iterator, Sequence
 
 from ha_mail import Problem
-from ha_mail_backup import doveadm, history, mailboxes, manifest, replicator, state, store
+from ha_mail_backup import collisions, doveadm, history, identity, mailboxes, manifest, replicator, state, store
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.manifest import Manifest
 from ha_mail_backup.progress import Progress
@@ -59,6 +60,26 @@ def differences(before: Sequence[Folder], after: Sequence[Folder], copied: Seque
         ):
             wrong.append(folder.name)
     return wrong + [folder.name for folder in copied if before == after and folder.guid not in earlier]
+
+
+def pull(copy: store.Copy, live: store.Live, verified: Sequence[Folder]) -> subprocess.CompletedProcess[str]:
+    """Run dsync, and correct the messages that it took for copies of others.
+
+    :param verified: as :func:`collisions.miscopied` takes it
+    """
+    for _attempt in range(DSYNC_ATTEMPTS):
+        # A full sync, because the fast one takes equal counters for equal flags.
+        done = copy.dsync(live, "backup", "-R", "-f")
+        if done.returncode not in (0, doveadm.CHANGED):
+            return done
+        try:
+            if not (wrong := collisions.miscopied(copy, live, verified)):
+                return done
+            collisions.repair(copy, live, wrong)
+        except doveadm.Unreadable as problem:
+            raise CopyDamaged(str(problem)) from None
+        verified = []
+    raise CopyDamaged(f"{len(wrong)} messages still have the text of another one with the same GUID.")
 
 
 class Seats:
@@ -173,6 +194,7 @@ class Fetcher:
             known
             and self._is_usable(known)
             and not known.incomplete_since
+            and known.collisions_checked
             and (known.stamp, known.promotion, known.system, known.address, known.quota)
             == (stamp, promotion, self.system, mailbox.address, mailbox.quota)
         )
@@ -218,8 +240,11 @@ class Fetcher:
     def _is_behind(self, mailbox: Mailbox, copy: store.Copy, live: store.Live) -> str:
         """After an unplanned promotion: whether messages of the copy are gone without a record of their deletion."""
         try:
-            gone = {message.guid for message in copy.messages()} - {message.guid for message in live.messages()}
-            lacking = len(gone - replicator.deletions(self.settings, mailbox).keys()) if gone else 0
+            labels = identity.Labels(live, live.messages())
+            present = {message.guid for message in labels.messages}
+            gone = {one.guid: one for one in labels.label(copy, copy.messages()) if one.guid not in present}
+            deleted = replicator.deletions(self.settings, mailbox) if gone else {}
+            lacking = sum((one.stored_guid or one.guid) not in deleted for one in gone.values())
         except Problem as problem:
             return f"could not be compared with its last backup after a failover: {problem}".rstrip(".")
         return f"is served by a copy that was behind, and lacks {lacking} messages" if lacking else ""
@@ -285,7 +310,8 @@ class Fetcher:
         """The old copy stays until the new one is complete."""
         new = tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=self.settings.work)
         try:
-            self._update(job, known, store.Copy(job.mailbox.user, new), live, live.folders())
+            unchecked = dataclasses.replace(known, collisions_checked=False)
+            self._update(job, unchecked, store.Copy(job.mailbox.user, new), live, live.folders())
         except BaseException:
             shutil.rmtree(new, ignore_errors=True)
             raise
@@ -299,10 +325,11 @@ class Fetcher:
 
     def _update(self, job: Job, known: Manifest, copy: store.Copy, live: store.Live, before: list[Folder]) -> None:
         """Run dsync until the copy is verified, and write its manifest."""
+        verified = known.folders if known.collisions_checked and not known.incomplete_since else []
         for attempt in range(1, DSYNC_ATTEMPTS + 1):
             fetched = time.time()
-            # A full sync, because the fast one takes equal counters for equal flags.
-            done = copy.dsync(live, "backup", "-R", "-f")
+            # After a failed attempt, dsync may fill a folder again from its start.
+            done = pull(copy, live, verified if attempt == 1 else [])
             # dsync writes to the index, so only a later stamp can stay. It counts if nothing else has changed.
             promotion, stamps = self._stamps([job.mailbox]) if job.stamp else ("", [job.stamp])
             stamp = stamps[0]
@@ -335,5 +362,6 @@ class Fetcher:
                 job.promotion or known.promotion,
                 losses=known.losses,
                 shrank=known.shrank,
+                collisions_checked=True,
             ),
         )

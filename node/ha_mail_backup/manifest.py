@@ -36,6 +36,7 @@ class Manifest:
     # When runs found a new mailbox in the place of the copy's, and when they last found it shrunk or behind.
     losses: list[float] = dataclasses.field(default_factory=list)
     shrank: float = 0
+    collisions_checked: bool = False  # earlier releases may have stored wrong texts (collisions.py)
 
 
 FIELDS = frozenset(field.name for field in dataclasses.fields(Manifest))

@@ -14,6 +14,7 @@ from ha_mail_backup import archive, doveadm, history, plan, progress, replicator
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version
 from ha_mail_backup.history import Identity
+from ha_mail_backup.identity import Labels
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.plan import Plan
 from ha_mail_backup.store import Folder, Message
@@ -53,7 +54,8 @@ class Search:
         # A user who names that folder wants it back as it was.
         self.deleted_folder = "" if wish.folder == self.settings.deleted_folder else self.settings.deleted_folder
         self.folders = live.folders()
-        self.plan = Plan(self.folders, live.messages(), self.deleted_folder)
+        self.labels = Labels(live, live.messages())
+        self.plan = Plan(self.folders, self.labels.messages, self.deleted_folder, self.labels.relabel)
         self.names = {folder.guid: folder.name for folder in self.folders}
         self.seen = {"INBOX", *self.names.values()}  # Dovecot creates INBOX only when it is opened
         self.sources: list[Snapshot] = []  # by the numbers that the plan has
@@ -107,7 +109,7 @@ class Search:
     def _deleted(self, source: store.Store, folders: Sequence[Folder]) -> list[Message]:
         guid = next((folder.guid for folder in folders if folder.name == self.deleted_folder), "")
         query = [*source.within(guid), "savedsince", str(int(self.since)), *self.wish.query]
-        return source.messages(query) if guid and not self.wish.when else []
+        return self.labels.label(source, source.messages(query)) if guid and not self.wish.when else []
 
     def _selector(self) -> Callable[[str], bool]:
         if self._selects[0] != len(self.seen):
@@ -128,7 +130,7 @@ class Search:
         selects = self._selector()
         chosen = {folder.guid for folder in ordinary if selects(folder.name) or selects(names[folder.guid])}
         found = {message[:2] for message in copy.messages(self.wish.query)} if self.wish.query else None
-        theirs = copy.messages()
+        theirs = self.labels.label(copy, copy.messages())
         transfer.find_replays(self.plan, self.live, copy, theirs)
         self.plan.compare(
             number,
@@ -144,7 +146,8 @@ class Search:
 
     def _origins(self, message: Message, origins: dict[str, list[str]]) -> list[str]:
         """The wanted folders that a message has left, the latest first."""
-        names, selects = (self.names.get(guid, "") for guid in origins.get(message.guid, ())), self._selector()
+        left = origins.get(message.stored_guid or message.guid, ())
+        names, selects = (self.names.get(guid, "") for guid in left), self._selector()
         return [
             name
             for name in names
@@ -174,6 +177,8 @@ class Search:
             origins = {} if self.wish.when else replicator.deletions(self.settings, self.wish.mailbox)
         deleted: list[tuple[int | None, Message]] = [(None, one) for one in self._deleted(self.live, self.folders)]
         for _source, message in deleted:
+            if (message.stored_guid or message.guid) in self.labels.ambiguous:
+                continue  # the recorded folder may be that of another message, so the backups come first
             if (names := self._origins(message, origins)) and names[0] != TRASH:
                 self.plan.add_if_absent(None, message, self._target(names[0]))
         may_go_on = not self.wish.deleted_since and not self._is_repeated

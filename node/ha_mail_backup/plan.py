@@ -76,8 +76,15 @@ def targets(then: Sequence[Folder], live: Sequence[Folder]) -> dict[str, str]:
 class Plan:
     """Grows with each copy, the newest first. A message that was moved is not missing; a copy of it may be."""
 
-    def __init__(self, folders: Sequence[Folder], messages: Iterable[Message], deleted_folder: str) -> None:
-        self.folders, self.deleted_folder = folders, deleted_folder
+    def __init__(
+        self,
+        folders: Sequence[Folder],
+        messages: Iterable[Message],
+        deleted_folder: str,
+        relabel: Callable[[Sequence[Message]], list[Message]] = list,
+    ) -> None:
+        """:param relabel: for later listings, of the identity.Labels that the messages came from"""
+        self.folders, self.deleted_folder, self.relabel = folders, deleted_folder, relabel
         self.steps: list[Step] = []
         # By GUID: the names of the folders that have the message or will have it, and its deleted or staged files.
         self.places = collections.defaultdict[str, list[str]](list)

@@ -13,7 +13,7 @@ import threading
 from collections.abc import Callable, Iterator, Sequence
 
 from ha_mail import Problem
-from ha_mail_backup import plan, store, transfer
+from ha_mail_backup import collisions, identity, plan, store, transfer
 from ha_mail_backup.store import Folder, Message
 
 # Clients may know UIDs and modification sequences that were given out after the backup. New ones start above them.
@@ -45,7 +45,7 @@ def differences(
     return [name for name, content in contents(folders, messages).items() if live.get(name) != content]
 
 
-def _moved_since(live: store.Live, folders: list[Folder], messages: list[Message]) -> list[Message]:
+def _moved_since(copy: store.Copy, live: store.Live, folders: list[Folder], messages: list[Message]) -> list[Message]:
     """The messages of a copy that an interrupted attempt has sent, and the user has since moved to another folder."""
 
     def by_place(of_folders: list[Folder], of_messages: list[Message]) -> dict[tuple[str, int, int, str], Message]:
@@ -56,7 +56,8 @@ def _moved_since(live: store.Live, folders: list[Folder], messages: list[Message
             if (folder := known.get(message.folder))
         }
 
-    then, now = by_place(folders, messages), by_place(live.folders(), live.messages())
+    live_folders, labels = live.folders(), identity.Labels(live, live.messages())
+    then, now = by_place(folders, labels.label(copy, messages)), by_place(live_folders, labels.messages)
     elsewhere, moved = collections.Counter(now[place].guid for place in now.keys() - then.keys()), []
     for place, message in then.items():
         if place not in now and elsewhere[message.guid]:
@@ -108,9 +109,9 @@ def send(
 
     :raises Problem: they differ
     """
-    folders, messages = copy.folders(), copy.messages()
+    folders, messages = copy.folders(), collisions.separate(copy)
     live.allow_for(len(messages) * 10)
-    moved = _moved_since(live, folders, messages) if is_repeated else []
+    moved = _moved_since(copy, live, folders, messages) if is_repeated else []
     if is_repeated:
         _drop_earlier_attempt(copy, live, folders, messages)
     copy.set_scripts(store.Scripts({}, ""))  # dsync could replace a newer script
@@ -151,7 +152,7 @@ def return_set_aside(live: store.Live) -> None:
     aside = {folder.guid: (folder.name, found[1]) for folder in folders if (found := plan.ASIDE.fullmatch(folder.name))}
     if not aside:
         return
-    messages, names = live.messages(), {folder.guid: folder.name for folder in folders}
+    messages, names = identity.Labels(live, live.messages()).messages, {folder.guid: folder.name for folder in folders}
     present = {(message.guid, names.get(message.folder)) for message in messages if message.folder not in aside}
     waiting: dict[str, list[Message]] = {guid: [] for guid in aside}
     for message in messages:
@@ -160,7 +161,7 @@ def return_set_aside(live: store.Live) -> None:
     # The queue journal has delivered these to the empty mailbox again, and the backup has their first delivery.
     new = live.deliveries(message for message in messages if message.folder in aside and message.guid not in guids)
     restored = live.deliveries(message for message in messages if message.folder not in aside) if new else {}
-    replayed = {message for message, _first in store.replays(new, restored)}
+    replayed = {message for message, _first in identity.replays(live, new, live, restored)}
     transfer.create_folders(live, (target for _name, target in aside.values()), lambda _name: False)
     for guid, (_name, target) in aside.items():
         twins = {message.uid for message in waiting[guid] if message in replayed or (message.guid, target) in present}

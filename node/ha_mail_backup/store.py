@@ -19,10 +19,8 @@ from ha_mail_backup.settings import Settings
 
 # So many UIDs fit into the 8 kB of a command, with room for the name of a folder.
 UIDS_PER_COMMAND = 300
-# By so much a replay differs from the first delivery, in the headers that the service adds.
-REPLAY_HEADER_BYTES = 1000
 ACTIVE_SCRIPT = ".dovecot.sieve"
-# Postfix writes this at the start of a line. The topmost header is ours.
+# Postfix writes this at the start of a line. In a delivered message the topmost one is ours.
 QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 
 
@@ -39,7 +37,7 @@ class Folder(NamedTuple):
 
 
 class Message(NamedTuple):
-    """One message in one folder. Its copies have the same GUID."""
+    """One message in one folder. Its copies have the same GUID, but other messages may have it too."""
 
     folder: str  # GUID
     uid: int
@@ -47,6 +45,7 @@ class Message(NamedTuple):
     size: int
     received: int = 0
     flags: frozenset[str] = frozenset()
+    stored_guid: str = ""  # if identity.Labels has replaced it
 
 
 class Scripts(NamedTuple):
@@ -68,12 +67,12 @@ def uid_sets(uids: Iterable[int]) -> Iterator[str]:
         yield ",".join(f"{first}:{last}" for first, last in ranges[start : start + UIDS_PER_COMMAND // 2])
 
 
-def replays(first: dict[Message, str], second: dict[Message, str]) -> Iterator[tuple[Message, Message]]:
-    """Pairs from two results of :meth:`Store.deliveries` that are one delivery. An edited message is another one."""
-    by_delivery = {delivery: message for message, delivery in second.items()}
-    for message, delivery in first.items():
-        if delivery in by_delivery and abs(by_delivery[delivery].size - message.size) <= REPLAY_HEADER_BYTES:
-            yield message, by_delivery[delivery]
+def by_folder(messages: Iterable[Message]) -> dict[str, dict[int, Message]]:
+    """``{folder GUID: {UID: message}}``."""
+    found: dict[str, dict[int, Message]] = {}
+    for message in messages:
+        found.setdefault(message.folder, {})[message.uid] = message
+    return found
 
 
 class Store:
@@ -114,13 +113,17 @@ class Store:
             for folder, uid, guid, size, received, flags in rows
         ]
 
+    def texts(self, messages: Iterable[Message]) -> Iterator[tuple[Message, bytes]]:
+        """Each message that still exists, with its text. The caller has to read them all."""
+        for folder, by_uid in by_folder(messages).items():
+            for uid_set in uid_sets(by_uid):
+                for _folder, uid, text in self.runner.texts(*self.within(folder), "uid", uid_set):
+                    yield by_uid[uid], text
+
     def deliveries(self, messages: Iterable[Message]) -> dict[Message, str]:
-        """The queue id and recipient of those that were delivered. A replay of the queue journal has the same."""
-        by_folder: dict[str, dict[int, Message]] = {}
-        for message in messages:
-            by_folder.setdefault(message.folder, {})[message.uid] = message
+        """The queue id and recipient that their headers name. A replay has the same, but so has an edited copy."""
         found = {}
-        for folder, by_uid in by_folder.items():
+        for folder, by_uid in by_folder(messages).items():
             for uid_set in uid_sets(by_uid):
                 query = (*self.within(folder), "uid", uid_set)
                 for uid, received, recipients in self.runner.rows(

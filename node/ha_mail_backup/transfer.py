@@ -11,7 +11,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ha_mail import Problem
-from ha_mail_backup import doveadm, plan, store
+from ha_mail_backup import collisions, doveadm, identity, plan, store
 from ha_mail_backup.plan import Plan, Step
 from ha_mail_backup.store import Message
 
@@ -42,7 +42,8 @@ def find_replays(wanted: Plan, live: store.Live, source: store.Store, messages: 
         return
     unknown = [message for message in others if message not in wanted.deliveries]
     wanted.deliveries |= dict.fromkeys(unknown, "") | live.deliveries(unknown)
-    for replay, message in store.replays({message: wanted.deliveries[message] for message in others}, absent):
+    present = {message: wanted.deliveries[message] for message in others}
+    for replay, message in identity.replays(live, present, source, absent):
         wanted.alias(message.guid, replay.guid)
 
 
@@ -74,6 +75,8 @@ def _bring(copy: store.Copy, live: store.Live, batch: list[Message], target: str
     name, guid = plan.STAGING_PREFIX + os.urandom(6).hex(), os.urandom(16).hex()
     copy.runner.rows(0, "mailbox create", name, options=["-g", guid])
     copy.copy(batch[0].folder, [message.uid for message in batch], name)
+    copy.names[guid] = name
+    collisions.store_labels(copy, (message._replace(folder=guid, uid=uid) for uid, message in enumerate(batch, 1)))
     if undelete and any(DELETED_FLAG in message.flags for message in batch):
         copy.runner.rows(0, "flags remove", DELETED_FLAG, "mailbox-guid", guid)
     live.allow_for(len(batch) * 10)
@@ -88,7 +91,7 @@ def _tidy(live: store.Live, places: Plan, leftover_folder: str) -> None:
     for folder in live.folders():
         if not plan.STAGING.fullmatch(folder.name):
             continue
-        staged = live.messages(live.within(folder.guid))
+        staged = [message for message in places.messages if message.folder == folder.guid]
         live.expunge(folder.guid, [message.uid for message in staged if places.places.get(message.guid)])
         if rest := [message.uid for message in staged if not places.places.get(message.guid)]:
             create_folders(live, [leftover_folder], lambda _name: True)
@@ -127,7 +130,7 @@ def carry_out(
             on_progress(done)
     if not wanted.steps and not any(plan.STAGING.fullmatch(folder.name) for folder in wanted.folders):
         return
-    folders, messages = live.folders(), live.messages()
+    folders, messages = live.folders(), wanted.relabel(live.messages())
     if lacking := wanted.lacking(folders, messages):
         raise Problem(
             f"{lacking} of {len(wanted.steps)} messages are not in the mailbox after the restore, expected "

@@ -28,6 +28,7 @@ class Site:
             lambda live: self._reach(live.runner.seat) or self._folders(self.messages.get(live.runner.user, 20)),
         )
         patch(store.Live, "messages", lambda live: self._listing(self.messages.get(live.runner.user, 20)))
+        patch(store.Store, "texts", lambda _store, messages: [(one, one.guid.encode()) for one in messages])
         patch(store.Live, "scripts", lambda _live: store.Scripts({}, ""))
         patch(store.Copy, "folders", lambda copy: self._folders(self._copied(copy)))
         patch(store.Copy, "messages", lambda copy: self._listing(self._copied(copy)))

@@ -134,6 +134,13 @@ def test_replays_second_passes_and_probes_are_left_out_only_with_evidence(archiv
     assert subjects == {"first", "forged", "orphan", "posing"} and archive.waiting() == [0, 0]
 
 
+@pytest.mark.parametrize("between", ["Received: from a by b\n", "Received: by other (Postfix)\n\tid X\n", "\n"])
+def test_the_original_of_a_second_pass_is_not_read_from_the_senders_text(between):
+    ours = "Received: from a\n\tby m (Postfix) with ESMTP id {}\n"
+    data = queue_file(mail(headers=ours.format("NEW") + between + ours.format("OLD")), extra=record(b"L", b"smtp:"))
+    assert feed.original_of("queue/NEW", feed.queue_file.parse_whole(data)) == ""
+
+
 def test_a_failing_second_copy_delays_confirmation_for_an_hour(archive):
     archive.start_journals()
     archive.push()

@@ -7,7 +7,7 @@ import time
 import pytest
 from archive_site import NOON, mail
 
-from ha_mail_archive import directory, feed, mailboxes, removal, store
+from ha_mail_archive import chain, directory, feed, mailboxes, records, removal, store
 from ha_mail_backup.store import Message as StoredMessage
 
 DAY = 86400
@@ -137,8 +137,8 @@ class Mailbox:
 
     name, address = "a.test/anna", "anna@a.test"
 
-    def __init__(self, texts):
-        self.texts, self.runner, self.names = texts, self, {}
+    def __init__(self, contents, guid=""):
+        self.contents, self.guid, self.names, self.reads = contents, guid, {}, 0
 
     def live(self, _settings):
         return contextlib.nullcontext(self)
@@ -146,16 +146,62 @@ class Mailbox:
     def folders(self):
         return []
 
-    def within(self, _folder):
-        return []
-
     def messages(self):
-        return [StoredMessage("f", uid, f"guid{uid}", len(text), 1000) for uid, text in self.texts.items()]
+        return [
+            StoredMessage("f", uid, self.guid or f"guid{uid}", len(text), 1000) for uid, text in self.contents.items()
+        ]
 
-    def values(self, *arguments):
-        for first, last in (map(int, part.split(":")) for part in arguments[-1].split(",")):
-            for uid in range(first, last + 1):
-                yield from (b"%d" % uid, self.texts[uid])
+    def texts(self, messages):
+        self.reads += len(messages)
+        return [(message, self.contents[message.uid]) for message in messages]
+
+
+@pytest.fixture(name="take_in")
+def fixture_take_in(archive, monkeypatch):
+    monkeypatch.setattr(mailboxes, "FEED_WAIT_SECONDS", 0)
+
+    def take_in(stored):
+        monkeypatch.setattr(directory, "mailboxes", lambda _settings: {stored.name: stored})
+        count, problems = mailboxes.take_in(archive.settings, None, store.SCHEDULE)
+        assert not problems
+        return count
+
+    return take_in
+
+
+def test_different_messages_with_one_guid_and_size_are_all_taken_in(archive, take_in):
+    stored = Mailbox({1: mail("a"), 2: mail("b"), 3: mail("a")}, guid="same")
+    assert take_in(stored) == 2
+    stored.contents = {4: mail("c"), 5: mail("b")}
+    assert (take_in(stored), take_in(stored), stored.reads) == (1, 0, 5)
+    archive.file(max(archive.found(address=stored.address))).unlink()
+    archive.push()
+    assert take_in(stored) == 1, "its record was lost"
+
+
+def test_equal_bodies_and_message_ids_do_not_make_one_message(archive, take_in):
+    sent = mail("same", headers="Message-ID: <1@x>\n")
+    first, second, third = (
+        b"Received: from a\r\n\tby m (Postfix) with ESMTP id %d\r\n" % id_ + sent for id_ in range(3)
+    )
+    archive.add(first)
+    delivery = (
+        b"Return-Path: <>\nDelivered-To: anna@a.test\nReceived: from m\n\tby m with LMTP\nX-Original-To: a@a.test\n"
+    )
+    assert take_in(Mailbox({1: delivery + first, 2: sent})) == 0
+    assert take_in(Mailbox({3: delivery + second, 4: delivery + third, 5: b"Bcc: c@c.test\r\n" + sent})) == 3
+
+
+@pytest.mark.parametrize("is_erased", [False, True])
+def test_records_with_the_keys_of_earlier_releases_count(archive, take_in, is_erased):
+    stored = Mailbox({1: mail("a"), 2: mail("b")}, guid="same")
+    key = "mailbox/" + chain.digest(f"{stored.name} same {len(mail('a'))}".encode())[:40]
+    envelope = {"source": "mailbox", "time": 1000, "folder": "", "accounts": {stored.address: stored.name}}
+    with store.session(archive.settings) as session:
+        session.append([records.prepare("message", envelope, mail("a"), key)])
+    if is_erased:
+        assert not archive.problems("erase", address=stored.address, confirm=1)
+    assert take_in(stored) == (0 if is_erased else 1)
 
 
 def test_a_mailbox_adds_only_what_smtp_has_not_brought_and_expired_mail_only_under_a_hold(archive, monkeypatch):

@@ -70,6 +70,7 @@ def test_an_interrupted_and_repeated_restore_ends_as_a_whole_one_and_doubles_not
 
 def test_a_replay_of_the_queue_journal_stands_for_its_original():
     reader = mock.Mock(deliveries=lambda messages: dict.fromkeys(messages, "queue id"))
+    reader.texts = lambda messages: [(message, b"text") for message in messages]
     backup = {"INBOX": "a", "Work": "a"}
     for live, expected in (({"INBOX": "r"}, {"Work": 1}), ({"INBOX": "r", "Work": "a"}, {})):
         wanted = plan.Plan(*mailbox(live), DELETED)

@@ -1,5 +1,6 @@
 """What one backup fetches, holds and reports, and how it speaks to doveadm."""
 
+import dataclasses
 import datetime
 import io
 import random
@@ -36,6 +37,13 @@ def test_only_changed_mailboxes_are_opened(site):
     site.messages[user(3)] = 21
     assert site.back_up() == [] and site.dsyncs == 1 and manifest.count(copy_of(site, 3).folders) == 21
     assert site.back_up() == [] and site.dsyncs == 0 and len(history.holds(site.settings)) == 1
+
+
+def test_a_copy_of_an_earlier_release_is_checked_once(site):
+    old = dataclasses.replace(copy_of(site, 3), collisions_checked=False)
+    manifest.write(site.settings, site.settings.mailbox("example.org/user3"), old)
+    assert site.back_up() == [] and site.dsyncs == 1
+    assert site.back_up() == [] and site.dsyncs == 0
 
 
 def test_an_unserved_seat_is_tried_once_and_named(site):

@@ -154,6 +154,47 @@ def test_generated_names_are_data(new_account, seed):
     assert contents() == expected
 
 
+def test_different_messages_with_one_guid_are_backed_up_and_restored(user):
+    guid = secrets.token_hex(16)
+
+    def add(folder, *subjects):
+        for subject in subjects:
+            command = [
+                "doveadm",
+                "-o",
+                "doveadm_port=0",
+                "save",
+                "-u",
+                user.address,
+                "-m",
+                folder,
+                "-g",
+                guid,
+                "-r",
+                "1000000000",
+            ]
+            run("podman", "exec", "-i", f"{LAB}-{user.primary}", *command, input=f"Subject: {subject}\n\ntext\n")
+
+    def subjects(folder):
+        return sorted(subject for _uid, subject in user.uids(folder)[1])
+
+    user.fill("Work", ["other"])
+    add("INBOX", "a", "b", "longer")
+    add("Work", "c")
+    save()
+    add("INBOX", "d", "e")
+    save()
+    delete(user, "INBOX", "b", "e", for_good=True)
+    add("INBOX", "f", "g")
+    assert [mail(user, "--merge")["messages"] for _ in range(2)] == [2, 0]
+    assert subjects("INBOX") == [*"abdefg", "longer"] and subjects("Work") == ["c", "other"]
+    save()
+    before = user.everything()["folders"]
+    lose(user)
+    whole(user)
+    assert user.everything()["folders"] == before
+
+
 def test_every_change_is_noticed_and_an_unchanged_mailbox_is_not_opened(user, alone):
     report = """
 assert run.everything(ours) == []
