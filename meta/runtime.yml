@@ -67,15 +67,15 @@ import_redirection:
   ansible_collections.mail.ha.plugins.module_utils.client_services:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._topology.client_services
   ansible_collections.mail.ha.plugins.module_utils.cluster_evidence:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_evidence
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.cluster_evidence
   ansible_collections.mail.ha.plugins.module_utils.cluster_health:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_health
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.cluster_health
   ansible_collections.mail.ha.plugins.module_utils.cluster_metrics:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_metrics
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.cluster_metrics
   ansible_collections.mail.ha.plugins.module_utils.cluster_share:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_share
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.cluster_share
   ansible_collections.mail.ha.plugins.module_utils.cluster_spare:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_spare
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.cluster_spare
   ansible_collections.mail.ha.plugins.module_utils.connection:
     redirect: ansible_collections.mail.ha.plugins.module_utils._directory.connection
   ansible_collections.mail.ha.plugins.module_utils.directory:
@@ -91,7 +91,7 @@ import_redirection:
   ansible_collections.mail.ha.plugins.module_utils.etcd:
     redirect: ansible_collections.mail.ha.plugins.module_utils._health.etcd
   ansible_collections.mail.ha.plugins.module_utils.firewall_change:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._firewall.change
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.firewall_change
   ansible_collections.mail.ha.plugins.module_utils.firewall_cisco_asa:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._firewall.cisco_asa
   ansible_collections.mail.ha.plugins.module_utils.firewall_cisco_asa_rules:
@@ -139,7 +139,7 @@ import_redirection:
   ansible_collections.mail.ha.plugins.module_utils.inventory_accounts:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.accounts
   ansible_collections.mail.ha.plugins.module_utils.inventory_addresses:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.addresses
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_addresses
   ansible_collections.mail.ha.plugins.module_utils.inventory_backups:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.backups
   ansible_collections.mail.ha.plugins.module_utils.inventory_certificates:
@@ -161,7 +161,7 @@ import_redirection:
   ansible_collections.mail.ha.plugins.module_utils.inventory_roles:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.roles
   ansible_collections.mail.ha.plugins.module_utils.inventory_rules:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_rules
   ansible_collections.mail.ha.plugins.module_utils.inventory_senders:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.senders
   ansible_collections.mail.ha.plugins.module_utils.inventory_servers:
@@ -205,7 +205,7 @@ import_redirection:
   ansible_collections.mail.ha.plugins.module_utils.node_upgrades:
     redirect: ansible_collections.mail.ha.plugins.module_utils._operations.node_upgrades
   ansible_collections.mail.ha.plugins.module_utils.objectives:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.objectives
   ansible_collections.mail.ha.plugins.module_utils.objectives_failures:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._objectives.objectives_failures
   ansible_collections.mail.ha.plugins.module_utils.objectives_layout:

@@ -16,7 +16,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
 # Sites may run these commits. Add each release.
-SUPPORTED_COMMITS = ("c9baed2", "9194cbd")
+SUPPORTED_COMMITS = ("c9baed2", "9194cbd", "53e58ff")
 PLUGIN_TYPES = ("module", "filter", "test", "lookup", "callback", "connection", "inventory")
 
 

@@ -1,20 +1,53 @@
 """What the supported commits offered is still offered, and their inventories and role inputs still work."""
 
+import ast
 import json
 import os
 import socket
 import subprocess
 import sys
+import types
 
 import interface
 import pytest
+import python_interface
 import yaml
 from interface import PROGRAMS, ROOT, SUPPORTED_COMMITS
 
 INVENTORIES = [
     *((commit, f"inventories/{name}") for commit in SUPPORTED_COMMITS for name in ("example", "lab/hosts.yml")),
     ("9194cbd", "inventories/small"),
+    ("53e58ff", "inventories/small"),
 ]
+# Prints the shapes of results, because messages may be reworded.
+OLD_CALLER = """
+import json
+from ansible_collections.mail.ha.plugins.module_utils import cluster_evidence, cluster_metrics, cluster_share, cluster_spare
+from ansible_collections.mail.ha.plugins.module_utils import cluster_health as health
+from ansible_collections.mail.ha.plugins.module_utils.checks import certificates, vrrp
+
+def shape(value):
+    if isinstance(value, dict):
+        return {key: shape(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return list(map(shape, value))
+    return "text" if isinstance(value, str) and " " in value else value
+
+nodes = {host: {"groups": ["monitors"], "address": "192.0.2.1", "checks": ["node"]} for host in "ab"}
+expected, good = {"nodes": nodes, "addresses": []}, {"node": {"results": [], "problems": []}}
+for reports in ({"a": good, "b": good}, {"a": good}, {"a": good, "b": {"node": {"failed": True}}}):
+    answers, verdict = health.useful(reports), health.verdict(reports, expected)
+    missing, told = health.silent(reports, answers, expected), cluster_evidence.evidence(answers, expected, verdict)
+    print(json.dumps(shape([
+        answers, verdict, missing, told, health.down(answers, expected), health.by_check(answers, "node"),
+        health.active_firewall(answers), cluster_evidence.screen(verdict, told), vrrp.line({"vip": "a"}),
+        cluster_spare.reasons(answers, expected, missing), cluster_spare.leader_doubts(answers, expected),
+        cluster_share.in_use(answers, nodes, {"vip": "a"}), cluster_share.unwell(answers, expected, {}, missing),
+        cluster_metrics.metrics(answers, expected, verdict, 0), cluster_metrics.family("a", "b", [({}, 1)]),
+        certificates.answer({"endpoints": [], "ca_file": None, "min_days": 1, "timeout": 1})["problems"],
+    ]), sort_keys=True))
+"""
+ANSIBLE_LOADER = "from ansible.plugins.loader import init_plugin_loader; init_plugin_loader()"
 
 
 @pytest.fixture(name="checkouts", scope="module")
@@ -111,6 +144,39 @@ def test_what_counts_as_a_break(before, after, expected):
     assert list(interface.breaks({"x": before}, {"x": after})) == expected
 
 
+@pytest.mark.parametrize("commit", SUPPORTED_COMMITS)
+def test_python_names_and_arguments_are_still_offered(checkouts, commit):
+    assert f"{python_interface.COLLECTION}.plugins.module_utils.cluster_health" in python_interface.modules(
+        checkouts[commit]
+    )
+    assert list(python_interface.breaks(checkouts[commit])) == []
+
+
+@pytest.mark.parametrize(
+    ("names", "count"),
+    [
+        ({"f": lambda a, b=1, c=2: (a, b, c), "C": 1}, 0),
+        ({}, 2),
+        ({"f": lambda a: a, "C": 1}, 1),
+        ({"f": lambda a, b: (a, b), "C": 1}, 1),
+        ({"f": lambda b=1, a=1: (a, b), "C": 1}, 1),
+        ({"f": lambda a, *, b=1: (a, b), "C": 1}, 1),
+    ],
+)
+def test_what_counts_as_a_python_break(names, count):
+    old = ast.parse("C = _private = 1\ndef f(a, b=1): pass").body
+    assert len(list(python_interface.lost(old, types.SimpleNamespace(**names), "m"))) == count
+
+
+@pytest.mark.parametrize("prelude", ["", ANSIBLE_LOADER], ids=["plain", "ansible"])
+def test_old_python_calls_give_results_of_the_old_shape(checkouts, prelude):
+    def results(root, code):
+        environment = {**os.environ, "PYTHONPATH": str(root / "collections")}
+        return subprocess.check_output([sys.executable, "-c", code], cwd=root, env=environment, text=True)
+
+    assert results(ROOT, prelude + OLD_CALLER) == results(checkouts["9194cbd"], OLD_CALLER)
+
+
 def test_a_missing_commit_is_a_failure(tmp_path):
     with pytest.raises(AssertionError, match="git fetch --unshallow"):
         interface.export("0" * 40, tmp_path)
@@ -119,7 +185,8 @@ def test_a_missing_commit_is_a_failure(tmp_path):
 @pytest.mark.parametrize(("commit", "inventory"), INVENTORIES)
 def test_old_inventories_pass_the_check(checkouts, ansible_playbook, commit, inventory):
     screen = ansible_playbook("-i", checkouts[commit] / inventory, "playbooks/check-inventory.yml")
-    assert screen.count("mail_monitoring: true") == 1
+    predates_monitoring = commit in ("c9baed2", "9194cbd")
+    assert screen.count("mail_monitoring: true") == int(predates_monitoring)
 
 
 @pytest.fixture(name="with_old_wiring")

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import textwrap
 
-from ansible_collections.mail.ha.plugins.module_utils._health.checks import counted, known
-from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster, Holders, Strength, Verdict
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
+from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster, Strength, Verdict
 
 WIDTH = 120
 MAX_PROBLEMS = 12  # they are ordered, and later ones mostly follow from the first
@@ -19,12 +19,6 @@ HEADLINES: dict[Strength, str] = {
 }
 
 
-def _vrrp_line(holders: Holders) -> str:
-    """Not in checks/vrrp.py, because only the verdict knows the masters."""
-    masters = sorted(host for host in holders.values() if host)
-    return f"{len(masters)} of {len(holders)} addresses have one VRRP master: {counted(masters) or 'none'}"
-
-
 def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
     """A line for each check that some node must answer, by the name of the check."""
     lines = {}
@@ -34,7 +28,7 @@ def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
             continue
         results = cluster.results_of(name)
         if name == 'vrrp':
-            summary = _vrrp_line(verdict['holders'])
+            summary = check.line(verdict['holders'])
         elif results:
             summary = check.line(results)
         else:
@@ -56,8 +50,13 @@ def _wrap(prefix: str, text: str) -> list[str]:
 
 def screen(cluster: Cluster, verdict: Verdict) -> str:
     """The headline, the evidence, the problems, and which nodes can be taken out of service."""
+    return render(verdict, evidence(cluster, verdict))
+
+
+def render(verdict: Verdict, evidence_by_check: dict[str, str]) -> str:
+    """Lay out the screen."""
     lines = [HEADLINES[verdict['strength']], '']
-    for check, text in evidence(cluster, verdict).items():
+    for check, text in evidence_by_check.items():
         lines += _wrap(f'  {check:<14} ', text)
     lines += ['', f"Could be taken out now: {', '.join(verdict['can_lose']) or 'none'}"]
 

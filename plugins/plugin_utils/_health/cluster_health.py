@@ -40,7 +40,7 @@ def _service_outages(cluster: Cluster) -> Iterator[str]:
         yield f'service {service}: no load balancer has a server for it.'
 
 
-def _outages(cluster: Cluster) -> Iterator[str]:
+def find_outages(cluster: Cluster) -> Iterator[str]:
     """The problems that users notice. Any of them makes the cluster "down"."""
     if cluster_share.is_closed(cluster):
         yield (
@@ -133,7 +133,7 @@ def verdict(cluster: Cluster) -> Verdict:
     cluster = _without_waiting_mail(cluster.members_only())
     addresses = vrrp.verdict(cluster.results_of('vrrp'), cluster.addresses)
     holders: Holders = addresses['holders']
-    outages = list(_outages(cluster))
+    outages = list(find_outages(cluster))
     problems = [
         # Wrong credentials come first: the other problems may only follow from them.
         *(message for host in cluster.access_denied for message in cluster.missing[host]),

@@ -134,7 +134,7 @@ def answer(parameters):
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
         answers = list(pool.map(
             lambda endpoint: examine(endpoint, authority, parameters["min_days"], parameters["timeout"], now), parameters["endpoints"]))
-    warnings = [expiry_warning(file, now) for file in parameters["files"]]
+    warnings = [expiry_warning(file, now) for file in parameters.get("files", ())]
     # Not "warnings", which Ansible takes out of a module's result.
     return {"certificates": [entry for entry, told in answers], "problems": [sentence for entry, told in answers for sentence in told],
             "expiring": [sentence for sentence in warnings if sentence]}

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from ansible_collections.mail.ha.plugins.module_utils._health import neighbours, vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.asking import NoAnswer, ask_json, run as run_command
-from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError
+from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError, counted
 
 PLACE, ANSWER = 30, 'instances'
 ARGUMENTS = {
@@ -58,3 +58,9 @@ def answer(parameters):
         raise CheckError(str(error)) from error
     except OSError as error:
         raise CheckError('The neighbours could not be asked: %s. Become root, and look whether the interface is up.' % error) from error
+
+
+def line(holders: dict[str, str | None]) -> str:
+    """The line of evidence. It takes the verdict's masters by address, because no single result knows them."""
+    masters = sorted(host for host in holders.values() if host)
+    return f"{len(masters)} of {len(holders)} addresses have one VRRP master: {counted(masters) or 'none'}"

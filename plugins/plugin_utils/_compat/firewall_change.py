@@ -1,0 +1,12 @@
+# Copyright: the ha-mail authors
+# GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The earlier interface of module_utils.firewall_change."""
+
+from __future__ import annotations
+
+from ansible_collections.mail.ha.plugins.plugin_utils._compat import inherit
+from ansible_collections.mail.ha.plugins.plugin_utils._firewall import change as current
+
+GRACE = 45  # seconds
+
+inherit(globals(), current)
