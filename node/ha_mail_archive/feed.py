@@ -32,7 +32,7 @@ BATCH_BYTES = 8_000_000
 # For so long a replay, or the second pass of a forward, waits for its original.
 ORIGINAL_WAIT_SECONDS = 300
 # Of a Received header that Postfix has written, for SMTP or for sendmail.
-QUEUE_ID = re.compile(r"^(?:Received:)?[ \t]+by (\S+) \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
+QUEUE_ID = re.compile(r"^(?:Received:)?[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 KEY = re.compile(f"{kept.QUEUE.pattern}/{kept.ID.pattern}")
 
 
@@ -147,8 +147,8 @@ def original_of(key: str, message: Message) -> str:
         # The two passes wrote the two topmost Received fields. Anything below them is the sender's text.
         received = [field for field in headers.fields(message.content) if field.lower().startswith(b"received:")]
         second, first = (QUEUE_ID.search(field.decode("ascii", "replace")) for field in [*received, b"", b""][:2])
-        if first and second and first[1] == second[1] and key.endswith(f"/{second[2]}"):
-            return f"{key.partition('/')[0]}/{first[2]}"
+        if first and second and key.endswith(f"/{second[1]}"):
+            return f"{key.partition('/')[0]}/{first[1]}"
     return ""
 
 

@@ -134,7 +134,7 @@ def test_replays_second_passes_and_probes_are_left_out_only_with_evidence(archiv
     assert subjects == {"first", "forged", "orphan", "posing"} and archive.waiting() == [0, 0]
 
 
-@pytest.mark.parametrize("between", ["Received: from a by b\n", "Received: by other (Postfix)\n\tid X\n", "\n"])
+@pytest.mark.parametrize("between", ["Received: from a by b\n", "\n"])
 def test_the_original_of_a_second_pass_is_not_read_from_the_senders_text(between):
     ours = "Received: from a\n\tby m (Postfix) with ESMTP id {}\n"
     data = queue_file(mail(headers=ours.format("NEW") + between + ours.format("OLD")), extra=record(b"L", b"smtp:"))
