@@ -6,7 +6,12 @@
     playbooks: [accounts.yml]
     inventory: "{{ [__far_site.inventory] | flatten }}"
     variables:
-      {mail_domains: [], mail_accounts: [], mail_aliases: [], reset_password: "", __accounts_for_far_site: true}
+      mail_domains: []
+      mail_accounts: []
+      mail_aliases: []
+      reset_password: ""
+      accounts_without: ""
+      __accounts_for_far_site: true
   timeout: 0 # --task-timeout applies to each task of the child
   failed_when: false # the directory knows what remains
   when:
@@ -24,8 +29,7 @@
     # A node that answers is not switched off, whatever accounts_without says.
     done_on: >-
       {{ __accounts_answers | selectattr('value.rc', 'equalto', 0) | map(attribute='key') | list
-         + ([] if __accounts_for_far_site is defined
-            else __accounts_off | difference(__accounts_answers | map(attribute='key'))) }}
+         + __accounts_off | difference(__accounts_answers | map(attribute='key')) }}
   vars:
     __accounts_answers: >-
       {{ dict(groups['mailservers'] | zip(groups['mailservers'] | map('extract', hostvars)
