@@ -46,7 +46,7 @@ bench:          ## CPU time of the running lab against one plain node: make benc
 scale:          ## failover, overload and the playbooks on a large site: make scale [ACCOUNTS=10000] [STEPS="fill failover"]
 	@lab/bootstrap && lab/enter python -m tests.bench.scale --accounts $(or $(ACCOUNTS),10000) $(STEPS)
 drill:          ## inject one fault and check the recovery: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
-	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) -e drill_target=$(TARGET) -e drill_runs=$(or $(RUNS),1) $(ARGS)
+	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) $(if $(TARGET),-e drill_target=$(TARGET)) -e drill_runs=$(or $(RUNS),1) $(ARGS)
 drills:         ## all drills, resumed where they stopped: make drills [FAULTS="haproxy-frozen mailserver-cut"] [RUNS=5]
 	@lab/bootstrap && lab/enter tests/drills
 torture:        ## users and random faults against a model: make torture [SEED=1] [MINUTES=5] [FAULTS="power-cut link-cut"] [KEEP_DISKS=1] [RESTORE=1]

@@ -1,6 +1,6 @@
 # Runs the tests of the whole service (tests/e2e/outside) on the host `outside`, against the service VIPs.
 # Lab only: they create mail and a Sieve script in the lab's accounts.
-#   ansible-playbook playbooks/test-service.yml [-e test_service_args='-k sieve']
+#   ansible-playbook playbooks/test-service.yml [-e "test_service_args='-k sieve'"]
 - name: Test the service from outside
   hosts: outside
   gather_facts: false

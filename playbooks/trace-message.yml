@@ -1,7 +1,7 @@
 # Follows a message through all mailservers: how it came in, what became of it for each recipient, and why. Changes nothing.
 #   ansible-playbook -i inventories/mysite playbooks/trace-message.yml -e sender=example.com -e recipient=anna@example.org
 #   -e sender=... -e recipient=... -e message_id=... -e "subject='two words'"    text, of which a part is enough; a message has to have all of them
-#   -e since='7 days ago'                        how far back, as journalctl takes it, in UTC; by default 2 days
+#   -e "since='7 days ago'"                      how far back, as journalctl takes it, in UTC; by default 2 days
 #   -e limit=50                                  how many messages, the latest first; by default 20
 #   -e trace_message_timeout=300                 seconds for which a node searches; by default 60
 #   -e trace_message_format=json                 everything as JSON

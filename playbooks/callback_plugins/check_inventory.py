@@ -1,4 +1,4 @@
-"""Check the inventory before the first play of every playbook in the folder above, whatever --limit, --tags and --start-at-task leave of it.
+"""Check the command line and the inventory before the first play of every playbook in the folder above.
 
 It is found beside the playbooks, and so runs whatever callbacks the settings or the environment enable. In the collection somebody would have to enable it.
 """
@@ -8,12 +8,13 @@ from __future__ import annotations
 import pathlib
 import typing as t
 
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.mail.ha.plugins.callback.screen import REPORTS
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import check as inventory_check
-from ansible_collections.mail.ha.plugins.plugin_utils._startup import installation, preflight
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import command_line, installation, preflight
 from ansible_collections.mail.ha.plugins.plugin_utils._startup.ansible_internals import Inventory, playbook_path
 
 PLAYBOOKS = pathlib.Path(__file__).resolve().parents[1]
@@ -22,7 +23,7 @@ HERE = ("localhost", "127.", "::1")
 
 
 class CallbackModule(CallbackBase):
-    """Ends the run where the inventory has errors."""
+    """Ends the run where the command line or the inventory has errors."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -31,14 +32,44 @@ class CallbackModule(CallbackBase):
     def __init__(self) -> None:
         super().__init__()
         self._checked = False
+        self._started = 0
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """Once in a run, before the first playbook that may touch a host."""
         preflight.check_control_node()
         name = installation.playbook_name(playbook_path(playbook))
         plays = playbook.get_plays()
-        if self._checked or not plays or not (name == CHECK or needs_check(name, plays)):
+        self._started += 1
+        if not plays:
             return
+        inventory = Inventory(plays[0])
+        if self._started == 1:
+            self._check_command_line(command_line.option_errors, inventory)
+        if not self._checked and (name == CHECK or needs_check(name, plays)):
+            self._check_inventory(name, plays)
+        # After the inventory check, which explains a missing group better.
+        if self._started == 1:
+            self._check_command_line(command_line.selection_errors, inventory)
+        # That playbook runs here and is about all hosts, but the limit holds for those after it.
+        if name == CHECK or self._started > 1:
+            inventory.manager.subset(None if name == CHECK else context.CLIARGS["subset"])
+
+    def v2_playbook_on_stats(self, stats: t.Any) -> None:
+        """Ansible exits with 0 if --start-at-task matches no task."""
+        task = context.CLIARGS.get("start_at_task")
+        if task and not stats.processed and self._started == len(context.CLIARGS["args"]):
+            preflight.end(f"Found no task to run for --start-at-task '{task}', expected a name from --list-tasks.")
+
+    def _check_command_line(self, find_errors: t.Callable[[Inventory], list[str]], inventory: Inventory) -> None:
+        try:
+            errors = find_errors(inventory)
+        except Exception as error:  # pylint: disable=broad-exception-caught  # Ansible would go on without a check
+            self._display.error(error if isinstance(error, AnsibleError) else repr(error))
+            errors = ["The command line could not be checked."]
+        if errors:
+            preflight.end("\n".join([*errors, "No host was touched."]))
+
+    def _check_inventory(self, name: str, plays: list[t.Any]) -> None:
         self._checked = True
         try:
             findings = check(plays[0])
@@ -51,8 +82,6 @@ class CallbackModule(CallbackBase):
         errors = inventory_check.errors(findings)
         if errors:
             preflight.end(inventory_check.list_errors(errors))
-        if name == CHECK:
-            Inventory(plays[0]).manager.subset(None)  # it runs here, and is about all hosts
 
 
 def needs_check(name: str, plays: list[t.Any]) -> bool:

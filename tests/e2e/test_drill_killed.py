@@ -102,7 +102,7 @@ def test_a_drill_that_is_killed(tmp_path):
     assert postfix() and "T" not in postfix()
 
     # The next run is let in: the lock, and the gate.
-    run("ansible-playbook", "playbooks/site.yml", "--limit=localhost,outside")
+    run("ansible-playbook", "playbooks/site.yml", f"--limit=localhost,{TARGET}", "--tags=resolver")
     assert not on(TARGET, READ_LEASE)
     wait(lambda: run("ansible-playbook", "playbooks/check-health.yml", check=False).returncode == 0, WHOLE, lambda: "the cluster is not at full strength")
     run("ansible-playbook", "playbooks/ledger-report.yml", "-e", f"ledger_name={name}", "-e", "ledger_patience=30")

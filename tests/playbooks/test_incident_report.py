@@ -28,7 +28,12 @@ def program(site, name, script):
 
 
 @pytest.mark.parametrize(
-    "argument, message", [("-esince=2 hours ago", "since: found '2'"), ("--limit=localhost,mail1", "Found --limit")]
+    "argument, message",
+    [
+        ("-esince=2", "since: found '2'"),
+        ("-esince=2 hours ago", 'a word without "="'),
+        ("--limit=localhost,mail1", "Found --limit"),
+    ],
 )
 def test_bad_input_is_refused_before_any_node_is_contacted(tmp_path, argument, message):
     site = Site("small", tmp_path)

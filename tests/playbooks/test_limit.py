@@ -14,6 +14,8 @@ CHANGES = ["accounts", "restore", "drill", "upgrade", "upgrade-node", "add-node"
 @pytest.mark.parametrize("name", CHECKS + REPORTS + CHANGES + ["backup", "prove-restore"])
 def test_a_limit_that_would_skip_a_required_play_is_refused(tmp_path, name):
     site = Site("small", tmp_path)
+    if name in ("backup", "prove-restore"):
+        site.edit("hosts.yml", "backups: {}", "backups: {hosts: {lb2: {}}}")
     run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=mail2")
     assert run.returncode == 2 and "Found --limit, expected none" in words(run), run.stdout
     assert not site.touched.exists()
@@ -24,8 +26,10 @@ def test_a_limit_that_would_skip_a_required_play_is_refused(tmp_path, name):
     [
         *[
             (name, "node=mail3", "lb1, lb2, mail1, mail3")
-            for name in ("maintenance", "upgrade", "upgrade-node", "add-node", "remove-node", "rebuild-node")
+            for name in ("maintenance", "upgrade-node", "remove-node", "rebuild-node")
         ],
+        ("upgrade", "only=mail3", "lb1, lb2, mail1, mail3"),
+        ("add-node", "{}", "lb1, lb2, mail1, mail3"),
         ("accounts", "accounts_without=mail1,mail3", "mail1, mail3"),
         ("restore", "what=all", "mail1, mail3"),
         ("migrate-store", "back=true", "mail1, mail3"),
@@ -62,7 +66,8 @@ def test_a_limit_that_skips_nothing_is_accepted(tmp_path, name, limit):
 @pytest.mark.parametrize("name", ["check-health", "check-certificates", "check-drift", *REPORTS])
 def test_a_report_fails_for_nodes_outside_the_limit(tmp_path, name):
     site = Site("small", tmp_path)
-    run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=localhost,lb1", "-e", "sender=example.org")
+    options = ["-e", "sender=example.org"] if name == "trace-message" else []
+    run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=localhost,lb1", *options)
     assert run.returncode == (4 if name == "check-drift" else 2), run.stdout  # 4: lb1 is unreachable
     assert "mail3" in run.stdout and "see above" in words(run).lower(), run.stdout
 

@@ -107,6 +107,11 @@ def gather(inventory: Inventory, roles_dir: str, wiring_dir: str, certificate_da
     }
 
 
+def known_variables(loader: DataLoader, roles_dir: str, wiring_dir: str) -> set[str]:
+    """The names of all site, role and wiring variables."""
+    return set(_computed(loader, wiring_dir)).union(*_options(loader, roles_dir).values())
+
+
 def _required_packages(groups: Mapping[str, list[str]], values: Variables) -> Iterator[str]:
     """The Python packages that this site needs on the control node."""
     yield from ('cryptography', 'libpass')

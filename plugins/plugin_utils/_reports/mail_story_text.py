@@ -87,7 +87,7 @@ def screen(
             '',
             'What else to try:',
             *(f'- {ADVICE[name]}' for name in words),
-            "- A longer time: -e since='7 days ago'.",
+            "- A longer time: -e \"since='7 days ago'\".",
             f'- {NOWHERE}',
         ]
     return '\n'.join(lines)

@@ -68,6 +68,20 @@ class Inventory:
         group = self.manager.groups['all']
         return {**group.get_vars(), **get_vars_from_inventory_sources(self.loader, self.sources, [group], 'task')}
 
+    def variable_layers(self) -> list[dict[str, Any]]:
+        """What the inventory sets for each group and host, with templates unevaluated."""
+        return [
+            {**entity.vars, **get_vars_from_inventory_sources(self.loader, self.sources, [entity], 'task')}
+            for entity in (*self.manager.groups.values(), *self.manager.hosts.values())
+        ]
+
+    def limit_patterns(self) -> dict[str, bool] | None:
+        """Whether each pattern of --limit, without its ! or &, matches a host; None without a limit."""
+        if self.manager._subset is None:
+            return None
+        patterns = [pattern.lstrip('!&') for pattern in self.manager._subset]
+        return {pattern: bool(self.manager.get_hosts([pattern], ignore_limits=True)) for pattern in patterns if pattern}
+
 
 def is_ignored(name: str) -> bool:
     """Whether Ansible skips an entry of this name in an inventory directory."""

@@ -30,6 +30,11 @@ def playbook_name(playbook: str) -> str:
     return hyphenated if (PLAYBOOKS / f'{hyphenated}.yml').exists() else name
 
 
+def command_name(name: str) -> str:
+    """``mail.ha.check_health`` for check-health."""
+    return PREFIX + name.replace('-', '_')
+
+
 def is_ours(playbook: str) -> bool:
     """Whether an argument of ansible-playbook names a playbook of this collection."""
     return playbook.startswith(PREFIX) or pathlib.Path(playbook).resolve().parent == PLAYBOOKS

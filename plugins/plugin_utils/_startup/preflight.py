@@ -22,7 +22,7 @@ from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.places import exposed_secrets
-from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation, playbook_files
 
 # Sorts before the other entries of an inventory directory, so Ansible reads it first.
 INVENTORY_FILE = '00-preflight.yml'
@@ -43,9 +43,10 @@ def before_inventory() -> None:
     for source in context.CLIARGS.get('inventory') or []:
         if os.path.isdir(os.path.join(source, 'secrets')) and not ansible_internals.is_ignored('secrets'):
             _refuse(exposed_secrets(source, 'secrets')['message'])
-    if any(map(installation.is_ours, _site_playbooks())) and not context.CLIARGS['syntax']:
+    if any(playbook_files.read(playbook).names for playbook in _site_playbooks()):
         # Ansible loads callbacks once, after parsing the first playbook, which may be one of the site's own.
         callback_loader.add_directory(str(installation.PLAYBOOKS / 'callback_plugins'))
+    if any(map(installation.is_ours, _site_playbooks())) and not context.CLIARGS['syntax']:
         # Imported late: it loads all inventory rules, which other commands do not need.
         from ansible_collections.mail.ha.plugins.plugin_utils._inventory import named  # noqa: PLC0415
 

@@ -160,7 +160,7 @@ def test_nothing_found_says_what_was_searched_and_what_else_to_try():
         'mail3 is not in this: no route to host',
         'mail2: its log begins only at 2026-11-24 22:02:00',
         'There is no subject in these logs',
-        "-e since='7 days ago'",
+        "-e \"since='7 days ago'\"",
         'it never came here',
     ):
         assert sentence in text
