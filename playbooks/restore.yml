@@ -51,8 +51,6 @@
          | map(attribute='inventory_hostname') }}
     __restore_program: &program [runuser, -u, ha-mail-backup, --, /usr/local/lib/ha-mail/backup]
     __restore_was_lost: "{{ __directory_verdict.lost | default(false) }}"
-    # A check cannot look further, because it has not loaded the directory.
-    __restore_only_loads: "{{ __restore_was_lost and (ansible_check_mode or what == 'directory' and at is not defined) }}"
     # Each value follows its option after "=", so that none can be taken for an option.
     __restore_common: "{{ (['--at=' ~ at] if at | default('') else []) + (['--look'] if ansible_check_mode else []) }}"
     __restore_whose: >-
@@ -132,7 +130,7 @@
       no_log: true
       failed_when: false # the next task fails, and says why
       delegate_to: "{{ __restore_hosts | first }}"
-      when: what not in ['mail', 'learnt'] and not __restore_only_loads
+      when: what not in ['mail', 'learnt'] and (what != 'directory' or at is defined)
 
     - name: Check that they were found
       ansible.builtin.assert:
@@ -143,7 +141,6 @@
     - name: Save them, and what the next steps need
       ansible.builtin.set_fact:
         __restore_host: "{{ __restore_hosts | first }}"
-        __restore_is_done: "{{ __restore_only_loads }}"
         __restore_name: "{{ now(utc=true, fmt='%Y%m%d%H%M%S%f') }}"
         __restore_options: "{{ __restore_common }}"
         __restore_mail: >-
@@ -177,7 +174,6 @@
 
 - name: 3. Change the directory
   ansible.builtin.import_playbook: accounts.yml
-  when: not hostvars['localhost'].__restore_is_done
   vars:
     mail_domains: "{{ hostvars['localhost'].__restore_lists.mail_domains }}"
     mail_accounts: "{{ hostvars['localhost'].__restore_lists.mail_accounts }}"
@@ -191,7 +187,7 @@
     __restore_program: *program
   tasks:
     - name: Serve them
-      when: what == 'all' and __replicated and not hostvars['localhost'].__restore_is_done
+      when: what == 'all' and __replicated
       block:
         - name: Find them
           ansible.builtin.command: /usr/local/lib/ha-mail/replicator serve-empty
@@ -232,10 +228,6 @@
       {{ groups['mailservers'] | map('extract', hostvars) | selectattr('__restore_empty.rc', 'defined') | selectattr('__restore_empty.rc', 'equalto', 0)
          | map(attribute='__restore_empty.stdout') | map('from_json') | flatten }}
   tasks:
-    - name: Stop if only the lost directory was to be loaded
-      ansible.builtin.meta: end_play
-      when: hostvars['localhost'].__restore_is_done
-
     - name: Give it back
       when: __restore_is_needed
       check_mode: false
@@ -301,10 +293,6 @@
     __restore_result: "{{ __restore_given.stdout | default('{}', true) | from_json }}"
     __restore_came: "{{ 'would come' if ansible_check_mode else 'came' }} back"
   tasks:
-    - name: Stop if only the lost directory was to be loaded
-      ansible.builtin.meta: end_play
-      when: hostvars['localhost'].__restore_is_done
-
     - name: Say what came back
       mail.ha.show:
         text: |-
@@ -328,7 +316,7 @@
           {% if __restore_learnt.rc | default(1) == 0 %}
           {{ (__restore_learnt.stdout | from_json).text }}
           {% endif %}
-          {% if what not in ['mail', 'learnt'] %}
+          {% if __restore_lists.changes is defined %}
           {{ __restore_lists.changes }} entries of the directory {{ 'would be' if ansible_check_mode else 'are' }} as they were
           {% endif %}
           {% if what != 'mail' and (folder | default('') or __restore_mail[-1] != '--') %}

@@ -62,3 +62,8 @@
           {% for name in __directory_loaded.retained %}
           It does not know {{ name }}, which is retained. Give it to its account with "mailbox: {{ name }}".
           {% endfor %}
+
+    - name: Stop a check here
+      ansible.builtin.fail:
+        msg: The backup has the lost directory. The remaining steps need it loaded, so run this without --check.
+      when: ansible_check_mode
