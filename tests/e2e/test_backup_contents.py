@@ -188,8 +188,8 @@ def test_different_messages_with_one_guid_are_backed_up_and_restored(user):
     add("INBOX", "f", "g")
     assert [mail(user, "--merge")["messages"] for _ in range(2)] == [2, 0]
     assert subjects("INBOX") == [*"abdefg", "longer"] and subjects("Work") == ["c", "other"]
-    save()
     before = user.everything()["folders"]
+    save()
     lose(user)
     whole(user)
     assert user.everything()["folders"] == before
