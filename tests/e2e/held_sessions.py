@@ -1,6 +1,7 @@
 """Runs on `outside`: logs in with every protocol, and prints the open sessions for each line of input."""
 
 import base64
+import concurrent.futures
 import imaplib
 import json
 import poplib
@@ -58,7 +59,9 @@ def submission(user, password):
 
 def is_open(noop):
     try:
-        noop()
+        # OpenSSL keeps errors for each thread, where those of a closed connection would fail a healthy one.
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            thread.submit(noop).result()
     except (OSError, imaplib.IMAP4.error, poplib.error_proto):
         return False
     return True
