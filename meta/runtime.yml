@@ -261,19 +261,19 @@ import_redirection:
   ansible_collections.mail.ha.plugins.plugin_utils.firewall_session:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._firewall.session
   ansible_collections.mail.ha.plugins.plugin_utils.inventory_check:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.check
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_check
   ansible_collections.mail.ha.plugins.plugin_utils.inventory_data:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.data
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_data
   ansible_collections.mail.ha.plugins.plugin_utils.inventory_named:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.named
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_named
   ansible_collections.mail.ha.plugins.plugin_utils.inventory_sources:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.sources
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.inventory_sources
   ansible_collections.mail.ha.plugins.plugin_utils.inventory_text:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.text
   ansible_collections.mail.ha.plugins.plugin_utils.origin:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.origin
   ansible_collections.mail.ha.plugins.plugin_utils.overrides:
-    redirect: ansible_collections.mail.ha.plugins.plugin_utils._inventory.overrides
+    redirect: ansible_collections.mail.ha.plugins.plugin_utils._compat.overrides
   ansible_collections.mail.ha.plugins.plugin_utils.password_pipe:
     redirect: ansible_collections.mail.ha.plugins.plugin_utils._operations.password_pipe
   ansible_collections.mail.ha.plugins.plugin_utils.wiring:

@@ -6,11 +6,11 @@
 # run it again.
 # A password reset closes the account's sessions without a pause. The directory remembers which mail servers still have to do that.
 #   -e accounts_without=mail3        this mailserver is switched off, so nobody is logged in there
+#   -e reset_password=ADDRESS,...    generate new passwords for these accounts
 #   -e reason=... -e person=NAME     for the audit trail of the archive
 #
 # For an account without password and password_hash a password is generated once and saved in mail_secrets_dir/accounts/ADDRESS, unless it has
 # one from an import or from LDAP. A password that its user has changed stays until the one in the inventory, or in that file, changes.
-# reset_password=ADDRESS,... generates new ones.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
   vars:

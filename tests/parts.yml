@@ -71,7 +71,8 @@ areas:
                   'tests/e2e/*firewall*', 'plugins/*/smtp_session_info.py']
   directory: ['plugins/*/mail_account.py', 'plugins/*/mail_alias.py', 'plugins/*/mail_domain.py', 'plugins/*/mail_directory*',
               'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml,
-              'plugins/*/probe_accounts.py', 'plugins/*/spelling.py']
+              'plugins/*/probe_accounts.py', 'plugins/*/spelling.py', 'plugins/*/imported_fields.py',
+              'plugins/*/_directory/identity.py', 'plugins/*/_directory/reload.py']
   replicator: ['node/ha_mail_replicator/*', node/bin/replicator, node/bin/migrate-mailboxes,
                'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
@@ -102,7 +103,7 @@ areas:
   dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
             'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',
-            node/bin/junk-learning, 'node/ha_mail_junk_learning/*', node/bin/sieve-sendmail,
+            node/bin/junk-learning, 'node/ha_mail_junk_learning/*', node/bin/sieve-sendmail, 'node/ha_mail_sessions/*',
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
   certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
   maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml,
@@ -144,7 +145,8 @@ areas:
   node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
   # What a node records about the release and the configuration that it has.
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
-                 'plugins/*configuration*.py']
+                 'plugins/*configuration*.py', 'plugins/*/installed_secrets.py', 'plugins/*/secret_comparison.py',
+                 'plugins/*/secret_verdict.py', plugins/filter/secrets_refusal.py]
   lock: ['playbooks/tasks/*lock.yml', 'plugins/*/cluster_lock.py', 'plugins/*/lock_verdict.py', 'plugins/*/lease.py',
          'plugins/*/process.py']
   package: [tools/dist, tools/allow-list, 'plugins/*new_site*', 'playbooks/new?site.yml', tests/e2e/release_source.py,
@@ -157,7 +159,7 @@ areas:
   ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, 'plugins/*/ledger*']
   validate_inventory: ['plugins/inventory/*', 'plugins/*/_startup/*',
                        'plugins/*/_inventory/*', 'playbooks/*_plugins/*', 'tools/new*', 'plugins/*/check_inventory.py',
-                       playbooks/check-inventory.yml]
+                       playbooks/check-inventory.yml, 'playbooks/meta/*']
   reports: ['playbooks/show-*', playbooks/check-redundancy.yml, 'plugins/*/redundancy*', 'plugins/*/show.py',
             playbooks/templates/architecture.html.j2,
             'plugins/callback/*', 'plugins/*/backup_promises.py']
@@ -183,8 +185,9 @@ parts:
     idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
-    covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py]
-    reads: ['roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
+    covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py, tests/playbooks/python_interface.py,
+             plugins/__init__.py, 'plugins/*/_compat/*']
+    reads: [meta/runtime.yml, 'roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
     idle: true
   firewalls-simulated:
     run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall
@@ -497,6 +500,20 @@ parts:
   account-changes:
     run: STAY=80 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_account_changes.py
     covers: [directory, tests/e2e/test_account_changes.py, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
+    lab: cluster
+  password-reset:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_password_reset.py
+    covers: [directory, tests/e2e/test_password_reset.py, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
+             'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail_sessions/*']
+    lab: cluster
+  secrets-guard:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_secrets_guard.py
+    covers: [node_records, tests/e2e/test_secrets_guard.py]
+    lab: cluster
+  lost-directory:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_lost_directory.py
+    covers: [directory, mail_store, tests/e2e/test_lost_directory.py, node/ha_mail/directory_id.py,
+             node/ha_mail_backup/lost_directory.py]
     lab: cluster
   trace:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_trace_message.py

@@ -13,6 +13,7 @@ from ha_mail_backup import archive, history, manifest, plan, replace, replicator
 from ha_mail_backup.archive import Snapshot
 from ha_mail_backup.copies import Copies, Version
 from ha_mail_backup.history import Identity
+from ha_mail_backup.identity import Labels
 from ha_mail_backup.mailboxes import Mailbox
 from ha_mail_backup.pause import Pause
 from ha_mail_backup.plan import Plan
@@ -109,8 +110,8 @@ class Restore:
 
     def _plan(self, first: int) -> Plan:
         """For the copies from this one on."""
-        messages = self.live.messages()
-        wanted = Plan(self.folders, messages, self.deleted_folder)
+        labels = Labels(self.live, self.live.messages())
+        wanted = Plan(self.folders, labels.messages, self.deleted_folder, labels.relabel)
         for number in range(first, len(self.sources)):
             copy = self.sources[number].copy
             ordinary = [
@@ -119,7 +120,7 @@ class Restore:
                 if folder.name != self.deleted_folder and not plan.STAGING.fullmatch(folder.name)
             ]
             names = plan.targets(ordinary, self.folders)
-            theirs = [message for message in copy.messages() if message.folder in names]
+            theirs = labels.label(copy, [message for message in copy.messages() if message.folder in names])
             transfer.find_replays(wanted, self.live, copy, theirs)
             wanted.compare(number, theirs, names, lambda _message: True)
         return wanted

@@ -7,6 +7,9 @@ argument_specs:
       accounts_without:
         type: str
         description: Mailservers that are switched off, with commas between them, so that nobody is logged in there.
+      reset_password:
+        type: str
+        description: Accounts that get a new generated password, with commas between them.
       reason: &reason {type: str, description: "Why, for the audit trail of the archive."}
       person: &person {type: str, description: "Who, for the audit trail of the archive. By default the user."}
   check-certificates:

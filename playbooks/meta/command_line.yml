@@ -50,7 +50,7 @@ selectors:
   other: [alert, case, folder, reboot, receiver, seat, upgrade, window]
 
 # Options that name hosts, where the playbook does not check the names itself.
-host_options: [accounts_without, check_service_from, lab_only, test_again_limit]
+host_options: [check_service_from, lab_only, test_again_limit]
 
 # The hosts without which a playbook cannot do its job, beyond those that it passes to check-limit.yml. The inventory
 # and --limit must have a host of each pattern in one_of, and every host of all_of. host_option names the option that

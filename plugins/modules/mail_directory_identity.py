@@ -9,7 +9,7 @@ DOCUMENTATION = r'''
 ---
 module: mail_directory_identity
 short_description: Compare the directory with the mail stores, or restore the one that they belong to
-version_added: 1.2.0
+version_added: 1.3.0
 description:
   - Runs on a database node, as the operating system user of the superuser.
   - Changes nothing without O(adopt) or O(dump), and never on a replica.

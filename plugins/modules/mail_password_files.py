@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: mail_password_files
 short_description: Compare the files of generated passwords with the directory
-version_added: 1.2.0
+version_added: 1.3.0
 description:
   - Fails, before it writes anything, if a missing or outdated file would reset the password of an existing account.
   - Otherwise generates the passwords of deliberate resets, and records in C(.applied) which files match the directory.

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: mail_revocations
 short_description: List and acknowledge the sessions that still have to be closed
-version_added: 1.2.0
+version_added: 1.3.0
 description:
   - A password reset, and disabling, removing or renaming an account, leave a revocation in the directory. It stays
     until every mail server has closed the account's sessions.

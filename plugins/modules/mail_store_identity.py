@@ -9,7 +9,7 @@ DOCUMENTATION = r'''
 ---
 module: mail_store_identity
 short_description: Read or record which directory a node's mail stores belong to
-version_added: 1.2.0
+version_added: 1.3.0
 description:
   - A store names its directory in the file C(.directory). The node has a copy, by which its daemons notice another
     disk or another directory.

@@ -94,6 +94,11 @@ def new_password(length: int) -> str:
     return ''.join(secrets.choice(CHARACTERS) for _number in range(length))
 
 
+def make(path: str, length: int) -> None:
+    """Store a new password unless the file exists. For callers of earlier releases."""
+    store(path, new_password(length))
+
+
 def placeholder(path: str, length: int) -> str:
     """What check mode uses for a password that does not exist yet. Not secret: all hosts must get the same."""
     return hashlib.shake_256(os.fsencode(path)).hexdigest(length)[:length]

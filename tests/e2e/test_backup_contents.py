@@ -188,6 +188,10 @@ def test_different_messages_with_one_guid_are_backed_up_and_restored(user):
     add("INBOX", "f", "g")
     assert [mail(user, "--merge")["messages"] for _ in range(2)] == [2, 0]
     assert subjects("INBOX") == [*"abdefg", "longer"] and subjects("Work") == ["c", "other"]
+    delete(user, "Work", "c", for_good=True)
+    add("Work", "h")
+    whole(user)
+    assert subjects("Work") == ["c", "h", "other"]
     before = user.everything()["folders"]
     save()
     lose(user)

@@ -7,7 +7,6 @@ import inspect
 from interface import load
 
 COLLECTION = "ansible_collections.mail.ha"
-PACKAGES = ("module_utils",)
 
 
 def modules(root):
@@ -18,8 +17,7 @@ def modules(root):
         for path in top.glob("plugins/*_utils/**/*.py")
     }
     redirections = load(top / "meta/runtime.yml").get("import_redirection", {})
-    found |= {name: found[entry["redirect"]] for name, entry in redirections.items()}
-    return {name: source for name, source in found.items() if name.split(".")[4] in PACKAGES}
+    return found | {name: found[entry["redirect"]] for name, entry in redirections.items()}
 
 
 def definitions(body):

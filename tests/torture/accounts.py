@@ -126,13 +126,16 @@ class Accounts:
         new = self.all + [self.probe] * self.lab.two_sites
         domains = ", ".join(sorted({f"('{account.address.split('@')[1]}')" for account in new}))
         rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in new)
+        leader = database_leader(self.lab)
         sql(
-            database_leader(self.lab),
+            leader,
             f"INSERT INTO mail.domains (name) VALUES {domains}; "
             f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}",
         )
         for account in self.all:
-            account.mailbox = account.address.split("@")[1] + "/" + account.owner
+            account.mailbox = sql(
+                leader, f"SELECT mailbox FROM mail.accounts WHERE address = '{account.address}'"
+            ).strip()
         wait_until(
             lambda: not any(node.failure_of("doveadm", "user", self.all[-1].address) for node in self.lab.mailservers),
             60,

@@ -124,7 +124,8 @@ def connected(options):
         connection = psycopg2.connect(**parameters(options))
     except psycopg2.Error as error:
         raise DirectoryError(f"no database that takes writes among {hosts} (port {options['port']}): {_text(error)}; "
-                             '`patronictl list` on a database node shows the leader') from error
+                             '`patronictl list` on a database node shows the leader. '
+                             'If all databases were lost, run mail.ha.restore -e what=directory') from error
     # The server's statement_timeout comes first. This one is for what that does not cover: a server that does not answer at
     # all, and a commit that waits for a replica.
     psycopg2.extensions.set_wait_callback(waiter(options['timeout'] + CONNECT_TIMEOUT))

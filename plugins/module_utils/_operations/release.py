@@ -12,7 +12,7 @@ from ansible_collections.mail.ha.plugins.module_utils._operations import node_re
 
 # Covers all that a site stores: mailboxes, replication state, the directory's schema, queue replicas and backups.
 # Raise it whenever the release before would misread or damage what this one writes.
-FORMAT = 6
+FORMAT = 7
 
 
 def inspect(path: pathlib.Path, version: str) -> tuple[dict[str, Any], str]:

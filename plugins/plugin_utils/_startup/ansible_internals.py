@@ -63,6 +63,21 @@ class Inventory:
         self.extra_vars: dict[str, Any] = variables.extra_vars
         self.hostvars = HostVars(self.manager, variables, self.loader)
 
+    @classmethod
+    def of_manager(cls, manager: Any, loader: Any) -> Inventory:
+        """For the adapters in _compat. It has no variables."""
+        _require_tested_version()
+        inventory = cls.__new__(cls)
+        inventory.manager, inventory.loader, inventory.sources = manager, loader, manager._sources
+        return inventory
+
+    @classmethod
+    def of_hostvars(cls, hostvars: Any) -> Inventory:
+        """For the adapters in _compat."""
+        inventory = cls.of_manager(hostvars._inventory, hostvars._loader)
+        inventory.hostvars, inventory.extra_vars = hostvars, hostvars._variable_manager.extra_vars
+        return inventory
+
     def variables_of_all(self) -> dict[str, Any]:
         """What the inventory sets for the group all, even where the playbooks' variables take precedence."""
         group = self.manager.groups['all']
