@@ -90,6 +90,7 @@ def test_sieve_redirects_each_delivery_once_whatever_its_message_id(user, subjec
     message, before = compose(user, subject), suppressed(user.primary, "redirect")
     for queue_id in ("4ONE", "4TWO", "4ONE", "4THREE"):
         over_lmtp(user, received(queue_id) + message)
+        time.sleep(1)  # within one second, Pigeonhole stores the message instead
     assert suppressed(user.primary, "redirect") == before + 1
     assert len(lab_internet.arrived(subject, count=3, seconds=60)) == 3
     user.expect({})
