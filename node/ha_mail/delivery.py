@@ -6,14 +6,14 @@ delivery. Within those headers a sender chooses the EHLO name and the addresses,
 
 import datetime
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 FIELD = re.compile(r"([!-9;-~]+):[ \t]*(.*\n(?:[ \t].*\n)*)")
 BY_DOVECOT = re.compile(r"^[ \t]*by \S+ with LMTP", re.MULTILINE)
 BY_POSTFIX = re.compile(r"^[ \t]*by (\S+) \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 DATE = re.compile(r";\s+\w{3}, +(\d+ \w{3} \d{4} \d\d:\d\d:\d\d [+-]\d{4})[^;]*\Z")
-# Postfix gives up a delivery after this time (lmtp_data_done_timeout).
+# A delivery that takes longer has lost its client (lmtp_data_done_timeout), and may be stored twice.
 MAX_DELIVERY_SECONDS = 300
 # For "doveadm fetch", whose results of_fetched() reads.
 FETCH_FIELDS = "hdr.received hdr.delivered-to guid"
@@ -62,13 +62,29 @@ def _of_fields(fields: Iterable[tuple[str, str]], guid: str) -> Delivery | None:
     return None
 
 
+def _fields(head: bytes) -> Iterator[tuple[str, str]]:
+    text, position = head.decode(errors="replace"), 0
+    while field := FIELD.match(text, position):
+        yield field[1].lower(), field[2]
+        position = field.end()
+
+
 def of_message(head: bytes, guid: str = "") -> Delivery | None:
     """The delivery that the beginning of a message names, if any. ``guid`` is that of a stored message."""
-    text, fields, position = head.decode(errors="replace"), [], 0
-    while field := FIELD.match(text, position):
-        fields.append((field[1].lower(), field[2]))
-        position = field.end()
-    return _of_fields(fields, guid)
+    return _of_fields(_fields(head), guid)
+
+
+def redirect_chain(head: bytes, sieve_uid: int) -> list[Delivery]:
+    """The delivery, and the earlier ones from which our own Sieve redirected it, the latest first."""
+    fields, chain = _fields(head), list[Delivery]()
+    while found := _of_fields(fields, ""):
+        # In a vacation reply, the user's text follows From.
+        if chain and ("from" in found.headers or "x-sieve-redirected-from" not in found.headers):
+            break
+        chain.append(found)
+        if not re.match(rf"by \S+ \(Postfix, from userid {sieve_uid}\)", found.received):
+            break
+    return chain
 
 
 def of_fetched(mail: Mapping[str, str]) -> Delivery | None:

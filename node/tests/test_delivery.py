@@ -10,6 +10,7 @@ from replicator_copies import Copy
 from ha_mail import delivery, duplicates
 from ha_mail_repeats import service
 from ha_mail_replicator import moving, quarantine
+from ha_mail_replicator.home import Home
 
 DATE, SECONDS = "26 Nov 2026 07:09:25 +0000", 1795676965
 FORMS = (
@@ -89,19 +90,45 @@ def test_a_pass_that_has_left_the_queue_is_not_marked(tmp_path, place, is_marked
 
 def test_a_redirect_is_suppressed_only_after_it_was_queued(load, tmp_path, logged):
     program, sent = load("node/bin/sieve-sendmail"), tmp_path / "sent"
-    program.REDIRECTS = str(tmp_path / "redirects")
-    (tmp_path / "redirects/1").mkdir(parents=True)
 
     def redirect(queue_id, target, script=f'echo "$1" >>{sent}'):
         source = delivery.Delivery(queue_id, "a@b.test", "", {})
-        return program.redirect_once("a@b.test", source, ["sh", "-c", script, "--", target])
+        return program.redirect_once("a@b.test", str(tmp_path), [source], ["sh", "-c", script, "--", target])
 
     assert redirect("4Q", "x", "exit 75") == 75
     assert [redirect("4Q", "x"), redirect("4Q", "x"), redirect("4Q", "y"), redirect("4R", "x")] == [0] * 4
     assert sent.read_text().split() == ["x", "y", "x"]
-    assert logged == ["4Q: duplicate redirect suppressed: user=<a@b.test>, evidence: this node has queued it for x"]
+    (line,) = logged
+    assert line.startswith("4Q: duplicate redirect suppressed: user=<a@b.test>, evidence: 4Q was redirected to x")
     assert duplicates.counts() == {"delivery": 0, "replay": 0, "redirect": 1}
-    assert not (tmp_path / "redirects/1").exists()
+    assert [name for name in Home(str(tmp_path)).scan().files if "redirects" in name] == [program.REDIRECTS]
+
+
+@pytest.mark.parametrize(
+    ("form", "between", "expected"),
+    [(FORMS[4], "", ["NEW", "OLD"]), (FORMS[4], "From: a@b.test\n", ["NEW"]), (FORMS[3], "", ["NEW"])],
+)
+def test_only_our_own_redirect_links_a_delivery_to_an_earlier_one(form, between, expected):
+    earlier = f"{between}X-Sieve-Redirected-From: c@b.test\nDelivered-To: c@b.test\n{OLD}"
+    chain = delivery.redirect_chain(head(form.format(id="NEW") + DATE, earlier * 2), 0)
+    assert [one.queue_id for one in chain] == expected
+
+
+def test_colleagues_who_redirect_to_each_other_neither_multiply_nor_lose_a_message(load, tmp_path, logged):
+    program, team = load("node/bin/sieve-sendmail"), "abcdef"
+    paths, stored = list(team), 0
+    for path in paths:
+        if path[-1] in path[:-1]:  # Pigeonhole's loop check
+            stored += 1
+            continue
+        (tmp_path / path[-1]).mkdir(exist_ok=True)
+        chain = [delivery.Delivery(name, "a@b.test", "", {}) for name in [*path[1:], "4Q"]]
+        for other in team.replace(path[-1], ""):
+            logged.clear()
+            program.redirect_once(path[-1], str(tmp_path / path[-1]), chain, ["true", "--", other])
+            paths += [] if logged else [path + other]
+    assert stored
+    assert len(paths) <= len(team) ** 3
 
 
 def test_two_messages_with_one_guid_are_both_replicated_and_both_required_for_a_move(tmp_path):

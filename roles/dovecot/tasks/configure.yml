@@ -1,4 +1,11 @@
----
+# First, because a changed Sieve script calls them at once.
+- name: Install the Python programs
+  ansible.builtin.import_role:
+    name: node_library
+  vars:
+    __node_library_programs: >-
+      {{ __dovecot_programs + (['junk-learning'] if dovecot_internet else []) }}
+
 # In check mode on a bare node neither /etc/dovecot nor the program that checks the files exists; the package task already reports the change.
 - name: Configure
   when: not ansible_check_mode or __dovecot_program.stat.exists
@@ -103,13 +110,6 @@
     owner: root
     group: root
     mode: '0755'
-
-- name: Install the Python programs
-  ansible.builtin.import_role:
-    name: node_library
-  vars:
-    __node_library_programs: >-
-      {{ __dovecot_programs + (['junk-learning'] if dovecot_internet else []) }}
 
 - name: Install Dovecot's helper scripts and units
   ansible.builtin.copy:
