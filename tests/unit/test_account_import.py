@@ -109,8 +109,8 @@ def test_the_tables_of_postfixadmin_and_mailcow():
     )
     assert "set catch_all of a.test" in imported(mailbox, mailcow, alias)[1][0]
     state, errors, _skipped = imported(mailbox, mailcow, alias, catch_all=ANNA)
-    alias = {"destinations": [BEN], "enabled": False, "imported_fields": ["enabled"]}
-    assert not errors and state["aliases"] == {"info@a.test": alias}
+    stored = {"destinations": [BEN], "enabled": False, "imported_fields": ["enabled"]}
+    assert not errors and state["aliases"] == {"info@a.test": stored}
     assert [(one["quota_bytes"], one.get("forward"), one["seat"]) for one in state["accounts"].values()] == [
         (1024000000, ["x@b.test"], "seat01"),
         (0, None, "seat02"),

@@ -16,13 +16,14 @@ PLACEHOLDERS = (
     "n/a|N.A.|-|—|?|...|x|0|null|(NULL)|None|NaN|FALSE|<not exported>|[REDACTED]|***hidden***|****|••••••|xxxxxxxx|"
     "ab****yz|########|#N/A|#REF!|#DIV/0!|#NAME?|#WERT!|#NV|#¡VALOR!|#ЗНАЧ!|Err:502|=VLOOKUP(A1,B:C,2)|not set|TBD|"
     "same as before|see ticket 12|k. A.|ENTFÄLLT|kein Passwort|non renseigné|sin contraseña|n.v.t.|нет|なし|无|없음|"
+    "!locked|n/a (SSO)|n/a - shared mailbox|#N/A N/A|none!|not found|user not found|deactivated|account disabled|NP|"
     "${PASSWORD}|System.Security.SecureString|\ufeffn/a"
 )
 PASSWORDS = (
     "secret|changeme|123456|Summer2026|Wintertag2026|correct horse battery staple|no more secrets|Pa$$w0rd|$ecret$42|"
     "#Secret!|#1Dad|!important1|*star*42|!@#$%^&*|n/a-2026|None4you|{curly}1|(Tr0ub4dor)|Größe€9|пароль-123|"
     "CorrectHorseBatteryStaple42|correct-Horse-battery-staple-orange-window|kT9xQ2mZ7vLp4RwB|xxxTiger7|"
-    "Crypto.Currency-2026!"
+    "Crypto.Currency-2026!|!locked42|#$ecret42|b'day2026|Summer (2026)|lost and found"
 )
 
 
@@ -54,6 +55,10 @@ def test_placeholders_are_refused_whatever_the_scheme(cell):
         f"*{HEX[:40].upper()}",
         MD5[:16],
         "{SASL}anna",
+        f"#{MD5}",
+        f"# {MD5}",
+        f"b'{MD5}'",
+        f"b'{{SSHA}}{B64[:32]}'",
         "********",
         "{PLAIN}********",
     ],
@@ -76,6 +81,18 @@ def test_plain_as_the_default_keeps_hashes_and_locks_and_as_a_prefix_overrides()
     found = read(MD5, "!" + MD5, "*", "!pass1", "{PLAIN}n/a", scheme="PLAIN", column="hash").accounts
     assert [one.get("password_hash") for one in found[:3]] == ["{MD5-CRYPT}" + MD5, hashes.LOCKED, hashes.LOCKED]
     assert [one["password"] for one in found[3:]] == ["!pass1", "n/a"]
+
+
+@pytest.mark.parametrize("scheme", ["", "PLAIN"])
+@pytest.mark.parametrize("cell", ["*LK*", "*NP*", "*LK*E3f.eG5orBbi2", f"*LOCKED*{MD5}", "NO PASSWORD" + "*" * 21])
+def test_lock_marks_are_refused_as_passwords_and_lock_as_hashes(cell, scheme):
+    assert "locked" in read(cell, scheme=scheme).errors[0]
+    assert read(cell, scheme=scheme, column="hash").accounts[0]["password_hash"] == hashes.LOCKED
+
+
+@pytest.mark.parametrize("cell", ["{K5KEY}", "{SASL}"])
+def test_a_scheme_without_a_value_is_refused(cell):
+    assert read(cell).errors and read(cell, scheme="PLAIN").errors and read(cell, column="hash").errors
 
 
 def test_real_passwords_are_imported():

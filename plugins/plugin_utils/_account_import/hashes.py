@@ -43,7 +43,13 @@ SCHEMES = {*CLEAR, *_DIGESTS, *_SELF_DESCRIBING, *_OTHERS, *_SYNONYMS, 'ARGON2'}
 # One guess costs an attacker a single hash, or nearly so.
 WEAK = {*_DIGESTS, 'MD5-CRYPT', 'DES-CRYPT'}
 _MAX_LENGTH = 1024
-_LOCK_MARKS = ('*', '!', '!!', '!*', 'x', '*LK*', '*NP*', '*LOCKED*')
+_LOCK_MARKS = ('*', '!', '!!', '!*', 'x', 'NP')
+# Solaris, BSD and Samba put these before a hash, or in its place.
+_LOCK_PREFIX = re.compile(r'!*\*(LK|NP|AL|LOCKED|DISABLED)\*|NO PASSWORD[*X]{3}')
+# A hash that is commented out, quoted, or printed as Python's bytes.
+_WRAPPED = re.compile(r"""(?:[#;!*\s"'`(\[<]|//|(?:bytearray\()?[bu]["'])*(.*?)["'`)\]>,;]*""", re.DOTALL)
+# A scheme without a value, such as {K5KEY}, leaves the check to another system.
+_BARE_SCHEME = re.compile(r'\{([A-Z][A-Z0-9._-]+|(?i:k5key|sasl|kerberos|unix))\}')
 # These name their algorithm, so they are hashes even in a column of passwords.
 _LABELLED_HASH = re.compile(
     r'[!*]*\$[\w,=.-]{1,40}\$\S{20,}'  # modular crypt and PHC
@@ -56,7 +62,7 @@ _LABELLED_HASH = re.compile(
 # Digests, also beside a salt or a label. A generated password can look the same.
 _BARE_DIGEST = re.compile(r'[0-9a-f]{32}|[0-9A-F]{32}|[A-Za-z0-9+/_-]{22}=|^(?!\d+$)([0-9a-f]{16}|[0-9A-F]{16})$')
 _UNPADDED_DIGEST = re.compile(
-    rf'^!*{_CRYPT}{{2}}({_CRYPT}{{10}}[.26AEIMQUYcgkosw])+$'  # DES: the last character of a block has only four bits
+    rf'^[!*#]*{_CRYPT}{{2}}({_CRYPT}{{10}}[.26AEIMQUYcgkosw])+$'  # DES: the last character of a block has only four bits
     rf'|^_{_CRYPT}{{19}}$'  # extended DES
     r'|^\([GH][A-Za-z0-9+/]{19,}\)$'  # Domino
     r'|^([A-Za-z0-9+/]{21}[AQgw]|[A-Za-z0-9+/]{27}|[A-Za-z0-9+/]{32})$'  # MD5, SHA-1 and SSHA in base64
@@ -78,7 +84,7 @@ def _self_describing(text: str) -> str:
 
 def _is_locked(text: str, is_clear: bool) -> bool:
     """:param is_clear: the source has passwords, which may begin with the marks of shadow(5)"""
-    if text in _LOCK_MARKS or (text.startswith('!') and _LABELLED_HASH.fullmatch(text)):
+    if text in _LOCK_MARKS or _LOCK_PREFIX.match(text) or (text.startswith('!') and _LABELLED_HASH.fullmatch(text)):
         return True
     return not is_clear and text.startswith(('!', '*')) and not re.fullmatch(r'\*[0-9A-Fa-f]{40}', text)
 
@@ -113,7 +119,8 @@ def _with_scheme(name: str, text: str) -> dict[str, str]:
 
 
 def _refuse_non_password(text: str) -> None:
-    if _LABELLED_HASH.fullmatch(text.strip('"\'')):
+    forms = (text.strip('"\''), found[1] if (found := _WRAPPED.fullmatch(text)) else text)
+    if any(_LABELLED_HASH.fullmatch(one) or _LOCK_PREFIX.match(one) or _BARE_SCHEME.fullmatch(one) for one in forms):
         raise ValueError(
             'found what may be a hash that is locked, damaged or of a scheme that Dovecot 2.4 cannot verify, expected '
             f'one of docs/migrating.md. Give the account a new password. {_IF_REAL}'

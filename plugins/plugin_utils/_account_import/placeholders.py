@@ -14,6 +14,7 @@ _WORDS = """
     pending, hidden, masked, redacted, censored, filtered, removed, deleted, omitted, withheld, protected, encrypted,
     hashed, confidential, disabled, inactive, locked, blocked, suspended, expired, invalid, error, placeholder, reset,
     forgotten, ldap, sso, saml, oauth, pam, external, active directory, blob, binary, nopassword, notset, nologin,
+    np, deactivated, deprovisioned, terminated, revoked, archived, closed, unassigned, unspecified, federated,
     system.security.securestring, system.byte, system.dbnull, object object,
     k.a., kein, keine, keins, keines, leer, unbekannt, entfällt, fehlt, gesperrt, deaktiviert, unverändert, verborgen,
     versteckt, verschlüsselt, gelöscht, vergessen, ohne, ja, nein, wahr, falsch, dito, s.o.,
@@ -28,10 +29,12 @@ _WORDS = """
 """
 # Remarks: a word of the first list, then one of the second. A passphrase may begin with "no", too.
 _REMARK = re.compile(
-    r'(password |passwort )?'
+    r'(password |passwort |user |account )?'
     r'(no|not|without|to be|same|as|see|ask|via|uses?|set by|keine?|nicht|ohne|wie|siehe|non|pas|sans|aucun|voir|sin|'
     r'sem|nao|senza|nessuna|geen|niet|ej|ikke|ei|nie|brak|не|нет|без) ((yet|as|the|in|de|van|se) )?'
     r'(password|pw|set|known|available|applicable|provided|specified|given|required|needed|used?|shown|stored|exported|'
+    r'found|active|enabled|configured|present|supplied|listed|recorded|login|access|account|entry|match|'
+    r'gefunden|aktiv|trouve|encontrad[oa]|trovat[oa]|gevonden|найдено?|'
     r'defined|determined|assigned|changed?|data|value|before|above|below|old|ticket|notes?|e?mail|user|admin|it|ldap|'
     r'sso|keepass|vault|passwort|kennwort|angabe|bekannt|gesetzt|vorhanden|verfugbar|vergeben|zutreffend|bisher|oben|'
     r'mot de passe|objet|defini(d[oa])?|renseigne|disponi(ble|bile|vel)|app?lica(ble|bile|vel)?|contrasena|clave|datos|'
@@ -45,6 +48,9 @@ _SPREADSHEET_ERROR = re.compile(
 )
 # Such as <not exported>, [BLOB - 60 B], ${PASSWORD} and {{ password }}.
 _BRACKETED = re.compile(r'[<(\[]+([^\W\d]|[ ./-])+[>)\]]+|\[blob .*\]|\$\{\w+\}|\{\{.*\}\}|%[a-z_]+%')
+# What follows is a comment, as in "n/a (SSO)" and "none - shared mailbox".
+_COMMENT = re.compile(r'\s+[(\[]|\s[-\u2013\u2014/]+\s|[,;:]\s|(?<=n/a)[\s(]')
+_SUBJECT = re.compile(r'^(password|account|user|login) (is )?')
 _MASK = re.compile(r'[*•●·∙◦○■▪█\u2217#?\ufffd ]{3,}|[xX]{3,}|.{0,3}[*•●]{4,}.{0,4}|.{1,2}[*•●]{3}.{0,2}')
 
 
@@ -61,6 +67,11 @@ def _key(text: str) -> str:
 _KEYS = {_key(_folded(word)) for word in _WORDS.split(',')}
 
 
+def _is_phrase(text: str) -> bool:
+    bare = _SUBJECT.sub('', text.strip('#¡¿!?*"\'<>()[]{}'))
+    return _key(bare) in _KEYS or bool(_REMARK.fullmatch(' '.join(re.findall(r'[^\W_]+', text))))
+
+
 def is_mask(value: str) -> bool:
     """Whether characters such as asterisks hide all or most of a password."""
     return bool(_MASK.fullmatch(value.strip()))
@@ -72,10 +83,9 @@ def is_placeholder(value: str) -> bool:
     words = re.findall(r'[^\W_]+', text)
     if len(value.strip()) < 2 or is_mask(value) or text in ('-1', r'\n') or (not words and len(set(text)) < 4):
         return True
-    bare = text.strip('#¡¿!?') if text.startswith('#') else text.strip('*"\'<>()[]{}?')
     return bool(
-        _key(bare) in _KEYS
-        or _REMARK.fullmatch(' '.join(words))
+        _is_phrase(text)
+        or _is_phrase(_COMMENT.split(text)[0])
         or _SPREADSHEET_ERROR.fullmatch(text)
         or _BRACKETED.fullmatch(text)
     )
