@@ -10,26 +10,40 @@ MAX_TOTAL_SECONDS = 900
 MAX_RECONNECT_SECONDS = 2.0
 THROTTLED = re.compile(
     r"throttl|back.?off|rate.?limit|bandwidth|slow down|too many (\w+ )?(connections|requests|commands|logins|sessions)"
-    r"|number of connections|connection limit|authenticated but not connected",
+    r"|number of connections|connection limit|authenticated but not connected|\[LIMIT\]",
     re.IGNORECASE,
 )
 # With the response codes of RFC 5530. Servers also give these answers for a single damaged message.
 TEMPORARY = re.compile(
-    r"\[(LIMIT|INUSE|OVERQUOTA)\]|unavailable|temporar|try (again|later)|\bbusy|overload|limits? (exceeded|reached)",
+    r"\[(INUSE|OVERQUOTA)\]|unavailable|temporar|try (again|later)|\bbusy|overload|limits? (exceeded|reached)",
     re.IGNORECASE,
 )
 # Repeating a wrong password could lock the account on the old server.
 REJECTED = re.compile(
-    r"\[(AUTHENTICATIONFAILED|AUTHORIZATIONFAILED|EXPIRED)\]|(invalid|incorrect|wrong) (credentials|password|user)",
+    r"\[(AUTHENTICATIONFAILED|AUTHORIZATIONFAILED|EXPIRED)\]|(invalid|incorrect|wrong) (credentials|password|user)"
+    r"|too many (failed|invalid|bad)|account (\w+ ){0,3}(locked|disabled|suspended)",
     re.IGNORECASE,
 )
+# Beside these words, "try again" asks for another password.
+CREDENTIALS = re.compile(r"authenticat|password|credentials|denied|log.?[io]n (fail|incorrect|invalid)", re.IGNORECASE)
 SUGGESTED = re.compile(r"(?:backoff time|retry.after|try again in)\W*(\d{1,9}) ?(ms|milli|min)?", re.IGNORECASE)
+
+
+def _evidence(answer: str) -> str:
+    text = " ".join(word for word in answer.split() if "@" not in word)
+    if REJECTED.search(text):
+        return ""
+    return re.sub(r"(?i)try (again|later)", "", text) if CREDENTIALS.search(text) else text
+
+
+def is_throttling(answer: str) -> bool:
+    """Whether the server limits this client, which says nothing about the requested mail."""
+    return bool(THROTTLED.search(_evidence(answer)))
 
 
 def is_temporary(answer: str) -> bool:
     """Whether the same request may succeed later."""
-    text = " ".join(word for word in answer.split() if "@" not in word)
-    return bool(THROTTLED.search(text) or TEMPORARY.search(text)) and not REJECTED.search(text)
+    return is_throttling(answer) or bool(TEMPORARY.search(_evidence(answer)))
 
 
 def reconnect_seconds(failures: int) -> float:

@@ -20,6 +20,9 @@ HEADER = re.compile(rb"\s*(>?From |To:|Cc:|[A-Za-z][\w.-]{3,}[ \t]*:)")
 # A tenth of random bytes are control characters. ISO-2022 text uses SO, SI and ESC.
 CONTROL = re.compile(rb"[\x00-\x08\x10-\x1a\x1c-\x1f\x7f]|\x80(?=\x80\x80)")
 BINARY_SHARE = 0.02
+# Also matches hexadecimal digits. A repeated letter or a ruler has too few different characters.
+BASE64 = re.compile(rb"(-----BEGIN [A-Z0-9 ]+-----\s+)?[\w+/-]{32}[\w+/=\r\n-]*(-----END [A-Z0-9 -]*)?")
+BASE64_MIN_CHARACTERS = 12
 
 
 def why_not_mail(text: bytes) -> str:
@@ -37,7 +40,8 @@ def why_not_mail(text: bytes) -> str:
             return f"it is compressed with {name}, and was not decompressed"
     if len(CONTROL.findall(start)) > len(start) * BINARY_SHARE:
         return "it is binary data without a header, so it may be encrypted, compressed or damaged"
-    return ""
+    is_base64 = BASE64.fullmatch(start.strip()) and len(set(start)) >= BASE64_MIN_CHARACTERS
+    return "it is base64 data without a header, so it may be encrypted" if is_base64 else ""
 
 
 def crlf_size(text: bytes) -> int:

@@ -136,7 +136,7 @@ class _Files(source.Source):
             elif cause := content.why_short(path.stat().st_size, _named_size(guid)):
                 self._truncated[guid] = f"{cause}; see {name!r}"
 
-    def _request(self, send: Callable[[IMAPClient], source.Result]) -> source.Result:
+    def _request(self, send: Callable[[IMAPClient], source.Result], waits: bool = True) -> source.Result:
         """A local process needs no backoff."""
         try:
             return send(self._connected())

@@ -23,12 +23,24 @@ BARE_NAME = re.compile(rb'''^(\([^)]*\) (?:NIL|"\\?.")) ([^"{ ][^" \\]*)$''')
 # The parser of imapclient raises ValueError.
 FAILURES = (OSError, imaplib.IMAP4.error, ValueError)
 MAX_FAILED_IN_A_ROW = 20
+# The untagged response that each command has to bring.
+RESPONSES = {"LIST": "LIST", "NAMESPACE": "NAMESPACE", "EXAMINE": "EXISTS", "SEARCH": "SEARCH"}
 
 Result = TypeVar("Result")
 
 
 class Unreadable(Problem):
     """One folder cannot be read."""
+
+
+class Unavailable(Problem):
+    """The server withholds mail that may be intact, so accept=unreadable does not apply."""
+
+    def __init__(self, answer: str) -> None:
+        super().__init__(
+            f"the old server keeps throttling or is unavailable ({answer}). What was copied is kept. Repeat this step "
+            "later, or with -e workers=1."
+        )
 
 
 class Status(NamedTuple):
@@ -67,6 +79,30 @@ def _decoded(name: str) -> str:
 
 class _Client(IMAPClient):
     """Folder names are bytes in both directions: imapclient fails on a name that is not modified UTF-7."""
+
+    _throttled = ""  # the last answer, if it was "OK ... [THROTTLED]"
+
+    def _create_IMAP4(self) -> Any:
+        """imapclient drops the text of an OK. Gmail reports throttling there, with or without the data."""
+        imap = super()._create_IMAP4()
+        complete = imap._command_complete
+
+        def checked(name: str, tag: bytes) -> tuple[str, list[bytes]]:
+            status, lines = complete(name, tag)
+            self._throttled = _text(lines[0]) if status == "OK" and b"[THROTTLED]" in lines[0].upper() else ""
+            if self._throttled and name in RESPONSES and not any(imap.untagged_responses.get(RESPONSES[name], ())):
+                raise imaplib.IMAP4.error(self._throttled)
+            return status, lines
+
+        imap._command_complete = checked
+        return imap
+
+    def fetch(self, messages: Sequence[int], data: list[str], modifiers: list[str] | None = None) -> Any:
+        """Fails if a throttled answer lacks the first item of any message."""
+        found, needed = super().fetch(messages, data, modifiers), data[0].replace(".PEEK", "").encode()
+        if self._throttled and any(found.get(uid, {}).get(needed) in (None, b"") for uid in messages):
+            raise imaplib.IMAP4.error(self._throttled)
+        return found
 
     def _set_read_timeout(self) -> None:
         if not self.stream:  # imapclient 3.0.1 expects a socket
@@ -136,7 +172,9 @@ class Source:
         self._client: IMAPClient | None = None
         self._open: tuple[str, int] | None = None
         self._failed_requests = self._failed_messages = 0  # in a row
-        self._has_waited_in_vain = False
+        self._doubts: list[str] = []  # lasting temporary failures, which mean either damage or an outage
+        self._has_doubtful_folder = False
+        self.readable: tuple[str, int] | None = None  # the folder and UID of a message that the server has sent before
         self.tries_every_message = self.accepts_truncated = False
 
     def close(self) -> None:
@@ -156,9 +194,13 @@ class Source:
                     raise Unreadable(f"its UIDVALIDITY was {before}, and has changed while it was read")
         return self._client
 
-    def _request(self, send: Callable[[IMAPClient], Result]) -> Result:
-        """Repeats it, with its login, while the server throttles. After a backoff in vain there is no other."""
-        pauses = backoff.Backoff()
+    def _request(self, send: Callable[[IMAPClient], Result], waits: bool = True) -> Result:
+        """Repeats it, with its login, while the server throttles or fails temporarily. Each has its own budget.
+
+        :param waits: false for a part of a request that has waited in vain. Throttling and logins are always awaited
+        :raises Unavailable: the throttling lasts
+        """
+        throttling, failures = backoff.Backoff(), backoff.Backoff()
         if self._failed_requests:
             time.sleep(backoff.reconnect_seconds(self._failed_requests))
         while True:
@@ -166,20 +208,51 @@ class Source:
                 result = send(self._connected())
             except (*FAILURES, Problem) as error:
                 self.close()
-                if backoff.is_temporary(str(error)) and not self._has_waited_in_vain:
-                    if seconds := pauses.next_seconds(str(error)):
-                        time.sleep(seconds)
-                        continue
-                    self._has_waited_in_vain = True
+                answer, seconds = str(error), 0.0
+                if backoff.is_throttling(answer):
+                    if not (seconds := throttling.next_seconds(answer)):
+                        raise Unavailable(_said(error)) from None
+                elif backoff.is_temporary(answer) and (waits or isinstance(error, Problem)):
+                    seconds = failures.next_seconds(answer)
+                if seconds:
+                    time.sleep(seconds)
+                    continue
                 self._failed_requests += 1
                 raise
             self._failed_requests = 0
             return result
 
     def _cause(self, error: Exception) -> str:
-        if backoff.THROTTLED.search(str(error)):
-            return f"the server keeps throttling ({_said(error)}). Repeat this later, or with -e workers=1"
         return _said(error)
+
+    def _note_failure(self, error: Exception, is_folder: bool) -> None:
+        if backoff.is_temporary(str(error)):
+            self._doubts.append(self._cause(error))
+            self._has_doubtful_folder |= is_folder
+            if len(self._doubts) >= MAX_FAILED_IN_A_ROW:
+                self.rule_out_outage()
+
+    def rule_out_outage(self) -> None:
+        """Temporary failures count as damage only if the server still sends a message that it has sent before.
+
+        :raises Unavailable: it does not; or there is no such message, and more than a single one has failed
+        """
+        doubts, self._doubts = self._doubts, []
+        if not doubts:
+            return
+        if not self.readable:
+            if doubts[1:] or self._has_doubtful_folder:
+                raise Unavailable(doubts[-1])
+            return
+        folder, uid = self.readable
+        try:
+            self._request(
+                lambda client: (client.select_folder(folder, readonly=True), client.fetch([uid], ["BODY.PEEK[]"])),
+                waits=False,
+            )
+        except FAILURES:
+            raise Unavailable(doubts[-1]) from None
+        self.close()  # The next request opens its own folder again.
 
     def _search(self, criteria: str | list[int]) -> list[int]:
         return list(self._request(lambda client: client.search(criteria)))
@@ -234,6 +307,7 @@ class Source:
             )
         except (*FAILURES, KeyError) as error:
             self.close()
+            self._note_failure(error, is_folder=True)
             raise Unreadable(self._cause(error)) from None
         self._open = folder, status.uidvalidity
         return status
@@ -250,24 +324,24 @@ class Source:
                 # Not every server takes the highest UID as a number. "N:*" also finds the last message before N.
                 found = self._search(f"UID {last + 1}:{'*' if end == HIGHEST_UID else end}") if expected else []
             except FAILURES as error:
+                self._note_failure(error, is_folder=True)
                 raise Unreadable(self._cause(error)) from None
             page = sorted({uid for uid in found if last < uid <= end})
             yield from (page[start : start + UIDS_PER_FETCH] for start in range(0, len(page), UIDS_PER_FETCH))
             last, count = end, count + len(page)
 
     def _fetch(
-        self, uids: Sequence[int], items: list[str], needed: bytes
+        self, uids: Sequence[int], items: list[str], needed: bytes, waits: bool = True
     ) -> Iterator[tuple[int, dict[bytes, Any] | str]]:
         """Each UID with its items, or with the reason why it has none. A request that fails is split."""
         try:
-            found = self._request(lambda client: client.fetch(uids, items))
+            found = self._request(lambda client: client.fetch(uids, items), waits)
         except FAILURES as error:
-            if backoff.THROTTLED.search(str(error)):
-                raise Unreadable(self._cause(error)) from None
             if uids[1:]:
-                yield from self._fetch(uids[: len(uids) // 2], items, needed)
-                yield from self._fetch(uids[len(uids) // 2 :], items, needed)
+                yield from self._fetch(uids[: len(uids) // 2], items, needed, waits=False)
+                yield from self._fetch(uids[len(uids) // 2 :], items, needed, waits=False)
                 return
+            self._note_failure(error, is_folder=False)
             self._failed_messages += 1
             if self._failed_messages >= MAX_FAILED_IN_A_ROW and not self.tries_every_message:
                 raise Unreadable(
@@ -303,6 +377,8 @@ class Source:
             if isinstance(values, str):
                 yield uid, values
                 continue
+            if self._open:
+                self.readable = self._open[0], uid
             text, expected = values[b"BODY[]"], 0 if self.accepts_truncated else headers[uid].size
             yield uid, content.why_not_mail(text) or content.why_short(content.crlf_size(text), expected) or text
 

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from ha_mail import Problem, files
 from ha_mail_import import names
-from ha_mail_import.content import crlf_size
+from ha_mail_import.content import START_BYTES, crlf_size, why_not_mail, why_short
 from ha_mail_import.source import Header, Source, Status, Unreadable
 
 SCHEMA = """
@@ -45,6 +45,8 @@ BYTES_PER_FETCH = 8_000_000
 RESERVE_SHARE, RESERVE_BYTES = 0.1, 20_000_000_000
 NAMED_MESSAGES = 20
 PULL_ATTEMPTS = 3
+# Appended to the identity of a staged message, so that the next pull fetches it again.
+SUSPECT = " suspect"
 
 
 class Folder(NamedTuple):
@@ -175,6 +177,30 @@ class Stage:
         """Of the last pull; None if that has not finished."""
         return list(json.loads(text)) if (text := self.fact("problems")) else None
 
+    def check_files(self, accepts_truncated: bool) -> list[str]:
+        """The problems of staged messages, which earlier releases copied unchecked.
+
+        Such a message stays until a pull replaces it, because it may be the last copy.
+        """
+        found = Pulled()
+        select = "SELECT name, folder, uid, identity, size, guid FROM messages JOIN folders ON id = folder"
+        for name, folder, uid, identity, size, guid in self.database.execute(select):
+            try:
+                with self.path(guid).open("rb") as file:
+                    why = why_not_mail(file.read(START_BYTES))
+            except FileNotFoundError:
+                why = "its copy on this host is missing"
+            if why := why or why_short(size, 0 if accepts_truncated else int(identity.split()[0])):
+                self.database.execute(
+                    "UPDATE messages SET identity = ? WHERE folder = ? AND uid = ?",
+                    (identity.removesuffix(SUSPECT) + SUSPECT, folder, uid),
+                )
+                found.unreadable_messages += 1
+                if len(found.message_problems) < NAMED_MESSAGES:
+                    found.message_problems.append(f"{name}, UID {uid}, cannot be read: {why}.")
+        self.database.commit()
+        return found.problems()
+
     def _drop(self, condition: str, *values: object) -> None:
         """The rows first: a file without a row is harmless."""
         select, rows = (
@@ -225,13 +251,15 @@ class Stage:
         new, failed = dict[int, Header](), dict[int, str]()
         for uid, header in source.headers(uids):
             if isinstance(header, str):
-                failed.update({} if uid in known else {uid: header})
+                failed.update({} if uid in known and not known[uid][0].endswith(SUSPECT) else {uid: header})
                 continue
             flags, refused = names.flags(header.flags)
             pulled.lost_keywords.update(refused[: max(0, NAMED_MESSAGES - len(pulled.lost_keywords))])
             if uid not in known or known[uid][0] != _identity(header):
                 new[uid] = header
-            elif known[uid][1] != flags:
+                continue
+            source.readable = folder.id, uid
+            if known[uid][1] != flags:
                 self.database.execute(
                     "UPDATE messages SET flags = ? WHERE folder = ? AND uid = ?", (flags, folder.id, uid)
                 )
@@ -307,6 +335,7 @@ class Stage:
                 self._pull_folder(source, one, ours[one.id], pulled, advance)
             except Unreadable as reason:
                 pulled.folder_problems.append(f"the folder {ours[one.id]!r} cannot be read: {reason}.")
+        source.rule_out_outage()
         self.set_fact("problems", json.dumps(pulled.problems()))
         pulled.has_changes = bool(self.database.execute("SELECT 1 FROM changed").fetchone())
         return pulled

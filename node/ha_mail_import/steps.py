@@ -236,6 +236,7 @@ class Account:
             )
 
     def _last_copy(self) -> None:
+        damaged = self.stage.check_files("truncated" in self.run.accepted)
         if "offline" in self.run.accepted:
             if not self.state.began or not self.stage.folders():
                 raise Problem("found no copy of the old mailbox on this host, expected one for -e accept=offline.")
@@ -244,10 +245,10 @@ class Account:
                 raise Problem(
                     "its last copy was interrupted. To open it without the rest: -e accept=offline,unreadable."
                 )
-            self._refuse_incomplete(known or [])
-            self.report.problems += (
-                ["its last copy was interrupted, so mail may be missing."] if known is None else known
-            )
+            known = ["its last copy was interrupted, so mail may be missing."] if known is None else known
+            known += [problem for problem in damaged if problem not in known]
+            self._refuse_incomplete(known)
+            self.report.problems += known
             self.report.problems += self._mirror()
             self._retry(self._confirm)
             return

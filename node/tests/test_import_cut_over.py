@@ -1,7 +1,9 @@
 """The cut-over with the real IMAP client, against a scripted server on the loopback interface. Our side is mocked."""
 
+import base64
 import contextlib
 import gzip
+import itertools
 import lzma
 import random
 import socketserver
@@ -12,11 +14,12 @@ from unittest import mock
 import pytest
 
 from ha_mail import Problem
-from ha_mail_import import directory, settings, source, stage, steps
+from ha_mail_import import content, directory, settings, source, stage, steps
 
 COUNT = 60
 TEXT = b"Subject: test\r\n\r\n" + b"some text\r\n" * 20
 THROTTLED = "BAD Request is throttled. Suggested Backoff Time: 300000 milliseconds"
+UNAVAILABLE = "NO [UNAVAILABLE] Try again later"
 COMMANDS = ["LOGIN", "LIST", "EXAMINE", "SEARCH", "RFC822.SIZE", "BODY.PEEK"]
 
 
@@ -26,10 +29,12 @@ class Session(socketserver.StreamRequestHandler):
         self.wfile.write(b"* OK ready\r\n")
         for line in self.rfile:
             tag, command = line.decode().strip().split(" ", 1)
-            if self.server.refused in command and (refusal := next(self.server.refusals, None)):
+            if "BODY" in command and self.server.damaged & set(map(int, command.split()[2].split(","))):
+                self.wfile.write(f"{tag} {UNAVAILABLE}\r\n".encode())
+            elif self.server.refused in command and (refusal := next(self.server.refusals, None)):
                 self.wfile.write(f"{tag} {refusal}\r\n".encode())
             elif (answer := self.answer(command)) is not None:
-                self.wfile.write(answer + f"{tag} OK done\r\n".encode())
+                self.wfile.write(answer + f"{tag} {self.server.done}\r\n".encode())
             else:
                 return
 
@@ -49,7 +54,7 @@ class Session(socketserver.StreamRequestHandler):
         if any(texts[uid] is None for uid in uids):
             return None
         line = b"* %d FETCH (UID %d BODY[] {%d}\r\n%b)\r\n"
-        return b"".join(line % (uid, uid, len(texts[uid]), texts[uid]) for uid in uids)
+        return b"".join(line % (uid, uid, len(texts[uid]), texts[uid]) for uid in uids[self.server.withheld :])
 
 
 class Server(socketserver.TCPServer):
@@ -59,6 +64,7 @@ class Server(socketserver.TCPServer):
         super().__init__(("127.0.0.1", 0), Session)
         self.copy, self.texts = copy, dict.fromkeys(range(1, COUNT + 1), TEXT)
         self.refused, self.refusals, self.logins, self.pauses, self.report = "", iter(()), 0, [], ""
+        self.damaged, self.done, self.withheld = set(), "OK done", 0
 
     def cut_over(self, *accepted, between_passes=list):
         """Returns whether the account was opened."""
@@ -97,7 +103,7 @@ def test_throttling_is_waited_out(server, command):
     refusals = ["NO [UNAVAILABLE] Later", "NO Too many simultaneous connections", THROTTLED, "NO [LIMIT] Wait"]
     server.refused, server.refusals = command, iter(refusals)
     assert server.cut_over()
-    assert (server.pauses, server.copy.count(), server.report) == ([1, 2, 300, 8], COUNT, "")
+    assert (server.pauses, server.copy.count(), server.report) == ([1, 1, 300, 4], COUNT, "")
 
 
 @pytest.mark.parametrize("command", COMMANDS)
@@ -107,8 +113,64 @@ def test_lasting_throttling_stops_the_cut_over_after_few_logins(server, command)
     assert (server.logins, server.pauses) == (4, [300] * 3)
 
 
-def test_a_wrong_password_is_tried_once(server):
-    server.refused, server.refusals = "LOGIN", iter(["NO [AUTHENTICATIONFAILED] Try again"])
+@pytest.mark.parametrize("command", COMMANDS[1:])
+@pytest.mark.parametrize("answer", [THROTTLED, "NO [LIMIT] Wait", "OK Success [THROTTLED]", UNAVAILABLE])
+def test_lasting_throttling_cannot_be_accepted_as_unreadable(server, command, answer):
+    server.refused, server.refusals = command, itertools.repeat(answer)
+    assert not server.cut_over("unreadable") and "accept=" not in server.report
+    assert sum(server.pauses) > 120 and server.logins < COUNT
+
+
+def test_an_outage_in_the_last_pass_is_not_taken_for_a_damaged_message(server):
+    def fail():
+        server.texts[99], server.refused, server.refusals = TEXT, "BODY", itertools.repeat(UNAVAILABLE)
+
+    assert not server.cut_over("unreadable", between_passes=fail) and "unavailable" in server.report
+
+
+@pytest.mark.parametrize("damaged", [{1}, set(range(5, 30))])
+def test_damaged_messages_can_be_accepted_and_leave_the_budget_for_throttling(server, damaged):
+    server.damaged, server.refused, server.refusals = damaged, "BODY", itertools.cycle([THROTTLED, None])
+    assert server.cut_over("unreadable") and server.copy.count() == COUNT - len(damaged)
+
+
+def test_a_throttled_ok_counts_only_with_all_its_data(server):
+    server.done, server.withheld = "OK Success [THROTTLED]", 1
+    assert not server.cut_over("unreadable") and len(server.pauses) == 7
+    server.withheld = 0
+    assert server.cut_over() and len(server.pauses) == 7
+
+
+@pytest.mark.parametrize("is_repaired", [False, True])
+@pytest.mark.parametrize(("text", "cause"), [(content.MAIL_CRYPT + TEXT, "mail_crypt"), (TEXT[:50], "truncated")])
+def test_what_an_earlier_release_staged_is_checked(server, text, cause, is_repaired):
+    server.texts[1] = text
+    with mock.patch.object(content, "why_not_mail", return_value=""):
+        assert not server.cut_over("truncated", between_passes=mock.Mock(side_effect=Problem("only the copy")))
+    for accepted in (["offline"], [], ["offline"]):
+        assert not server.cut_over(*accepted) and server.report.count(f" {cause}") == 1
+    server.texts[1] = TEXT
+    assert server.cut_over() if is_repaired else server.cut_over("offline", "unreadable")
+    sizes = [size for (size,) in server.copy.database.execute("SELECT size FROM messages ORDER BY uid")]
+    assert sizes == [len(TEXT if is_repaired else text)] + [len(TEXT)] * (COUNT - 1)
+
+
+def test_a_temporary_authentication_failure_is_repeated(server):
+    server.refused, server.refusals = "LOGIN", iter(["NO [UNAVAILABLE] Temporary authentication failure."])
+    assert server.cut_over()
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        "[AUTHENTICATIONFAILED] Try again",
+        "Authentication failed, please try again",
+        "LOGIN failed. Try again later",
+        "Too many failed logins",
+    ],
+)
+def test_a_wrong_password_is_tried_once(server, answer):
+    server.refused, server.refusals = "LOGIN", iter([f"NO {answer}"])
     assert not server.cut_over() and server.logins == 1
 
 
@@ -124,6 +186,7 @@ def test_a_wrong_password_is_tried_once(server):
         (gzip.compress(TEXT), "gzip"),
         (lzma.compress(TEXT), "xz"),
         (random.Random(1).randbytes(500), "binary"),
+        (base64.encodebytes(random.Random(1).randbytes(2000)), "base64"),
         (b"\x80" * 500, "binary"),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
