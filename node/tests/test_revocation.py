@@ -1,10 +1,12 @@
-"""Which submission sessions a revocation closes. tests/e2e/test_password_reset.py uses the real daemons."""
+"""Which sessions a revocation closes. tests/e2e/test_password_reset.py uses the real daemons."""
 
 import json
 import random
+import signal
 import socket
 import subprocess
 import sys
+import threading
 
 import pytest
 
@@ -50,6 +52,23 @@ def test_only_a_known_other_account_stays_connected(monkeypatch, logins, is_clos
             assert [one.pid for one in submission.connections(ports)] == [smtpd.pid]
             revocation.revoke([{"address": ANNA, "mailbox": None}], "0/1", "/srv/mail", ports)
             assert bool(submission.connections(ports)) != is_closed
+
+
+@pytest.mark.parametrize(("mailbox", "is_closed"), [("anna", True), ("ann", False)])
+def test_a_session_that_dovecot_does_not_list_is_found_by_its_files(monkeypatch, tmp_path, mailbox, is_closed):
+    monkeypatch.setattr(revocation, "GRACE_SECONDS", 0)
+    monkeypatch.setattr(replicas, "wait_for", lambda _position: None)
+    monkeypatch.setattr(revocation.commands, "output", lambda *_argv: "")
+    (tmp_path / "anna").mkdir()
+    command = [sys.executable, "-Sc", SMTPD.replace("smtpd", "imap")]
+    with (
+        (tmp_path / "anna/index").open("w") as index,
+        subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=index) as imap,
+    ):
+        imap.stdout.readline()
+        threading.Thread(target=imap.wait).start()  # a zombie would count as a session
+        revocation.revoke([{"address": ANNA, "mailbox": mailbox}], "0/1", str(tmp_path), [])
+    assert imap.returncode == (-signal.SIGTERM if is_closed else 0)
 
 
 def test_a_lagging_replica_is_a_failure_and_a_dead_one_is_not(monkeypatch, tmp_path):

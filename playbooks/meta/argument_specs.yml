@@ -9,7 +9,7 @@ argument_specs:
         description: Mailservers that are switched off, with commas between them, so that nobody is logged in there.
       reset_password:
         type: str
-        description: Accounts that get a new generated password, with commas between them.
+        description: Accounts that get a new generated password, with commas between them. Refused in AWX jobs.
       reason: &reason {type: str, description: "Why, for the audit trail of the archive."}
       person: &person {type: str, description: "Who, for the audit trail of the archive. By default the user."}
   check-certificates:

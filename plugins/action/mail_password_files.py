@@ -8,10 +8,11 @@ import pathlib
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
-from ansible_collections.mail.ha.plugins.plugin_utils._operations.password_files import PasswordFiles
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.password_files import NOT_KEPT, PasswordFiles
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
 
@@ -36,6 +37,8 @@ class ActionModule(ActionBase):
         requested = spelling.canonical([{'address': address} for address in arguments.get('reset', [])])
         plan = files.plan(arguments.get('accounts', []), {entry['address'] for entry in requested}, compare)
         resets = {} if arguments.get('record_only') else plan.resets
+        if resets and not boolean(self._templar.template((task_vars or {}).get('mail_secrets_make', True))):
+            plan.refused[NOT_KEPT] = sorted(resets)
         if not arguments.get('record_only') and (refusal := plan.refusal(folder)):
             return {**result, 'failed': True, 'msg': refusal}
         if not self._task.check_mode:

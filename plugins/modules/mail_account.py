@@ -12,6 +12,7 @@ description:
   - Creates, changes or removes an account in the ha-mail directory.
   - A password is hashed again only if the present hash does not belong to it or is weaker than wanted.
   - Sessions stay open. After a password reset, the next run of C(mail.ha.accounts) closes them.
+    If the inventory lists the account, put the new password there first, or that run may restore the old one.
 options:
   address:
     description: Address of the account, which is also its login name. It is stored in lower case.

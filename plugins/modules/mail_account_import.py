@@ -13,6 +13,7 @@ description:
   - Reads CSV and xlsx lists, Dovecot passwd files, Postfix virtual maps, and tables of PostfixAdmin and mailcow, on the
     control node, and writes them to the directory in one transaction. If any row has an error, nothing is written.
   - Nothing is removed. A password that was changed since the last import stays, unless the file has a new one.
+  - A new password closes no session. Reset a stolen one with C(mail.ha.accounts).
 options:
   files:
     description: Files on the control node, with at most 500,000 rows together, and 200 MB each.

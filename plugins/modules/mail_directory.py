@@ -136,7 +136,7 @@ options:
         marked as imported, even if an entry names them.
     type: bool
     default: false
-    version_added: 1.2.0
+    version_added: 1.3.0
   probes:
     description:
       - Internal, for role prober. Marks the accounts as probe accounts, which backups and restores leave out, and

@@ -85,6 +85,11 @@ def test_importing_only_a_password_leaves_the_settings_declarative():
     assert settings(converge(imported(state, listed="settings"), accounts=[{"address": ANNA}])) == DEFAULTS
 
 
+def test_settings_imported_into_an_existing_account_stay():
+    state = converge(EMPTY, domains=[{"name": "a.test"}], accounts=[{"address": ANNA, "password": "x"}])
+    assert settings(converge(imported(state), accounts=[{"address": ANNA}])) == DEFAULTS | IMPORTED
+
+
 def test_an_account_from_ldap_keeps_its_quota():
     entry = {"address": ANNA, "ldap_id": "01", "quota": 5}
     state = converge(EMPTY, dict, domains=[{"name": "a.test"}], accounts=[entry])

@@ -1,9 +1,11 @@
 """Which runs may reset a generated password, and which changes close sessions."""
 
 import shutil
+from unittest import mock
 
 import pytest
 
+from ansible_collections.mail.ha.plugins.action import mail_password_files
 from ansible_collections.mail.ha.plugins.module_utils._directory import (
     directory,
     directory_moves,
@@ -49,6 +51,23 @@ def test_a_clone_is_refused_but_a_deleted_file_is_a_reset(tmp_path, account, ent
     (tmp_path / ANNA).unlink()
     assert run(tmp_path, account, entry=entry).resets
     assert run(tmp_path, account, entry=entry) == password_files.Plan(), "an interrupted reset can be repeated"
+
+
+@pytest.mark.parametrize("make", [False, "false", True])
+@pytest.mark.parametrize("reset", ["option", "deleted file", None])
+def test_an_awx_job_generates_no_password_that_would_be_lost(tmp_path, account, make, reset):
+    if reset == "deleted file":
+        (tmp_path / ANNA).unlink()
+    before = {path: path.read_text() for path in tmp_path.iterdir()}
+    arguments = {"path": str(tmp_path), "accounts": [{"address": ANNA}], "reset": [ANNA] if reset == "option" else []}
+    task = mock.Mock(args=arguments, async_val=0, check_mode=False)
+    templar = mock.Mock(template=lambda value: value)
+    action = mail_password_files.ActionModule(task, mock.Mock(), None, mock.Mock(path_dwim=str), templar)
+    stored = {"accounts": [password_sources.compare({"address": ANNA}, {ANNA: account})]}
+    with mock.patch.object(action, "_execute_module", return_value=stored):
+        result = action.run(task_vars={"mail_secrets_make": make})
+    assert result.get("failed", False) == bool(reset and make is not True)
+    assert ({path: path.read_text() for path in tmp_path.iterdir()} != before) == bool(reset and make is True)
 
 
 def test_an_outdated_file_is_refused(tmp_path, account):

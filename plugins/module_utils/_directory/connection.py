@@ -320,7 +320,8 @@ def _revoke(cursor, state, revoked, pause, warn):
                    'until then, restart dovecot and postfix on each mail server to close them')
     else:
         revocations.add(cursor, revoked)
-        warning = f'{names}: the next run of mail.ha.accounts closes the open sessions' if pause is None else ''
+        warning = (f'{names}: sessions stay open until mail.ha.accounts runs. If the inventory lists the account, '
+                   'put the new password there first, or that run may restore the old one') if pause is None else ''
     if warning and warn:
         warn(warning)
 

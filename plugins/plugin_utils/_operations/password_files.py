@@ -35,6 +35,10 @@ UNLISTED = (
     'List the account, or change its password there.'
 )
 FROM_LDAP = 'reset_password: found {names}, expected no account from LDAP. Change its password in LDAP.'
+NOT_KEPT = (
+    'Found a password reset for {names}, expected none while mail_secrets_make is false, as in AWX: the new password '
+    'would be lost. Run mail.ha.accounts from the command line, or give the account a password in the inventory.'
+)
 
 # Returns the result of password_sources.compare for each entry.
 Compare = Callable[[list[dict[str, Any]]], list[Any]]
