@@ -5,7 +5,7 @@ argument_specs:
       base_packages:
         type: list
         elements: str
-        description: Debian packages of this role. Keep sudo, which role directory needs and Debian's installer may omit.
+        description: Debian packages of this role. sudo is installed even if not listed, unless the node has sudo-ldap.
       base_hostname:
         type: str
         description: Short host name. It is the name in the inventory, so that logs and inventory agree.

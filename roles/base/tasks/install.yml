@@ -14,7 +14,7 @@
 
 - name: Install packages
   ansible.builtin.apt:
-    name: "{{ base_packages }}"
+    name: "{{ base_packages | reject('equalto', 'sudo') | list }}"
     install_recommends: false
     update_cache: true
     cache_valid_time: 86400
@@ -24,3 +24,11 @@
 - name: Read which packages are installed
   ansible.builtin.package_facts:
     manager: apt
+
+# Role directory needs it to become postgres. apt would remove sudo-ldap for it, and so the administrators' rules.
+- name: Install sudo if the node has none
+  ansible.builtin.apt:
+    name: [sudo]
+    install_recommends: false
+    policy_rc_d: 101
+  when: ansible_facts['packages'].keys() | intersect(['sudo', 'sudo-ldap']) | length == 0
