@@ -127,7 +127,7 @@ def test_an_empty_selector_is_refused(value):
 
 def test_other_values_that_would_be_ignored():
     assert "expected true or false" in refusal("migrate-store", {"back": "ture"})
-    assert "expected mail2" in refusal("accounts", {"accounts_without": "mail1,mial2"})
+    assert "expected mail2" in refusal("lab-up", {"lab_only": "mail1,mial2"})
     assert 'a word without "="' in refusal("upgrade", {"only": "mail1,", "_raw_params": "mail2"})
     assert not refusal("upgrade", {"only": "", "stop_after": 0, "accept_outage": "Yes", "awx_job_id": 1})
 
