@@ -2,8 +2,10 @@
 # has (docs/secrets.md). It also reads nodes outside --limit, and changes nothing.
 # Every playbook that changes nodes imports this one first, and sets __release_skip on later imports that contain it.
 - name: Check that this release may change the cluster
-  # With localhost and the firewalls, so that it runs under any --limit.
-  hosts: loadbalancers:mailservers:databases:monitors:backups:localhost:firewalls
+  # With localhost, the firewalls and the witness, so that it runs under any --limit. Ansible warns of an absent group.
+  hosts: >-
+    loadbalancers:mailservers:databases:monitors:backups:localhost:firewalls{{
+    ':witnesses' if 'witnesses' in groups else '' }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: ["{{ ansible_run_tags if 'always' in ansible_skip_tags | default([]) else 'always' }}"]

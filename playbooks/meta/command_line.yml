@@ -60,7 +60,7 @@ hosts:
   add-site: {all_of: "loadbalancers:mailservers:databases:monitors:backups"}
   awx: &local {one_of: [localhost]}
   backup: &backups {one_of: ["backups:!mailservers:!databases"]}
-  check-release: {one_of: ["loadbalancers:mailservers:databases:monitors:backups:firewalls:localhost"]}
+  check-release: {one_of: ["loadbalancers:mailservers:databases:monitors:backups:firewalls:witnesses:localhost"]}
   check-sites: *local
   collect-journals: {one_of: ["loadbalancers:mailservers:databases:firewalls"]}
   drill-firewall: {one_of: [localhost], host_option: drill_firewall_member}

@@ -13,6 +13,7 @@ description:
   - Reads a secret from a file, which may be encrypted with ansible-vault. Creates the file if there is none.
   - It does not know whether a missing secret is in use. The playbooks check that first, with M(mail.ha.node_release).
   - In check mode nothing is written. A missing secret is replaced by a placeholder, which for a password is the same on all hosts.
+  - The same applies to the collection's read-only playbooks, except C(mail.ha.show_dns).
   - A secret is one line of text, or a key or certificate in PEM form.
   - A new password consists of ASCII letters and digits. A new file has mode 0600, and directories that are made for it have mode 0700.
   - Several hosts and several runs may ask at once and get the same secret.
@@ -64,12 +65,22 @@ _raw:
 
 import os
 
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.mail.ha.plugins.callback.screen import REPORTS
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import installation
 
 KEY_GENERATORS = {'private_key': secret_files.new_private_key, 'rsa_key': secret_files.new_rsa_key}
+
+
+def _only_reports() -> bool:
+    """Whether all playbooks of the run only read. show-dns must save the keys that its records announce."""
+    playbooks = context.CLIARGS['args'] if 'listtasks' in context.CLIARGS else []
+    names = [installation.playbook_name(playbook) if installation.is_ours(playbook) else '' for playbook in playbooks]
+    return bool(names) and all(name.startswith(REPORTS) and name != 'show-dns' for name in names)
 
 
 class LookupModule(LookupBase):
@@ -91,7 +102,7 @@ class LookupModule(LookupBase):
             )
         encrypted, length = self.get_option('encrypted'), self.get_option('length')
         new_key = KEY_GENERATORS.get(self.get_option('kind'))
-        if check_mode:
+        if check_mode or _only_reports():
             if encrypted:
                 secret_files.encryption_password()  # fails where the real run would
             return new_key() if new_key else secret_files.placeholder(path, length)

@@ -5,6 +5,7 @@ import json
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from replicated_site import ReplicatedSite, plays_of
+from test_check_inventory import ROOT, Site
 
 NODES = ["mail1", "mail2"]
 (CHECK,) = plays_of("check-release.yml", "Check")
@@ -58,3 +59,16 @@ def test_encrypted_secrets_and_replacements_pass_and_are_not_shown(site):
     )
     assert code == 0 and "hunter2" not in output and site.read("mail2/release"), output
     assert '"dovecot_backup": "replaced", "login_guard": "same", "overlay": "replaced"' in output
+
+
+def test_a_limit_to_the_witness_does_not_skip_the_check(site):
+    (site.directory / "witness.yml").write_text("witnesses: {hosts: {witness1: {}}}")
+    code, output = run(site, [CHECK], "-i", "witness.yml", "--limit=witness1")
+    assert code == 2 and "Missing: login_guard." in output, output
+
+
+def test_a_report_in_a_clone_generates_no_secret(tmp_path):
+    clone = Site("small", tmp_path)
+    output = clone.play(ROOT / "playbooks/check-health.yml").stdout
+    assert clone.touched.exists(), output
+    assert not list(clone.inventory.glob("secrets/*"))

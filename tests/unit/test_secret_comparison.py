@@ -173,3 +173,9 @@ def test_only_what_is_named_is_replaced():
     assert replaced("CA/, prober,archive") == replaced(["ca/ca.key", "prober"]) == ["ca/ca.key", "prober"]
     assert replaced([], only_overlay=True) == ["overlay"]
     assert replaced([], only_overlay=True, state="different") == replaced("prober", state="unreadable") == []
+
+
+@pytest.mark.parametrize("name", ["postgresql_superuser", "postgresql_replication", "postgresql_rewind"])
+def test_a_password_that_only_alter_role_changes_is_never_generated_again(name):
+    assert with_replacements({name: "missing"}, name, False) == {name: "missing"}
+    assert with_replacements({name: "different"}, name, False) == {name: "replaced"}

@@ -27,6 +27,8 @@ def with_replacements(states: Mapping[str, str], names: str | Collection[str], o
     """
     named = {str(name).strip(' /').lower() for name in (names.split(',') if isinstance(names, str) else names)}
     named.discard('archive')  # its seals could never be verified again
+    # No playbook changes these in PostgreSQL, so a generated one would lock out the replicas and the backups.
+    named -= {name for name, state in states.items() if name.startswith('postgresql_') and state == MISSING}
     if only_overlay and states.get('overlay') == MISSING:
         named.add('overlay')
     return {
