@@ -14,7 +14,7 @@ import ssl
 import time
 from collections.abc import Callable
 
-from ha_mail import Problem, log
+from ha_mail import Problem, delivery, log
 from ha_mail_archive import people, records, second_copy, store
 from ha_mail_archive.chain import Damaged
 from ha_mail_archive.records import MESSAGE, Data, Prepared
@@ -31,8 +31,6 @@ CONNECT_SECONDS, ANSWER_SECONDS = 3, 20
 BATCH_BYTES = 8_000_000
 # For so long a replay, or the second pass of a forward, waits for its original.
 ORIGINAL_WAIT_SECONDS = 300
-# Of a Received header that Postfix has written, for SMTP or for sendmail.
-QUEUE_ID = re.compile(r"^(?:Received:)?[ \t]+by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 KEY = re.compile(f"{kept.QUEUE.pattern}/{kept.ID.pattern}")
 
 
@@ -145,10 +143,11 @@ def original_of(key: str, message: Message) -> str:
         return name.removeprefix(queue_file.REPLAY_MARK)
     if message.attributes.get("content_filter") == "smtp:":
         # The two passes wrote the two topmost Received fields. Anything below them is the sender's text.
-        received = [field for field in headers.fields(message.content) if field.lower().startswith(b"received:")]
-        second, first = (QUEUE_ID.search(field.decode("ascii", "replace")) for field in [*received, b"", b""][:2])
-        if first and second and key.endswith(f"/{second[1]}"):
-            return f"{key.partition('/')[0]}/{first[1]}"
+        fields = (field.decode("ascii", "replace").partition(":") for field in headers.fields(message.content))
+        received = [value for name, _colon, value in fields if name.lower() == "received"]
+        second, first = map(delivery.BY_POSTFIX.search, [*received, "", ""][:2])
+        if first and second and key.endswith(f"/{second[2]}"):
+            return f"{key.partition('/')[0]}/{first[2]}"
     return ""
 
 

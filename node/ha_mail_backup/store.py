@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import shutil
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from ha_mail import delivery
 from ha_mail.doveadm import has_wildcard
 from ha_mail_backup import doveadm
 from ha_mail_backup.settings import Settings
@@ -20,8 +20,6 @@ from ha_mail_backup.settings import Settings
 # So many UIDs fit into the 8 kB of a command, with room for the name of a folder.
 UIDS_PER_COMMAND = 300
 ACTIVE_SCRIPT = ".dovecot.sieve"
-# Postfix writes this at the start of a line. In a delivered message the topmost one is ours.
-QUEUE_ID = re.compile(r"^\s*by \S+ \(Postfix[^)]*\)(?:\s+with \w+)?\s+id (\w+)", re.MULTILINE)
 
 
 class Folder(NamedTuple):
@@ -129,8 +127,8 @@ class Store:
                 for uid, received, recipients in self.runner.rows(
                     3, "fetch", "uid hdr.received hdr.delivered-to", *query
                 ):
-                    if recipients and (queue_id := QUEUE_ID.search(received)):
-                        found[by_uid[int(uid)]] = f"{queue_id[1]} {recipients.splitlines()[0]}"
+                    if own := delivery.of_fetched({"hdr.received": received, "hdr.delivered-to": recipients}):
+                        found[by_uid[int(uid)]] = f"{own.queue_id} {own.recipient}"
         return found
 
     def subscriptions(self) -> set[str]:

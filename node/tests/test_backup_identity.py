@@ -1,11 +1,12 @@
 """Only their texts make two messages the same. tests/e2e/test_backup_contents.py has the cases that need Dovecot."""
 
 import random
+from unittest import mock
 
 import pytest
 
 from ha_mail_backup import identity, plan, replace
-from ha_mail_backup.store import Folder, Message
+from ha_mail_backup.store import Folder, Message, Store
 
 ASIDE = f"{plan.ASIDE_PREFIX}{'0' * 12}/INBOX"
 ACCEPTED = b"Received: from a\n\tby m (Postfix) with ESMTP id Q1\nSubject: s\n\nbody\n"
@@ -95,3 +96,11 @@ def test_a_restore_expunges_newer_mail_only_if_it_has_restored_the_same(guid, te
     live = Mailbox(("INBOX", 1, "g", DELIVERED), (ASIDE, 7, guid, text))
     replace.return_set_aside(live)
     assert (live.expunged, live.moved) == (({7}, set()) if is_same else (set(), {7}))
+
+
+def test_a_queue_id_below_another_servers_header_names_no_delivery():
+    ours = "from m\n\tby m with LMTP\nfrom a\n\tby m (Postfix) with ESMTP id Q1"
+    mailbox = mock.Mock(within=lambda _folder: ())
+    mailbox.runner.rows.return_value = [("1", ours, "a@b\nc@d"), ("2", f"by old (Exim)\n{ours}", "a@b"), ("3", "", "")]
+    messages = [Message("X", uid, "g", 1) for uid in (1, 2, 3)]
+    assert Store.deliveries(mailbox, messages) == {messages[0]: "Q1 a@b"}
