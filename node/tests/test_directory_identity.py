@@ -127,6 +127,14 @@ class TestWithDatabase:
         assert "Found no directory" in site.module(disks(OURS), adopt=THEIRS)["refusal"]
         assert not site.module(disks(OURS), adopt=OURS)["refusal"]
 
+    def test_a_directory_with_accounts_is_not_replaced_while_its_stores_may_be_the_unread_ones(self, site):
+        site.create()
+        stores = disks(THEIRS) | {"mail3": None}
+        assert site.module(stores, check=True, dump="AA==")["changed"]
+        site.add("anna")
+        result = site.module(stores, check=True, dump="AA==")
+        assert not result["changed"] and "mail3 could not be read" in result["refusal"]
+
     def test_without_a_backup_the_homes_are_retained_at_a_seat_that_has_them(self, site):
         site.create()
         stores = disks(OURS, "a.test/anna+2")
@@ -195,6 +203,14 @@ def test_what_a_store_reports(tmp_path, monkeypatch):
     directory_mark.FSTAB.write_text(f"/dev/sdb {tmp_path}/disk ext4\n")
     with pytest.raises(OSError, match="not mounted"):
         directory_mark.inspect(tmp_path / "disk/mail", False)
+
+
+def test_a_bind_mount_within_one_file_system_counts_as_mounted(tmp_path, monkeypatch):
+    (tmp_path / "mail/a.test/anna").mkdir(parents=True)
+    for table in ("FSTAB", "MOUNTS"):
+        monkeypatch.setattr(directory_mark, table, tmp_path / "table")
+    (tmp_path / "table").write_text(f"/data {tmp_path}/mail none bind 0 0\n")
+    assert directory_mark.inspect(tmp_path / "mail", False)["homes"] == ["a.test/anna"]
 
 
 def test_the_replicator_does_not_start_on_a_foreign_disk(tmp_path, monkeypatch):

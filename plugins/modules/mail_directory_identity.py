@@ -111,7 +111,14 @@ def run(params: dict[str, Any], check_mode: bool) -> dict[str, Any]:
             'it may have the mailboxes of an earlier one. Start the node and mount its mail disk, or take it out of '
             'the inventory, and run mail.ha.site again.'
         )
-    loads, retained = bool(leader and lost and params['dump']), []
+    if in_doubt := unread and lost and directory.in_use:
+        refusal = (
+            f'The mail store of {", ".join(unread)} could not be read, and {stores[0]} does not belong to directory '
+            f'{directory.identity}; expected all stores, to tell whether that disk or the directory is the wrong one. '
+            'Start the node and mount its mail disk, or take it out of the inventory. If no store fits the directory, '
+            'run "ansible-playbook mail.ha.restore -e what=directory".'
+        )
+    loads, retained = bool(leader and lost and params['dump'] and not in_doubt), []
     if loads and not check_mode:
         retained = server.load(base64.b64decode(params['dump']), stores, params['holders'])
     elif leader and directory.identity and not refusal:

@@ -15,6 +15,7 @@ from ansible_collections.mail.ha.plugins.module_utils._directory.identity import
 
 MARK = '.directory'
 FSTAB = pathlib.Path('/etc/fstab')
+MOUNTS = pathlib.Path('/proc/self/mounts')
 _IDENTITY = re.compile(r'\d{8}-\d{6}-\d{6}')
 _DOMAIN = re.compile(r'[a-z0-9-]+(\.[a-z0-9-]+)+')
 _HOME = re.compile(r'[a-z0-9_-]+(\.[a-z0-9_-]+)*(\+[0-9]+)?')
@@ -65,11 +66,16 @@ def _homes(root: pathlib.Path) -> Iterator[str]:
                             yield f'{domain.name}/{home.name}'
 
 
+def _mount_points(table: pathlib.Path) -> set[pathlib.Path]:
+    lines = table.read_text(errors='replace').splitlines() if table.exists() else []
+    return {pathlib.Path(fields[1]) for line in lines if len(fields := line.partition('#')[0].split()) > 1}
+
+
 def _require_mounted(root: pathlib.Path) -> None:
-    lines = FSTAB.read_text(errors='replace').splitlines() if FSTAB.exists() else []
-    targets = {pathlib.Path(fields[1]) for line in lines if len(fields := line.partition('#')[0].split()) > 1}
+    # os.path.ismount() misses a bind mount within one file system.
+    targets, mounted = _mount_points(FSTAB), _mount_points(MOUNTS)
     for path in (root, *root.parents):
-        if os.path.ismount(path):
+        if path in mounted:
             return
         if path in targets:
             raise OSError(f'{FSTAB} has a disk for {path}, and it is not mounted')

@@ -3,6 +3,10 @@
   mail.ha.mail_store_identity:
     paths: "{{ __directory_store.paths }}"
   register: __directory_own_store
+  # GlusterFS is mounted before its client has reached a majority of the bricks.
+  until: __directory_own_store is succeeded
+  retries: "{{ directory_timeout | int // 2 }}"
+  delay: 2
 
 - name: Bind the mail store to the directory
   when: not __directory_own_store.settled or directory_adopt_stores != ''
@@ -23,6 +27,9 @@
         identity: "{{ __directory_verdict.identity }}"
       throttle: 1
       register: __directory_marked
+      until: __directory_marked is succeeded
+      retries: "{{ directory_timeout | int // 2 }}"
+      delay: 2
       when:
         - __directory_verdict.identity | default('') != ''
         - __directory_stores[inventory_hostname] is not none

@@ -103,7 +103,7 @@
   ansible.builtin.include_role:
     name: directory
     tasks_from: mark_store
-  when: __directory_store is defined
+  when: inventory_hostname in __directory_store_nodes | default([])
 
 - name: Check the health
   ansible.builtin.include_tasks: health.yml
