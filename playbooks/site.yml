@@ -133,7 +133,7 @@
 
 - name: Set up the witness, if the two sites have one
   import_playbook: witness.yml
-  vars: {__release_skip: true}
+  vars: {__release_skip: true, __witness_optional: true}
   tags: [witness]
 
 - name: 2. etcd

@@ -1,7 +1,16 @@
 # Sets up the host mail_witness, which holds the third member of the etcd that two sites share. Part of site.yml.
-# Either site's inventory gives the same result. If the host is unreachable, this only warns.
+# Either site's inventory gives the same result. An unreachable host fails this playbook; site.yml only warns.
 - name: Check the release and the secrets
   ansible.builtin.import_playbook: check-release.yml
+
+- name: Require the witness if it is the only job of this run
+  hosts: "{{ groups['witnesses'] | default([]) or '!all' }}"
+  gather_facts: false
+  tags: [witness]
+  tasks:
+    - name: Note whether the witness is required
+      ansible.builtin.set_fact:
+        __witness_required: "{{ not __witness_optional | default(false) }}"
 
 - name: The witness of the two sites
   hosts: "{{ groups['witnesses'] | default([]) or '!all' }}" # no warning where there is no such group

@@ -1,5 +1,5 @@
 # Runs the task file __witness_tasks on the witness, and only warns if that host is or becomes unreachable: the sites
-# work without it. The play must have `ignore_unreachable: true`.
+# work without it. With __witness_required it fails. The play must have `ignore_unreachable: true`.
 - name: Check that the witness answers
   ansible.builtin.ping:
   register: __witness_ping
@@ -32,6 +32,7 @@
     text: >-
       WARNING: the witness {{ inventory_hostname }} is unreachable, and was left out. While its etcd is down, no site
       can take over automatically, and the active site closes if it loses the other one. Run again when it is back.
+  failed_when: __witness_required | default(false)
   when: >-
     [__witness_ping, __witness_ping_after_failure | default({}), __witness_ping_at_end]
     | select('unreachable') | list | length > 0

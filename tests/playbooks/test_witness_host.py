@@ -71,6 +71,14 @@ def test_an_unreachable_witness_only_warns(tmp_path, playbook, answers):
     assert ("Check whether the witness was lost" in output) == bool(answers)
 
 
+@pytest.mark.parametrize(("is_part_of_site", "expected"), [(False, 2), (True, 0)])
+def test_the_playbook_alone_fails_without_the_witness(tmp_path, is_part_of_site, expected):
+    plays = yaml.safe_load((ROOT / "playbooks/witness.yml").read_text())[-2:]
+    plays[0]["vars"] = {"__witness_optional": True} if is_part_of_site else {}
+    code, output = run(tmp_path, plays, answers=0)
+    assert code == expected and "the witness w is unreachable" in output, output
+
+
 def test_another_failure_is_not_hidden(tmp_path):
     (tmp_path / "broken.yml").write_text(yaml.safe_dump([{"ansible.builtin.fail": {}}]))
     play = witness_play()
