@@ -52,7 +52,9 @@ def compare(entry: Mapping[str, Any], accounts: Mapping[str, Account]) -> dict[s
     return {
         'awaits_rename': entry['address'] not in accounts,
         'fingerprint': hashlib.sha256(given.encode()).hexdigest()[:16],
-        'matches': any(passwords.verify(entry.get('password'), one) for one in {given, account['password']}),
+        'matches': any(
+            passwords.verify(entry.get('password'), one) for one in dict.fromkeys([given, account['password']])
+        ),
         'is_from_ldap': uses_ldap,
         'is_external': uses_ldap or not given or IMPORTED in account,
         'is_resettable': bool(given) and not uses_ldap,

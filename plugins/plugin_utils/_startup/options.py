@@ -123,7 +123,7 @@ class Options:
         """Only for a wrong prefix: the inventory check reports unknown names that have a right one."""
         spelt = '_'.join(_words(name))
         close = nearest(spelt, [setting for setting in settings if _within_edits(spelt, setting, 1)])
-        return f'-e {close}=' if close and close.split('_')[0] != name.split('_', maxsplit=1)[0] else ''
+        return f'-e {close}=' if close and close.split('_', maxsplit=1)[0] != name.split('_', maxsplit=1)[0] else ''
 
     def _equivalent(self, name: str) -> str:
         """What these playbooks take instead of another playbook's selector or output format; '' for other names."""
