@@ -91,9 +91,7 @@ def install(root: Path, params: dict[str, t.Any], check_mode: bool) -> dict[str,
         return {'changed': False, 'needs_archive': True}
     changes = installation.plan(root, params['programs'], old, new, intact)
     if check_mode and params['previewed']:
-        changes.switch, changes.remove = False, []
-        changes.write = [name for name in changes.write if name in params['programs']]
-        changes.link = [name for name in changes.link if name != 'ha_mail']
+        changes.restrict(params['programs'])
     diff = installation.diff(root, changes, old, new)
     if not check_mode:
         installation.apply(root, changes, new)

@@ -10,7 +10,7 @@ import fcntl
 import os
 import shutil
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from ansible_collections.mail.ha.plugins.module_utils._node_programs import launchers, project, releases
@@ -33,6 +33,12 @@ class Plan:
     link: list[str]
     # Links that must not follow the switch, because programs from before 1.0.0 import through them.
     pin: list[str]
+
+    def restrict(self, programs: Collection[str]) -> None:
+        """Leave out what an earlier task has reported in check mode: the new version and other programs."""
+        self.switch, self.remove = False, []
+        self.write = [name for name in self.write if name in programs]
+        self.link = [name for name in self.link if name != 'ha_mail']
 
 
 @contextlib.contextmanager
