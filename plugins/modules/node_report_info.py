@@ -88,6 +88,13 @@ placement:
   returned: success
   type: dict
   sample: {}
+problems:
+  description: What the checks found wrong or why they could not run, each message after the name of its check.
+  returned: success
+  type: list
+  elements: str
+  sample: ["etcd: it gave no answer within 25 s."]
+  version_added: 1.4.0
 '''
 
 import queue
@@ -101,6 +108,7 @@ from ansible_collections.mail.ha.plugins.module_utils._store import seat_placeme
 # Ansible sends to a node what is imported by name, so every check is.
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import (  # pylint: disable=unused-import
     CheckError, certificates, dovecot, etcd, haproxy, mail_store, maintenance, node, patroni, postfix_queue, vrrp)
+from ansible_collections.mail.ha.plugins.module_utils._health.maintenance import STATES
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckOptions, CheckResult, NodeReport
 
 CHECKS = {name: check for name, check in vars(package).items() if hasattr(check, 'answer')}
@@ -156,6 +164,19 @@ def ask_all(options: dict[str, CheckOptions | None], deadline: float, checks) ->
     return {name: found.get(name, late) for name in options}
 
 
+def list_problems(results: dict[str, CheckResult]) -> list[str]:
+    """The messages of all failed checks. Maintenance is no problem, but an invalid state is."""
+    problems = [
+        f'{name}: {message}'
+        for name, result in results.items()
+        for message in ([result['msg']] if result.get('failed') else result.get('problems', []))
+    ]
+    state = results.get('maintenance', {}).get('old', {}).get('state', 'ready')
+    if state not in STATES:
+        problems.append(f'maintenance: found the state {state}, expected ready, drain or maint. Run mail.ha.maintenance.')
+    return problems
+
+
 def main():
     """Entry point."""
     module = AnsibleModule(
@@ -181,7 +202,7 @@ def main():
         checks=ask_all({check: options.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS),
         placement=seat_placement.read() if wanted['placement'] else {},
     )
-    module.exit_json(changed=False, **report)
+    module.exit_json(changed=False, problems=list_problems(report['checks']), **report)
 
 
 if __name__ == '__main__':

@@ -92,3 +92,12 @@ def test_a_secret_of_a_command_stays_secret(capsys):
     result = json.loads(said)
     assert result['checks']['node']['results'][0]['ok'] and not result['changed']
     assert 'Thursday1' not in said.replace('= Thursday1 &&', '')
+
+
+@pytest.mark.parametrize('state, count', [('ready', 2), ('maint', 2), ('invalid', 3)])
+def test_problems_list_faults_and_checks_that_could_not_run(state, count):
+    problems = node_report_info.list_problems({
+        'node': {'problems': ['clock: off.']}, 'vrrp': {'problems': []}, 'etcd': {'failed': True, 'msg': 'it hangs.'},
+        'maintenance': {'old': {'state': state}},
+    })
+    assert problems[:2] == ['node: clock: off.', 'etcd: it hangs.'] and len(problems) == count
