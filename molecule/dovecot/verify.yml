@@ -672,8 +672,8 @@
         - name: Check the error message
           ansible.builtin.assert:
             that:
-              - ansible_failed_result.msg == 'failed to validate'
-              - "'default_vsz_limit' in ansible_failed_result.stderr"
+              - "'failed to validate' in ansible_failed_result.msg"
+              - "'default_vsz_limit' in ansible_failed_result.msg"
             fail_msg: "Refused for another reason: {{ ansible_failed_result }}"
 
     - name: Look at the configuration again

@@ -498,6 +498,7 @@
         - /etc/systemd/system/dovecot.service.d/mail-store.conf
         - /etc/systemd/system/mail-store-health.service
         - /etc/systemd/system/mail-store-health.socket
+        - /var/lib/ha-mail-deploy/mail_store.json
 
     - name: Compare
       ansible.builtin.assert:

@@ -159,7 +159,7 @@ def test_another_mta_is_stopped_once_and_not_in_check_mode(site):
     site.write(
         "mta.yml",
         "- {hosts: mail1, gather_facts: false, "
-        f"tasks: [import_tasks: {ROOT}/roles/postfix/tasks/stop_other_mta.yml]}}",
+        f"tasks: [import_tasks: {ROOT}/roles/postfix/tasks/before_packages.yml]}}",
     )
     output = site.run("mta.yml", "--check")
     assert "Would stop exim4.service." in output and "changed=1" in output and not log.exists()

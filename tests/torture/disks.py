@@ -110,7 +110,7 @@ def _replace(node: Node, disk: str, *options: str) -> None:
 
 
 def mark_mail_disk(node: Node) -> None:
-    """The operator's step for a new mail disk, as in roles/mail_store/tasks/replicated/local.yml."""
+    """The operator's step for a new mail disk, as in roles/mail_store/tasks/configure.yml."""
     node.run(
         "sh",
         "-ec",

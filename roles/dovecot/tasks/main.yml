@@ -8,21 +8,11 @@
       deleted mail, set dovecot_deleted_days to 0.
     quiet: true
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
 - name: Apply pending changes
   ansible.builtin.meta: flush_handlers
-
-- name: Start Dovecot, now and at boot
-  ansible.builtin.systemd_service:
-    name: dovecot
-    state: started
-    enabled: true
-  when: not ansible_check_mode or __dovecot_program.stat.exists
 
 - name: Start the health service and the repair timers
   ansible.builtin.import_tasks: helpers.yml

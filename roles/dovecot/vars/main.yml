@@ -2,25 +2,9 @@
 __dovecot_sieve_dir: /var/lib/dovecot/sieve
 # What passwords are mixed with before their digests go to login-guard; the same on all mailservers, and not the secret itself.
 __dovecot_nonce: "{{ ('nonce of ' ~ dovecot_guard_secret) | hash('sha256') | truncate(20, true, '') }}"
-__dovecot_programs:
-  - deleted-limit
-  - delivered-already
-  - dovecot-health
-  - dovecot-health-probe
-  - login-guard
-  - dovecot-orphans
-  - end-sessions
-  - expired-mailboxes
-  - mailbox-repair
-  - sieve-sendmail
 __dovecot_junk_folder: >-
   {{ dovecot_special_folders | selectattr('use', 'equalto', 'Junk') | map(attribute='name') | first | default('Junk') }}
 __dovecot_junk_spool: /var/lib/dovecot/junk-moves
-__dovecot_internet_files:
-  - /etc/dovecot/junk.sieve
-  - /etc/dovecot/openssl.conf
-  - /etc/systemd/system/ha-mail-junk-learning.service
-  - /etc/systemd/system/ha-mail-junk-learning.timer
 __dovecot_junk_learning_arguments: >-
   {{ [__dovecot_junk_spool, __dovecot_junk_folder, dovecot_deleted_folder] + dovecot_junk_neutral_folders
      + dovecot_special_folders | selectattr('use', 'equalto', 'Trash') | map(attribute='name') | list }}

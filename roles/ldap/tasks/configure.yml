@@ -1,64 +1,29 @@
-- name: Create the directory for the settings of LDAP
-  ansible.builtin.file:
-    path: /etc/ha-mail/ldap
-    state: directory
-    owner: root
-    group: root
-    mode: '0755'
-
-- name: Write the settings of the synchronization, and the trusted certificates
-  ansible.builtin.copy:
-    content: "{{ (__ldap_settings | to_nice_json) if item == 'settings.json' else ldap_server.ca | default('') }}\n"
-    dest: /etc/ha-mail/ldap/{{ item }}
-    owner: root
-    group: "{{ omit if ansible_check_mode else 'ha-mail-ldap' }}"
-    mode: '0640'
-  loop: [settings.json, ca.crt]
-  no_log: true
-
-- name: Configure the proxy of LDAP
-  ansible.builtin.template:
-    src: proxy.cfg.j2
-    dest: /etc/ha-mail/ldap/proxy.cfg
-    owner: root
-    group: root
-    mode: '0644'
-    validate: haproxy -c -f %s
-
-- name: Install the units of LDAP
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: /etc/systemd/system/{{ item }}
-    owner: root
-    group: root
-    mode: '0644'
-  loop: "{{ __ldap_units }}"
-  register: __ldap_units_written
-
-- name: Start the proxy and the synchronization, now and at boot
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-    enabled: true
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  loop: [ha-mail-ldap-proxy.service, ha-mail-ldap-sync.timer]
-  when: not ansible_check_mode or __ldap_units_written is not changed
-
-- name: Find changes that the running proxy has not read
-  mail.ha.unit_outdated_info:
-    unit: ha-mail-ldap-proxy.service
-    files: [/etc/ha-mail/ldap/proxy.cfg, /etc/ha-mail/ldap/ca.crt, /etc/systemd/system/ha-mail-ldap-proxy.service]
-    since: start
-  register: __ldap_outdated
-  changed_when: __ldap_outdated.files | length > 0
-  notify: Restart ha-mail-ldap-proxy
-
-# Role dovecot includes it, and reloads Dovecot if it is newer.
-- name: Configure how Dovecot checks passwords
-  ansible.builtin.template:
-    src: dovecot.conf.j2
-    dest: /etc/dovecot/ldap.conf
-    owner: root
-    group: root
-    mode: '0600'
-  no_log: true
+- name: Deploy the LDAP proxy and synchronization
+  mail.ha.deploy:
+    state: "{{ __ldap_state | default('present') }}"
+    removes: /etc/ha-mail/ldap
+    packages: "{{ ldap_packages }}"
+    users:
+      - {name: ha-mail-ldap, home: /nonexistent, shell: /usr/sbin/nologin}
+    programs: [ldap-sync]
+    files:
+      - {path: /etc/ha-mail/ldap, state: directory, purge: true}
+      - {path: /etc/ha-mail/ldap/, template: settings.json.j2, group: ha-mail-ldap, mode: '0640', secret: true}
+      - {path: /etc/ha-mail/ldap/, template: ca.crt.j2, group: ha-mail-ldap, mode: '0640'}
+      - {path: /etc/ha-mail/ldap/, template: proxy.cfg.j2, validate: haproxy -c -f %s}
+      - path: /etc/systemd/system/
+        template: [ha-mail-ldap-proxy.service.j2, ha-mail-ldap-sync.service.j2, ha-mail-ldap-sync.timer.j2]
+      # Role dovecot includes it, and reloads Dovecot if it is newer.
+      - {path: /etc/dovecot/ldap.conf, template: dovecot.conf.j2, mode: '0600', secret: true}
+      - {path: /run/ha-mail-metrics/ldap.prom, state: absent, when: "{{ __ldap_state | default('') == 'absent' }}"}
+    units:
+      # The package enables its own instance.
+      - {name: haproxy.service, state: stopped, keep: true, when: "{{ not ldap_on_load_balancer }}"}
+      - name: ha-mail-ldap-proxy.service
+        restart_on:
+          - /etc/ha-mail/ldap/proxy.cfg
+          - /etc/ha-mail/ldap/ca.crt
+          - /etc/systemd/system/ha-mail-ldap-proxy.service
+        restart_handler: Restart ha-mail-ldap-proxy
+      - {name: ha-mail-ldap-sync.timer}
+      - {name: ha-mail-ldap-sync.service, state: unmanaged}

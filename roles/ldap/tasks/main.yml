@@ -1,6 +1,3 @@
-- name: Install LDAP
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure LDAP
   ansible.builtin.import_tasks: configure.yml
 

@@ -39,4 +39,3 @@ __ldap_settings:
     user: mail_writer
     ca_file: /etc/ha-mail/tls/ca.crt
     timeout: 30
-__ldap_units: [ha-mail-ldap-proxy.service, ha-mail-ldap-sync.service, ha-mail-ldap-sync.timer]

@@ -1,60 +1,60 @@
-- name: Create the group of the mailboxes
-  ansible.builtin.group:
-    name: "{{ mail_store_group }}"
-    gid: "{{ mail_store_gid }}"
-
 - name: Check whether the user that owns the mailboxes exists
   ansible.builtin.getent:
     database: passwd
     key: "{{ mail_store_user }}"
     fail_key: false
 
-- name: Create the owner of the mailboxes
-  ansible.builtin.user:
-    name: "{{ mail_store_user }}"
-    uid: "{{ mail_store_uid }}"
-    group: "{{ mail_store_group }}"
-    # Of a user who is at work it cannot be changed.
-    home: "{{ (ansible_facts['getent_passwd'][mail_store_user] or {4: mail_store_path})[4] }}"
-    shell: /usr/sbin/nologin
-    create_home: false
-
-- name: Create directories
-  ansible.builtin.file:
-    path: "{{ item.path }}"
-    state: directory
-    owner: "{{ item.owner | default('root') }}"
-    group: "{{ item.group | default('root') }}"
-    mode: "{{ item.mode | default('0755') }}"
-  loop: "{{ __mail_store_directories[__mail_store_kind] }}"
-  loop_control:
-    label: "{{ item.path }}"
-
-- name: Write the configuration
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: '0644'
-  loop: "{{ __mail_store_files[__mail_store_kind] }}"
-  loop_control:
-    label: "{{ item.dest }}"
-  register: __mail_store_written
-
-# After the configuration that the programs read.
-- name: Install the Python programs
-  ansible.builtin.import_role:
-    name: node_library
-  vars:
-    __node_library_programs: "{{ __mail_store_programs[__mail_store_kind] }}"
-
-- name: Install the scripts for GlusterFS
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: /usr/local/lib/ha-mail/{{ item }}
-    owner: root
-    group: root
-    mode: '0755'
-  loop: [mail-store-guard, mail-store-remedy]
-  when: __mail_store_kind == 'glusterfs'
+- name: Deploy the mail store
+  mail.ha.deploy:
+    packages: "{{ __mail_store_packages }}"
+    groups:
+      - {name: "{{ mail_store_group }}", gid: "{{ mail_store_gid }}"}
+    users:
+      - name: "{{ mail_store_user }}"
+        uid: "{{ mail_store_uid }}"
+        group: "{{ mail_store_group }}"
+        # usermod refuses to change the home of a user that has processes.
+        home: "{{ (ansible_facts['getent_passwd'][mail_store_user] or {4: mail_store_path})[4] }}"
+        shell: /usr/sbin/nologin
+      # Role dovecot needs it, and runs before role replicator.
+      - name: ha-mail-replicator
+        home: /var/lib/ha-mail-replicator
+        shell: /usr/sbin/nologin
+        when: "{{ __mail_store_local_paths | length > 0 }}"
+    programs: "{{ ['mail-store-probe'] + (['mail-store-reserve'] if __mail_store_kind == 'local' else []) }}"
+    files:
+      - path: "{{ __mail_store_local_paths }}"
+        state: directory
+        owner: "{{ mail_store_user }}"
+        group: "{{ mail_store_group }}"
+        mode: '0750'
+      # The disk's identity. Another one, or none, shows that this is not the disk that held the mailboxes.
+      - path: '{item}/.copy'
+        each: "{{ __mail_store_local_paths }}"
+        content: "{{ (inventory_hostname ~ now(utc=true)) | to_uuid }}\n"
+        force: false
+        group: "{{ mail_store_group }}"
+        mode: '0640'
+      - {path: [/etc/ha-mail, /usr/local/lib/ha-mail, /etc/systemd/system/dovecot.service.d], state: directory}
+      - {path: /etc/ha-mail/, template: mail-store.conf.j2}
+      - {path: /etc/systemd/system/dovecot.service.d/mail-store.conf, template: dovecot-drop-in.conf.j2}
+      - {path: /etc/systemd/system/, template: [mail-store-health.service.j2, mail-store-health.socket.j2]}
+      - path: /etc/systemd/system/
+        template: mail-store-reserve.service.j2
+        when: "{{ __mail_store_kind == 'local' }}"
+    units:
+      - {name: mail-store-health.socket}
+      - name: mail-store-health.service
+        state: unmanaged
+        restart_on:
+          - /etc/ha-mail/mail-store.conf
+          - /etc/systemd/system/mail-store-health.service
+          - /usr/local/lib/ha-mail/mail-store-probe
+      - name: mail-store-reserve.service
+        restart_on:
+          - /etc/ha-mail/mail-store.conf
+          - /etc/systemd/system/mail-store-reserve.service
+          - /usr/local/lib/ha-mail/mail-store-reserve
+        when: "{{ __mail_store_kind == 'local' }}"
+    probes: "{{ [__mail_store_mount_check] if __mail_store_local_paths else [] }}"
+  register: __mail_store_deployed

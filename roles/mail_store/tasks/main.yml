@@ -50,60 +50,41 @@
   ansible.builtin.include_tasks: moved.yml
   when: __mail_store_next not in ['', mail_store_next_path]
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Keep the mailboxes off the root disk
+  when: __mail_store_local_paths | length > 0
+  block:
+    - name: Look for a mail disk in /etc/fstab that is not mounted
+      ansible.builtin.command:
+        argv: [sh, -c, "{{ __mail_store_mount_check }}"]
+        expand_argument_vars: false
+      register: __mail_store_unmounted
+      changed_when: false
+      check_mode: false
+      failed_when: __mail_store_unmounted.rc not in [0, 3]
+
+    - name: Check that the mail disk is mounted
+      ansible.builtin.assert:
+        that: __mail_store_unmounted.rc == 0
+        fail_msg: >-
+          /etc/fstab has a disk for {{ __mail_store_unmounted.stdout | trim }}, and it is not mounted, expected it
+          there, because the mailboxes belong on it. Mount it, and run this again.
+        quiet: true
 
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
-- name: Set up the storage engine
-  ansible.builtin.include_tasks: "{{ mail_store_strategy }}/{{ __mail_store_kind }}.yml"
-
-- name: Prepare this node's own disk for the mailboxes that move there
-  ansible.builtin.include_tasks: replicated/local.yml
-  vars:
-    mail_store_path: "{{ mail_store_next_path }}"
-  when: mail_store_next_path | length > 0
-
-- name: Start the health service of the store
-  ansible.builtin.systemd_service:
-    name: mail-store-health.socket
-    enabled: true
-    state: started
-    daemon_reload: true
-  when: not ansible_check_mode or __mail_store_written is not changed
-
-- name: Find changes that the running mail-store-health has not read
-  mail.ha.unit_outdated_info:
-    unit: mail-store-health.service
-    files: [/usr/local/lib/ha-mail/mail-store-probe, /etc/ha-mail/mail-store.conf, /etc/systemd/system/mail-store-health.service]
-    since: start
-  register: __mail_store_health_outdated
-  changed_when: __mail_store_health_outdated.files | length > 0
-  notify: Restart mail_store health
-
-- name: Keep a reserve on this node's own mail disk
-  ansible.builtin.include_tasks: replicated/reserve.yml
-  when: __mail_store_kind == 'local'
-
-- name: Apply pending changes
-  ansible.builtin.meta: flush_handlers
+- name: Set up GlusterFS
+  ansible.builtin.include_tasks: shared/glusterfs.yml
+  when: __mail_store_kind == 'glusterfs'
 
 # After the health service reads the new configuration, or this node would give up its seats.
 - name: Take GlusterFS out of service where the mailboxes have left it
   ansible.builtin.include_tasks: replicated/without_gluster.yml
   when: __mail_store_kind == 'local'
 
-# GlusterFS calls a copy healed that lacks what it has forgotten.
-- name: Wait until this node's new replica is in sync
-  ansible.builtin.include_tasks: compare.yml
-  when: mail_store_renew_copy | bool and __mail_store_has_copy and not ansible_check_mode
-
-- name: Bind the store to the directory
-  ansible.builtin.include_role:
-    name: directory
-    tasks_from: mark_store
-  when: inventory_hostname in __directory_store_nodes | default([])
+- name: Reconcile the store
+  ansible.builtin.import_tasks: reconcile.yml
+  vars: {__mail_store_volume_reconciled: true}
 
 - name: Check the health
   ansible.builtin.include_tasks: health.yml

@@ -2,42 +2,20 @@
 __mail_store_kind: "{{ 'local' if mail_store_strategy == 'replicated' else mail_store_engine }}"
 # Where the mailboxes of this site were to move when this node was set up last.
 __mail_store_next: "{{ __mail_store_before.stdout | default('') | regex_search('(?m)^next=(.*)$', '\\1') | default([''], true) | first | trim(\"'\") }}"
-# All kinds need the probe, and Dovecot's unit must depend on the store.
-__mail_store_common_directories:
-  - {path: /etc/ha-mail}
-  - {path: /usr/local/lib/ha-mail}
-  - {path: /etc/systemd/system/dovecot.service.d}
-__mail_store_common_files:
-  - {src: mail-store.conf.j2, dest: /etc/ha-mail/mail-store.conf}
-  - {src: mail-store-health.service.j2, dest: /etc/systemd/system/mail-store-health.service}
-  - {src: mail-store-health.socket.j2, dest: /etc/systemd/system/mail-store-health.socket}
-  - {src: dovecot-drop-in.conf.j2, dest: /etc/systemd/system/dovecot.service.d/mail-store.conf}
-
-__mail_store_directories:
-  mounted: "{{ __mail_store_common_directories }}"
-  local: "{{ __mail_store_common_directories }}"
-  # The brick's root is the volume's root, so it belongs to the owner of the mailboxes.
-  glusterfs: >-
-    {{ __mail_store_common_directories
-       + [{'path': '/etc/systemd/system/glusterd.service.d'},
-          {'path': '/etc/ha-mail/health.d'},
-          {'path': mail_store_gluster_brick_path, 'owner': mail_store_uid, 'group': mail_store_gid, 'mode': '0750'}] }}
-__mail_store_files:
-  mounted: "{{ __mail_store_common_files }}"
-  local: >-
-    {{ __mail_store_common_files
-       + [{'src': 'mail-store-reserve.service.j2', 'dest': '/etc/systemd/system/mail-store-reserve.service'}] }}
-  glusterfs: >-
-    {{ __mail_store_common_files
-       + [{'src': 'mail-store.service.j2', 'dest': '/etc/systemd/system/mail-store.service'},
-          {'src': 'mail-store-remedy.service.j2', 'dest': '/etc/systemd/system/mail-store-remedy.service'},
-          {'src': 'mail-store-disk.service.j2', 'dest': '/etc/systemd/system/mail-store-disk.service'},
-          {'src': 'mail-store-sample.service.j2', 'dest': '/etc/systemd/system/mail-store-sample.service'},
-          {'src': 'mail-store-sample.timer.j2', 'dest': '/etc/systemd/system/mail-store-sample.timer'}] }}
-__mail_store_programs:
-  mounted: [mail-store-probe]
-  local: [mail-store-probe, mail-store-reserve]
-  glusterfs: [mail-store-probe, mail-store-disk, mail-store-unfinished, mail-store-locks, mail-store-sample]
+__mail_store_packages: "{{ mail_store_packages if __mail_store_kind == 'glusterfs' else [] }}"
+# The directories on this node's own disks that hold mailboxes, or will after a migration.
+__mail_store_local_paths: >-
+  {{ [mail_store_path if __mail_store_kind == 'local' else '', mail_store_next_path] | select | unique | list }}
+# Prints the mount point of a mail disk that is in /etc/fstab but not mounted, and exits with 3. The disk may belong on
+# a parent directory, which findmnt --fstab --target does not find.
+__mail_store_mount_check: |
+  for store in {{ __mail_store_local_paths | map('quote') | join(' ') }}; do
+      path=$(realpath --canonicalize-missing -- "$store") || exit
+      until [ "$path" = / ] || mountpoint --quiet "$path"; do
+          findmnt --fstab --noheadings --output TARGET --mountpoint "$path" && exit 3
+          path=$(dirname "$path")
+      done
+  done
 
 # File system types that the probe accepts at the mount point; empty means any type.
 __mail_store_types: >-

@@ -1,6 +1,3 @@
-- name: Install the password page
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the password page
   ansible.builtin.import_tasks: configure.yml
 

@@ -8,19 +8,10 @@
   ansible.builtin.systemd_service:
     name: postfix.service
     state: reloaded
-  when: __postfix_can_run
   throttle: 1
 
 - name: Restart postfix
   ansible.builtin.systemd_service:
     name: postfix.service
     state: restarted
-  when: __postfix_can_run
   throttle: 1
-
-- name: Restart ha-mail-repeats
-  ansible.builtin.systemd_service:
-    name: ha-mail-repeats.service
-    state: restarted
-    daemon_reload: true
-  when: __postfix_can_run

@@ -1,111 +1,38 @@
-- name: Read the settings whose change needs a restart
-  ansible.builtin.command:
-    cmd: postconf -h {{ __postfix_restart_parameters | join(' ') }}
-    removes: /usr/sbin/postconf
-  register: __postfix_before
+# Compared on the node, because Ansible can lose the output of a slow command, which would restart Postfix.
+- name: Compare the settings whose change needs a restart
+  ansible.builtin.shell:
+    cmd: test "$(postconf -h {{ __postfix_restart_parameters | join(' ') }})" = "$(cat)"
+    stdin: "{{ __postfix_restart_parameters.values() | join('\n') }}"
+  register: __postfix_compared
   changed_when: false
-  failed_when: __postfix_before.rc not in [0, 1] # a configuration that Postfix cannot read is about to be replaced
+  failed_when: __postfix_compared.rc not in [0, 1]
   check_mode: false
 
-- name: Make directories
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-  loop:
-    - /etc/postfix/directory
-    - /etc/postfix/senders
-    - /etc/systemd/system/postfix.service.d
-
-- name: Store the directory password
-  ansible.builtin.template:
-    src: postfix.pgpass.j2
-    dest: /etc/ha-mail/postfix.pgpass
-    # libpq refuses a password file that anyone but its owner can read; the owner is who runs proxymap.
-    owner: postfix
-    group: root
-    mode: "0600"
-  no_log: true
-  # libpq reads the file for each new connection, so no reload is needed.
-
-- name: Write the configuration
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: /etc/postfix/{{ item.dest }}
-    owner: root
-    group: root
-    mode: "0644"
-  loop: "{{ __postfix_files }}"
-  loop_control:
-    label: "{{ item.dest }}"
-  notify: "{{ 'Reload postfix' if __postfix_before.stdout_lines == __postfix_restart_parameters.values() | list else 'Restart postfix' }}"
-
-- name: Write the lists of senders that are refused or let pass
-  ansible.builtin.template:
-    src: senders.j2
-    dest: /etc/postfix/senders/{{ item.name }}
-    owner: root
-    group: root
-    mode: "0644"
-  loop: "{{ __postfix_sender_lists }}"
-  loop_control:
-    label: "{{ item.name }}"
-  notify: Reload postfix
-
-- name: Install the Python programs
-  ansible.builtin.import_role:
-    name: node_library
-  vars:
-    __node_library_programs: [check-postfix, postfix-repeats]
-
-- name: Install the drop-in, the certificate hook and the units of the service that recognises repeated deliveries
-  ansible.builtin.copy:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - {src: unit.conf, dest: /etc/systemd/system/postfix.service.d/ha-mail.conf, mode: "0644"}
-    - {src: reload-hook, dest: /etc/ha-mail/tls/reload.d/postfix, mode: "0755"}
-    - {src: ha-mail-repeats.socket, dest: /etc/systemd/system/ha-mail-repeats.socket, mode: "0644"}
-    - {src: ha-mail-repeats.service, dest: /etc/systemd/system/ha-mail-repeats.service, mode: "0644"}
-  loop_control:
-    label: "{{ item.dest }}"
-
-# Before Postfix, because Postfix defers deliveries while this service does not answer. The first request starts the service.
-- name: Start the socket of the service that recognises repeated deliveries
-  ansible.builtin.systemd_service:
-    name: ha-mail-repeats.socket
-    state: started
-    enabled: true
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  when: __postfix_can_run
-
-- name: Find changes that the running ha-mail-repeats has not read
-  mail.ha.unit_outdated_info:
-    unit: ha-mail-repeats.service
-    files: [/usr/local/lib/ha-mail/postfix-repeats, /etc/systemd/system/ha-mail-repeats.*]
-    since: start
-  register: __postfix_outdated
-  changed_when: __postfix_outdated.files | length > 0
-  notify: Restart ha-mail-repeats
-
-- name: Start Postfix, now and at boot
-  ansible.builtin.systemd_service:
-    name: postfix.service
-    enabled: true
-    state: started
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  when: __postfix_can_run
-
-# Finds changes that the daemon has not read: those of a run that was killed before its handlers, and those made by hand.
-- name: Find changes that the running postfix has not read
-  mail.ha.unit_outdated_info:
-    unit: postfix.service
-    files: [/etc/postfix/*.cf, /etc/postfix/directory/*.cf, /etc/postfix/senders/*, /etc/ha-mail/tls/service.crt]
-  register: __postfix_outdated
-  changed_when: __postfix_outdated.files | length > 0
-  notify: Reload postfix
+- name: Deploy Postfix
+  mail.ha.deploy:
+    packages: "{{ postfix_packages }}"
+    programs: [check-postfix, postfix-repeats]
+    files:
+      - {path: [/etc/postfix/directory, /etc/systemd/system/postfix.service.d], state: directory}
+      # libpq reads it for each new connection of proxymap, and refuses it if anyone but its owner can read it.
+      - {path: /etc/ha-mail/, template: postfix.pgpass.j2, owner: postfix, mode: '0600', secret: true}
+      - {path: '/etc/postfix/senders/{item.name}', template: senders.j2, each: "{{ __postfix_sender_lists }}"}
+      - {path: '/etc/postfix/{item.dest}', template: '{item.src}', each: "{{ __postfix_files }}"}
+      - {path: /etc/ha-mail/tls/reload.d/postfix, src: reload-hook, mode: '0755'}
+      - {path: /etc/systemd/system/postfix.service.d/ha-mail.conf, src: unit.conf}
+      - {path: /etc/systemd/system/, src: [ha-mail-repeats.socket, ha-mail-repeats.service]}
+    units:
+      # Before Postfix, which defers deliveries while this service does not answer.
+      - {name: ha-mail-repeats.socket}
+      - name: ha-mail-repeats.service
+        state: unmanaged
+        restart_on: [/usr/local/lib/ha-mail/postfix-repeats, /etc/systemd/system/ha-mail-repeats.*]
+      - name: postfix.service
+        restart_on: "{{ ['/etc/postfix/main.cf'] if __postfix_compared.rc else [] }}"
+        restart_handler: Restart postfix
+        reload_on:
+          - /etc/postfix/*.cf
+          - /etc/postfix/directory/*.cf
+          - /etc/postfix/senders/*
+          - /etc/ha-mail/tls/service.crt
+        reload_handler: Reload postfix

@@ -51,8 +51,8 @@
           mail_internet, or Postfix would defer mail. Postfix was not changed. Run mail.ha.site without tags first.
         quiet: true
 
-- name: Install Postfix
-  ansible.builtin.import_tasks: install.yml
+- name: Stop the MTA that Postfix replaces
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure Postfix
   ansible.builtin.import_tasks: configure.yml
@@ -60,18 +60,13 @@
 - name: Apply pending changes now
   ansible.builtin.meta: flush_handlers
 
-# Postfix reads them until it has been told of their end.
-- name: Look for lists of domains that have none any more
-  ansible.builtin.find:
-    paths: /etc/postfix/senders
-    excludes: "{{ __postfix_sender_lists | map(attribute='name') | list }}"
-  register: __postfix_old_lists
-
-- name: Remove them
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: "{{ __postfix_old_lists.files | map(attribute='path') | sort }}"
+# Postfix reads them until it has been reloaded.
+- name: Delete the sender lists that are no longer used
+  mail.ha.deploy:
+    files:
+      - path: /etc/postfix/senders
+        state: directory
+        only: "{{ __postfix_sender_lists | map(attribute='name') | list + ['.*'] }}"
 
 - name: Check that Postfix is healthy
   ansible.builtin.import_tasks: health.yml

@@ -86,6 +86,3 @@ __postfix_restart_parameters:
   import_environment: >-
     MAIL_CONFIG MAIL_DEBUG MAIL_LOGTAG TZ LANG=C POSTLOG_SERVICE POSTLOG_HOSTNAME PGPORT={{ postfix_directory_port }}
     PGCONNECT_TIMEOUT={{ postfix_directory_timeout }}
-
-# In check mode on a bare node there is no Postfix to start or to reload.
-__postfix_can_run: "{{ not ansible_check_mode or __postfix_before.stdout_lines | length == __postfix_restart_parameters | length }}"

@@ -13,12 +13,6 @@ __queue_journal_settings:
   reserve: "{{ queue_journal_reserve }}"
   keep: "{{ queue_journal_keep }}"
 __queue_journal_place: "{{ (queue_journal_members | map(attribute='address') | list).index(queue_journal_address) }}"
-__queue_journal_units:
-  - ha-mail-queue-journal.socket
-  - ha-mail-queue-journal.service
-  - ha-mail-queue-replay.service
-  - ha-mail-queue-tending.service
-  - ha-mail-queue-tending.timer
 # These only with a second site or an archive, because an earlier release refuses keys that it does not know.
 __queue_journal_far_settings:
   # Each begins with another one, so that the copies spread.

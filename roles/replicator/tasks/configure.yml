@@ -1,59 +1,31 @@
-- name: Configure the replicator
-  ansible.builtin.copy:
-    content: "{{ __replicator_settings | combine(__replicator_far_settings if replicator_far_members else {}) | to_nice_json }}\n"
-    dest: /etc/ha-mail/replicator.json
-    owner: root
-    group: root
-    mode: '0644'
+- name: Declare the weight files that keepalived tracks
+  mail.ha.deploy:
+    files:
+      - {path: /etc/tmpfiles.d/, template: ha-mail-copies.conf.j2}
+    probes:
+      - >-
+        cd /run/ha-mail/copies &&
+        found=$(find . /run/ha-mail-replicator {{ __replicator_own_seats | map('quote') | join(' ') }} -maxdepth 0
+        ! '(' -user vmail -perm -644 ')') && test -z "$found"
 
-- name: Configure the tunnel to the other mailservers
-  ansible.builtin.template:
-    src: tunnel.conf.j2
-    dest: /etc/ha-mail/replicator-tunnel.conf
-    owner: root
-    group: root
-    mode: '0644'
-
-- name: Configure the units, and where keepalived finds how good the copies are
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: "{{ '/etc/tmpfiles.d' if item is search('conf') else '/etc/systemd/system' }}/{{ item }}"
-    owner: root
-    group: root
-    mode: '0644'
-  loop: [ha-mail-copies.conf, ha-mail-replicator.service, ha-mail-replicator-tunnel.service]
-  register: __replicator_units
-
-# What is there already stays as it is.
-- name: Create the files that keepalived follows
-  ansible.builtin.command:
-    cmd: systemd-tmpfiles --create ha-mail-copies.conf
+# Existing files keep their content.
+- name: Create the weight files
+  ansible.builtin.command: systemd-tmpfiles --create ha-mail-copies.conf
   changed_when: false
-  when: not ansible_check_mode or __replicator_units is not changed
 
-- name: Start the tunnel and the replicator, now and at boot
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-    enabled: true
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  loop: [ha-mail-replicator-tunnel.service, ha-mail-replicator.service]
-  when: not ansible_check_mode or __replicator_units is not changed
-
-- name: Find changes that the running tunnel has not read
-  mail.ha.unit_outdated_info:
-    unit: ha-mail-replicator-tunnel.service
-    files: [/etc/ha-mail/replicator-tunnel.conf, /etc/systemd/system/ha-mail-replicator-tunnel.service]
-    since: start
-  register: __replicator_outdated
-  changed_when: __replicator_outdated.files | length > 0
-  notify: Restart ha-mail-replicator-tunnel
-
-- name: Find changes that the running replicator has not read
-  mail.ha.unit_outdated_info:
-    unit: ha-mail-replicator.service
-    files: [/etc/ha-mail/replicator.json, /etc/systemd/system/ha-mail-replicator.service, /usr/local/lib/ha-mail/replicator]
-    since: start
-  register: __replicator_outdated
-  changed_when: __replicator_outdated.files | length > 0
-  notify: Restart ha-mail-replicator
+- name: Deploy the replicator and its tunnel
+  mail.ha.deploy:
+    files:
+      - {path: /etc/ha-mail/, template: replicator.json.j2}
+      - {path: /etc/ha-mail/replicator-tunnel.conf, template: tunnel.conf.j2}
+      - {path: /etc/ha-mail/tls/reload.d/replicator, src: tls-reload, mode: '0755'}
+      - {path: /etc/systemd/system/, template: [ha-mail-replicator.service.j2, ha-mail-replicator-tunnel.service.j2]}
+    units:
+      - name: ha-mail-replicator-tunnel.service
+        restart_on: [/etc/ha-mail/replicator-tunnel.conf, /etc/systemd/system/ha-mail-replicator-tunnel.service]
+      - name: ha-mail-replicator.service
+        restart_on:
+          - /etc/ha-mail/replicator.json
+          - /etc/systemd/system/ha-mail-replicator.service
+          - /usr/local/lib/ha-mail/replicator
+    watch: [/etc/ha-mail/placement.json]

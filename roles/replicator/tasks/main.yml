@@ -7,9 +7,6 @@
 - name: Configure the replicator
   ansible.builtin.import_tasks: configure.yml
 
-- name: Apply pending changes
-  ansible.builtin.meta: flush_handlers
-
 - name: Check the health
   ansible.builtin.import_tasks: health.yml
   when: not ansible_check_mode

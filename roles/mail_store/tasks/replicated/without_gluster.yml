@@ -9,11 +9,10 @@
   when: __mail_store_gluster_before.stat.exists
   block:
     - name: Stop GlusterFS
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        state: stopped
-        enabled: false
-      loop: [mail-store-sample.timer, mail-store-disk.service, mail-store-remedy.service, mail-store.service, glusterd.service]
+      mail.ha.deploy:
+        units:
+          - {name: [mail-store-sample.timer, mail-store-disk.service, mail-store-remedy.service], state: stopped}
+          - {name: [mail-store.service, glusterd.service], state: stopped}
 
     # They outlive glusterd.
     - name: Stop the brick and self-heal processes
@@ -25,14 +24,14 @@
 
     # The unit that was looked for is the last one, so that a run that was cut off does the rest the next time.
     - name: Remove its units
-      ansible.builtin.file:
-        path: "{{ item }}"
-        state: absent
-      loop:
-        - /etc/ha-mail/health.d/postfix
-        - /etc/ha-mail/health.d/dovecot
-        - /etc/systemd/system/mail-store-sample.timer
-        - /etc/systemd/system/mail-store-sample.service
-        - /etc/systemd/system/mail-store-disk.service
-        - /etc/systemd/system/mail-store-remedy.service
-        - /etc/systemd/system/mail-store.service
+      mail.ha.deploy:
+        files:
+          - state: absent
+            path:
+              - /etc/ha-mail/health.d/postfix
+              - /etc/ha-mail/health.d/dovecot
+              - /etc/systemd/system/mail-store-sample.timer
+              - /etc/systemd/system/mail-store-sample.service
+              - /etc/systemd/system/mail-store-disk.service
+              - /etc/systemd/system/mail-store-remedy.service
+              - /etc/systemd/system/mail-store.service
