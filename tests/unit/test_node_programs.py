@@ -125,7 +125,7 @@ def test_a_running_daemon_keeps_its_version_until_it_ends(tmp_path):
     ("command", "updated"),
     [
         ("echo VALUE=7 >ha_mail/__init__.py", ["daemon"]),
-        ("touch ha_mail/stray.py", ["daemon"]),
+        ("touch ha_mail/stray.py", []),
         ("chmod 666 ha_mail/__init__.py", []),
         ("echo | tee ha_mail/__pycache__/*", []),
         ("rm current/.seal", []),
@@ -207,7 +207,7 @@ def test_the_real_project_installs_and_runs(tmp_path):
     install(tmp_path, files, [path.name for path in (NODE / "bin").iterdir() if path.is_file()])
     assert run(sys.executable, "-SE", tmp_path / "maintenance", "--help")[:2] == ["usage:", "maintenance"]
     files["ha_mail_journal/milter.py"] += b"\n"
-    assert install(tmp_path, files, [], check_mode=True)["updated"] == ["archive", "queue-journal"]
+    assert install(tmp_path, files, [], check_mode=True)["updated"] == ["queue-journal"]
 
 
 @pytest.mark.parametrize("package", ["ha_mail_health", "ha_mail_verdict", "ha_mail_remedies", "ha_mail_prober"])

@@ -5,12 +5,16 @@
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import json
+import os
 import re
 import zlib
-from collections.abc import Collection
+from collections.abc import Iterator
 from pathlib import Path
+
+from ansible_collections.mail.ha.plugins.module_utils._node_programs import imports
 
 # Relative path: content.
 Files = dict[str, bytes]
@@ -19,40 +23,52 @@ SOURCE_PATH = re.compile(r'bin/[a-z0-9-]+|ha_mail\w*(/\w+)+\.py')
 IMPORT = re.compile(rb'^ *(?:from|import) (ha_mail\w*)', re.MULTILINE)
 # The health checks and the verdict also run in daemons. Their modules are installed under their usual import path.
 COLLECTION = 'ansible_collections/mail/ha/'
-COLLECTION_IMPORT = re.compile(r'^ *from (ansible_collections\.[\w.]+) import (\([^)]*\)|.*)', re.MULTILINE)
-# This package finds its modules at run time.
-CHECKS = f'{COLLECTION}plugins/module_utils/_health/checks/'
+
+
+def walk(directory: Path | str, prefix: str = '') -> Iterator[tuple[str, os.DirEntry[str]]]:
+    """Yield everything below a directory, if it exists, with its relative path. Path.rglob is much slower."""
+    try:
+        entries = list(os.scandir(directory))
+    except (FileNotFoundError, NotADirectoryError):
+        return
+    for entry in entries:
+        yield prefix + entry.name, entry
+        if entry.is_dir(follow_symlinks=False):
+            yield from walk(entry.path, f'{prefix}{entry.name}/')
+
+
+def content_of(entry: os.DirEntry[str]) -> bytes:
+    """Read a file that :func:`walk` has found."""
+    with open(entry, 'rb', buffering=0) as file:
+        return file.readall()
 
 
 def read(source: Path) -> Files:
     """Read the programs, the packages and what they import from the collection; no tests, bytecode or backups."""
-    names = (path.relative_to(source).as_posix() for path in [*source.glob('bin/*'), *source.glob('ha_mail*/**/*.py')])
-    added = {name: (source / name).read_bytes() for name in names if SOURCE_PATH.fullmatch(name)}
-    root = source.resolve().parent
-    shared = {COLLECTION + path.relative_to(root).as_posix(): path for path in root.glob('plugins/*_utils/**/[!.]*.py')}
-    files: Files = {}
-    while added:
-        files.update(added)
-        added = {name: shared[name].read_bytes() for name in _collection_imports(added, shared) - files.keys()}
+    files = {name: content_of(entry) for name, entry in walk(source) if SOURCE_PATH.fullmatch(name)}
+    shared = {
+        name: entry
+        for directory in source.resolve().parent.glob('plugins/*_utils')
+        for name, entry in walk(directory, f'{COLLECTION}plugins/{directory.name}/')
+        if name.endswith('.py') and not entry.name.startswith('.')
+    }
+    pending = [name for name, content in files.items() if b'ansible_collections' in content]
+    while pending:
+        importer = pending.pop()
+        for name in imports.direct(importer, files[importer], shared).difference(files):
+            files[name] = content_of(shared[name])
+            pending.append(name)
     return files
 
 
-def _collection_imports(importers: Files, available: Collection[str]) -> set[str]:
-    """Select the files of the collection that the importers load directly."""
-    wanted: set[str] = set()
-    for content in importers.values():
-        for module, names in COLLECTION_IMPORT.findall(content.decode()) if b'ansible_collections' in content else ():
-            parts = module.split('.')
-            paths = ['/'.join(parts[: depth + 1]) for depth in range(len(parts))]
-            paths += ['/'.join([*parts, name]) for name in re.findall(r'\w+', names)]
-            wanted.update(path + suffix for path in paths for suffix in ('.py', '/__init__.py'))
-    all_checks = f'{CHECKS}__init__.py' in wanted
-    return {name for name in available if name in wanted or (all_checks and name.startswith(CHECKS))}
+@functools.lru_cache(maxsize=4096)
+def _digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
 
 
 def checksum(files: Files) -> str:
     """Identify files by their names and contents alone."""
-    listing = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
+    listing = {name: _digest(content) for name, content in files.items()}
     return hashlib.sha256(json.dumps(listing, sort_keys=True).encode()).hexdigest()[:16]
 
 
@@ -68,12 +84,11 @@ def unpack(archive: str) -> Files:
 
 
 def code_of(program: str, files: Files) -> Files:
-    """Select a program and the packages that it imports, directly or not."""
+    """Select a program and the modules that it imports, directly or not."""
     code: Files = {}
-    added = {f'bin/{program}'} & files.keys()
-    while added:
-        code.update((name, files[name]) for name in added)
-        packages = {package.decode() for name in added for package in IMPORT.findall(files[name])}
-        shared = _collection_imports({name: files[name] for name in added}, files)
-        added = ({name for name in files if name.partition('/')[0] in packages} | shared) - code.keys()
+    pending = {f'bin/{program}'} & files.keys()
+    while pending:
+        name = pending.pop()
+        code[name] = files[name]
+        pending |= imports.direct(name, files[name], files).difference(code)
     return code

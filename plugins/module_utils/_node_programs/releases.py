@@ -40,9 +40,9 @@ def sync(path: Path) -> None:
         os.close(descriptor)
 
 
-def has_mode(path: Path, mode: int) -> bool:
+def has_mode(path: Path | os.DirEntry[str], mode: int) -> bool:
     """Whether a path belongs to the installing user and has these permissions."""
-    status = path.lstat()
+    status = os.lstat(path)
     return status.st_uid == os.geteuid() and status.st_mode & 0o777 == mode
 
 
@@ -55,26 +55,29 @@ def link(path: Path, target: str) -> None:
     sync(path.parent)
 
 
-def _contents(release: Path, bytecode: bool) -> project.Files:
+def _contents(entries: dict[str, os.DirEntry[str]], bytecode: bool) -> project.Files:
     return {
-        path.relative_to(release).as_posix(): path.read_bytes()
-        for path in release.rglob('*')
-        if (path.parent.name == '__pycache__') == bytecode and path.name != SEAL and path.is_file()
+        name: project.content_of(entry)
+        for name, entry in entries.items()
+        if entry.path.endswith(f'/__pycache__/{entry.name}') == bytecode and entry.name != SEAL and entry.is_file()
     }
+
+
+def _seal(entries: dict[str, os.DirEntry[str]]) -> bytes:
+    return project.checksum(_contents(entries, bytecode=True)).encode()
 
 
 def read_current(root: Path) -> tuple[project.Files, bool]:
     """Return the files of the current version, and whether its bytecode, owners and permissions are intact."""
     release = (root / 'current').resolve()
+    entries = dict(project.walk(release))
     intact = (
         (release / SEAL).is_file()
-        and (release / SEAL).read_bytes() == project.checksum(_contents(release, bytecode=True)).encode()
-        and all(
-            has_mode(path, 0o755 if path.is_dir() else 0o644)
-            for path in [root.resolve(), release.parent, release, *release.rglob('*')]
-        )
+        and (release / SEAL).read_bytes() == _seal(entries)
+        and all(has_mode(path, 0o755) for path in (root.resolve(), release.parent, release))
+        and all(has_mode(entry, 0o755 if entry.is_dir() else 0o644) for entry in entries.values())
     )
-    return _contents(release, bytecode=False), intact
+    return _contents(entries, bytecode=False), intact
 
 
 def stage(root: Path, files: project.Files) -> Path:
@@ -91,7 +94,7 @@ def stage(root: Path, files: project.Files) -> Path:
         )
         if compiler.returncode:
             raise InstallError(f'the new version does not compile, so it was not installed: {compiler.stderr.strip()}')
-        (release / SEAL).write_text(project.checksum(_contents(release, bytecode=True)), encoding='ascii')
+        (release / SEAL).write_bytes(_seal(dict(project.walk(release))))
         paths = [*release.rglob('*'), release, release.parent, root]
         for path in paths:
             os.chown(path, os.geteuid(), os.getegid())
