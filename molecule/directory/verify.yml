@@ -234,7 +234,7 @@
     - name: The seats are all still there, and the role finds nothing to do
       ansible.builtin.include_role:
         name: directory
-        tasks_from: configure
+        tasks_from: reconcile
 
     - name: Nothing was changed by the refused run
       ansible.builtin.assert:

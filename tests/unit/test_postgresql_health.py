@@ -1,4 +1,4 @@
-"""The expressions by which role postgresql judges Patroni's /cluster, evaluated by Ansible."""
+"""The expressions by which role postgresql judges Patroni's /cluster and /config."""
 
 from pathlib import Path
 from typing import Any
@@ -6,6 +6,8 @@ from typing import Any
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
+
+from ansible_collections.mail.ha.plugins.filter.differing_paths import differing_paths
 
 VARIABLES = Path(__file__).resolve().parents[2] / "roles/postgresql/vars/main.yml"
 
@@ -46,3 +48,17 @@ def test_a_standby_leader_alone_is_a_complete_cluster(state: str) -> None:
     members = [{"name": "db1", "role": "standby_leader", "state": state, "timeline": 1}]
     assert evaluate("__postgresql_complete", "db1", members) is True
     assert evaluate("__postgresql_leads", "db1", members) is True
+
+
+@pytest.mark.parametrize(
+    ("found", "expected"),
+    [
+        ({"parameters": {"jit": "off"}, "slots": {}}, []),
+        ({"parameters": {"jit": "on"}, "slots": {"old": {"type": "physical"}}}, ["parameters.jit", "slots.old"]),
+        ({"parameters": {"jit": "off"}, "pause": None}, ["pause", "slots"]),
+        ({"parameters": None, "slots": {}}, ["parameters"]),
+    ],
+)
+def test_changed_added_and_removed_settings_differ(found: dict[str, Any], expected: list[str]) -> None:
+    wanted = {"slots": {}, "parameters": {"jit": "off"}}
+    assert differing_paths(wanted, found) == differing_paths(found, wanted) == expected

@@ -1,12 +1,9 @@
-- name: Install
-  ansible.builtin.include_tasks: install.yml
+- name: Configure this node
+  ansible.builtin.import_tasks: configure.yml
 
-- name: Configure
-  ansible.builtin.include_tasks: configure.yml
+- name: Reconcile the schema, the database users and the seats
+  ansible.builtin.import_tasks: reconcile.yml
 
-- name: Apply what is pending
-  ansible.builtin.meta: flush_handlers
-
-- name: Check health
-  ansible.builtin.include_tasks: health.yml
+- name: Check the health
+  ansible.builtin.import_tasks: health.yml
   when: not ansible_check_mode

@@ -51,4 +51,9 @@
         state: restarted
         enabled: true
         no_block: true
-        daemon_reload: true
+
+- name: Record that this member has to run from now on
+  mail.ha.deploy:
+    units:
+      - {name: etcd.service, wait: false}
+  when: not ansible_check_mode

@@ -1,16 +1,3 @@
-- name: Let etcd read the node's key
-  ansible.builtin.user:
-    name: etcd
-    groups: ha-mail-tls
-    append: true
-
-- name: Write the configuration
-  ansible.builtin.template:
-    src: etcd.env.j2
-    dest: /etc/ha-mail/etcd.env
-    mode: '0644'
-  notify: Restart etcd
-
 # A write-ahead log is what etcd itself takes as the sign of an initialised member.
 - name: Look for data of this member
   ansible.builtin.stat:
@@ -19,16 +6,27 @@
     get_mime: false
   register: __etcd_data
 
-# no_block: a member is ready only when a quorum is, so nobody may wait here before all were started.
-- name: Start a member that has data
-  ansible.builtin.systemd_service:
-    name: etcd.service
-    state: started
-    enabled: true
-    no_block: true
-    daemon_reload: true # also after a run that was cut off between the unit and this
-  register: __etcd_start
-  when: __etcd_data.stat.exists
+- name: Deploy etcd
+  mail.ha.deploy:
+    packages: "{{ etcd_packages }}"
+    users:
+      - {name: etcd, groups: [ha-mail-tls]}
+    files:
+      - {path: /etc/ha-mail/, template: etcd.env.j2}
+    units:
+      - name: etcd.service
+        state: "{{ 'started' if __etcd_data.stat.exists else 'unmanaged' }}"
+        wait: false # a member is ready only when a quorum is
+        restart_on: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf]
+        restart_handler: Restart etcd
+    probes:
+      - test -d {{ etcd_data_dir | quote }}/member/wal
+      # A learner refuses both requests.
+      - >-
+        set -a && . /etc/ha-mail/etcd.env && etcdctl endpoint health
+        && test "$(etcdctl member list | cut -d, -f3 | LC_ALL=C sort | xargs)"
+        = {{ etcd_members | map(attribute='name') | sort(case_sensitive=true) | join(' ') | quote }}
+  register: __etcd_deployed
 
 # Members without data ask the others next, and must not take one that is just starting for one that never was.
 - name: Wait until a member just started listens
@@ -36,7 +34,7 @@
     host: "{{ etcd_address }}"
     port: "{{ etcd_peer_port }}"
     timeout: "{{ etcd_health_timeout }}"
-  when: __etcd_data.stat.exists and __etcd_start is changed and not ansible_check_mode
+  when: not ansible_check_mode and 'start' in __etcd_deployed.units['etcd.service'] | default([])
 
 - name: Finish an interrupted join of this member
   ansible.builtin.include_tasks: promote.yml
@@ -45,13 +43,3 @@
 - name: Bootstrap a member that has no data
   ansible.builtin.include_tasks: birth.yml
   when: not __etcd_data.stat.exists and not __etcd_bare
-
-# A run that was killed between a change and its handler has left the daemon as it was; so has an editor.
-- name: Find changes that the running etcd has not read
-  mail.ha.unit_outdated_info:
-    unit: etcd.service
-    files: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf]
-    since: start
-  register: __etcd_outdated
-  changed_when: __etcd_outdated.files | length > 0
-  notify: Restart etcd

@@ -50,7 +50,6 @@
     name: etcd.service
     state: restarted
     enabled: true
-    daemon_reload: true
 
 - name: Promote the new member
   ansible.builtin.include_tasks: promote.yml

@@ -10,8 +10,8 @@
       database host in the inventory.
     quiet: true
 
-- name: Install etcd
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure etcd
   ansible.builtin.import_tasks: configure.yml

@@ -14,7 +14,6 @@
     name: etcd.service
     state: restarted
     no_block: true
-    daemon_reload: true
 
 - name: Wait until the member is up again
   ansible.builtin.import_tasks: health.yml

@@ -10,7 +10,7 @@ __etcd_tls_dir: /etc/ha-mail/tls
 # What a member needs at its very first start and never again; gone with the next boot.
 __etcd_birth_file: /run/etcd-birth.env
 # True where this check-mode run found the package missing: nothing behind it can be looked at.
-__etcd_bare: "{{ ansible_check_mode and __etcd_install is changed }}"
+__etcd_bare: "{{ ansible_check_mode and __etcd_deployed.packages | length > 0 }}"
 __etcd_client_environment:
   ETCDCTL_ENDPOINTS: "{{ __etcd_client_url }}"
   ETCDCTL_CACERT: "{{ __etcd_tls_dir }}/ca.crt"

@@ -1,65 +1,33 @@
-- name: Let PostgreSQL and Patroni read the node's key
-  ansible.builtin.user:
-    name: postgres
-    groups: ha-mail-tls
-    append: true
-
-- name: Write Patroni's configuration
-  ansible.builtin.template:
-    src: config.yml.j2
-    dest: /etc/patroni/config.yml
-    owner: root
-    group: "{{ 'root' if __postgresql_bare else 'postgres' }}"
-    mode: '0640'
-  no_log: true
-  notify: Reload postgresql
-
-- name: Reload when the certificate was renewed
-  ansible.builtin.copy:
-    src: reload-hook
-    dest: /etc/ha-mail/tls/reload.d/postgresql
-    mode: '0755'
-
-- name: Let patronictl find the configuration
-  ansible.builtin.file:
-    src: /etc/patroni/config.yml
-    path: /root/.config/patroni/patronictl.yaml
-    state: link
-    force: true
-
-- name: Start Patroni
-  ansible.builtin.systemd_service:
-    name: patroni.service
-    state: started
-    enabled: true
-    daemon_reload: true # needed too if an earlier run stopped right after it wrote the unit
-  register: __postgresql_start
-  when: not __postgresql_bare
-
-# In check mode a unit that does not exist yet cannot be started.
-- name: Start the units that tell Patroni about maintenance and reinitialize replicas
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-    enabled: true
-    daemon_reload: true
-  loop: [ha-mail-patroni-maintenance.path, ha-mail-patroni-renew.timer]
-  when: not ansible_check_mode or __postgresql_follower is not changed
-
-# Finds changes that the daemon has not read: those of a run that was killed before its handlers, and those made by hand.
-- name: Find changes that the running patroni has not read
-  mail.ha.unit_outdated_info:
-    unit: patroni.service
-    files: [/etc/patroni/config.yml, /etc/ha-mail/tls/node.crt, /etc/ha-mail/tls/ca.crt]
-  register: __postgresql_outdated
-  changed_when: __postgresql_outdated.files | length > 0
-  notify: Reload postgresql
-
-- name: Find changes that the running patroni reads only at its start
-  mail.ha.unit_outdated_info:
-    unit: patroni.service
-    files: [/etc/systemd/system/patroni.service.d/ha-mail.conf]
-    since: start
-  register: __postgresql_outdated
-  changed_when: __postgresql_outdated.files | length > 0
-  notify: Restart postgresql
+- name: Deploy PostgreSQL and Patroni
+  mail.ha.deploy:
+    packages: "{{ __postgresql_packages }}"
+    users:
+      - {name: postgres, groups: [ha-mail-tls]}
+    programs: [patroni-fence, patroni-maintenance, patroni-renew]
+    files:
+      - path: [/etc/systemd/system/patroni.service.d, "{{ __postgresql_patroni_dir }}", /root/.config/patroni]
+        state: directory
+      - {path: /etc/systemd/system/patroni.service.d/ha-mail.conf, template: unit.conf.j2}
+      - path: /etc/systemd/system/
+        src: [ha-mail-patroni-fence.service, ha-mail-patroni-maintenance.path, ha-mail-patroni-renew.timer]
+      - path: /etc/systemd/system/
+        template: [ha-mail-patroni-maintenance.service.j2, ha-mail-patroni-renew.service.j2]
+      - {path: "{{ __postgresql_patroni_dir }}/node.yml", link: ../config.yml}
+      - {path: /root/.config/patroni/patronictl.yaml, link: /etc/patroni/config.yml}
+      # After the drop-in: Debian's unit starts at boot as soon as this file exists.
+      - {path: /etc/patroni/, template: config.yml.j2, group: postgres, mode: '0640', secret: true}
+      - {path: /etc/patroni/ha-mail-fence.json, content: "{{ __postgresql_fence_settings | to_nice_json }}\n"}
+      - {path: /etc/ha-mail/tls/reload.d/postgresql, src: reload-hook, mode: '0755'}
+    units:
+      - name: patroni.service
+        reload_on: [/etc/patroni/config.yml, /etc/ha-mail/tls/node.crt, /etc/ha-mail/tls/ca.crt]
+        restart_on: [/etc/systemd/system/patroni.service.d/ha-mail.conf]
+        restart_handler: [Reload postgresql, Restart postgresql]
+      - {name: [ha-mail-patroni-maintenance.path, ha-mail-patroni-renew.timer]}
+      # All members may restart it at once: without it, a failover only takes longer.
+      - name: ha-mail-patroni-fence.service
+        restart_on:
+          - /etc/patroni/ha-mail-fence.json
+          - /etc/systemd/system/ha-mail-patroni-fence.service
+          - /usr/local/lib/ha-mail/patroni-fence
+  register: __postgresql_deployed

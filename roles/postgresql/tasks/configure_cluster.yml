@@ -35,7 +35,7 @@
   run_once: true
   changed_when: true
   register: __postgresql_apply
-  loop: "{{ [__postgresql_difference | join(', ')] if __postgresql_settings.status == 200 and __postgresql_difference else [] }}"
+  loop: "{{ [__postgresql_difference | join(', ')] | select | list if __postgresql_settings.status == 200 else [] }}"
   loop_control: {label: "differing: {{ item }}"}
 
 # Patroni writes its copy of the settings when it has applied them, and knows by then whether they wait for a restart.

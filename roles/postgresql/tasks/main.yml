@@ -11,29 +11,15 @@
       Patroni would silently use other times. Raise postgresql_patroni_ttl or lower the other two.
     quiet: true
 
-- name: Install PostgreSQL and Patroni
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure this node
   ansible.builtin.import_tasks: configure.yml
 
-- name: Set up the fast failover
-  ansible.builtin.import_tasks: fence.yml
-
 - name: Apply changes of this node's configuration
   ansible.builtin.meta: flush_handlers
 
-- name: Configure the cluster
-  ansible.builtin.import_tasks: configure_cluster.yml
+- name: Reconcile the cluster's settings, and check the health
+  ansible.builtin.import_tasks: reconcile.yml
   when: not __postgresql_bare
-
-- name: Check the health of PostgreSQL
-  ansible.builtin.import_tasks: health.yml
-  when: not ansible_check_mode
-
-- name: Restart PostgreSQL where a new setting needs it
-  ansible.builtin.include_tasks: restart.yml
-  vars: {__postgresql_restart_file: restart_pending.yml}
-  when:
-    - not ansible_check_mode
-    - __postgresql_apply is changed or __postgresql_this.pending_restart | default(false)

@@ -11,7 +11,6 @@
   ansible.builtin.systemd_service:
     name: patroni.service
     state: restarted
-    daemon_reload: true
   register: __postgresql_restarted
 
 - name: Wait until the member is up again

@@ -7,7 +7,7 @@ __postgresql_patroni_dir: /etc/patroni/ha-mail.d
 __postgresql_self: "{{ postgresql_members | selectattr('address', 'equalto', postgresql_address) | first }}"
 __postgresql_api: "https://{{ __postgresql_self.fqdn }}:{{ postgresql_patroni_port }}"
 # True in check mode if the packages are not installed yet, so that nothing that needs them can be checked.
-__postgresql_bare: "{{ ansible_check_mode and __postgresql_install is changed }}"
+__postgresql_bare: "{{ ansible_check_mode and __postgresql_deployed.packages | length > 0 }}"
 
 # The settings of the whole cluster, which Patroni keeps in etcd. The configuration file is only used to create a cluster with them;
 # configure_cluster.yml makes later changes.
@@ -30,6 +30,7 @@ __postgresql_cluster_settings:
     use_slots: true
     parameters: "{{ __postgresql_base_parameters | combine(postgresql_parameters) }}"
 
+__postgresql_packages: "{{ postgresql_packages + __postgresql_fence_packages }}"
 __postgresql_fence_packages: [nftables, procps]
 __postgresql_fence_settings:
   name: "{{ __postgresql_self.name }}"
@@ -92,9 +93,7 @@ __postgresql_wanted: >-
                __postgresql_found | dict2items | selectattr('key', 'equalto', 'standby_cluster') | items2dict,
                {'slots': {'other_site': {'type': 'physical'}}}
                if postgresql_far_members and 'standby_cluster' not in __postgresql_found else {}, recursive=true) }}
-__postgresql_difference: >-
-  {{ (__postgresql_wanted | ansible.utils.to_paths | dict2items)
-     | symmetric_difference(__postgresql_found | ansible.utils.to_paths | dict2items) | map(attribute='key') | unique }}
+__postgresql_difference: "{{ __postgresql_wanted | mail.ha.differing_paths(__postgresql_found) }}"
 
 # Read from the last answer of Patroni's /cluster (health.yml).
 __postgresql_all: "{{ __postgresql_cluster.json.members | default([]) }}"

@@ -1,6 +1,3 @@
-- name: Install the site agent
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the site agent
   ansible.builtin.import_tasks: configure.yml
 

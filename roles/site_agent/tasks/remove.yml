@@ -6,13 +6,10 @@
   run_once: true
 
 - name: Stop the site agent
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: stopped
-    enabled: false
-  loop: [ha-mail-site-tunnel.service, ha-mail-site.service]
-  register: __site_agent_stopped
-  failed_when: __site_agent_stopped is failed and 'Could not find' not in __site_agent_stopped.msg
+  mail.ha.deploy:
+    state: absent
+    units:
+      - {name: [ha-mail-site-tunnel.service, ha-mail-site.service]}
 
 - name: Remove the gate
   ansible.builtin.command: /usr/local/lib/ha-mail/site open
@@ -24,16 +21,11 @@
   run_once: true
 
 - name: Remove the files of the site agent
-  ansible.builtin.file:
-    path: "{{ item }}"
+  mail.ha.deploy:
     state: absent
-  loop:
-    - /etc/ha-mail/tls/reload.d/site
-    - /etc/ha-mail/site-tunnel.conf
-    - /etc/systemd/system/ha-mail-site.service
-    - /etc/systemd/system/ha-mail-site-tunnel.service
-    - /run/ha-mail-site
-    - /var/lib/ha-mail-site/closed
-    - /var/lib/ha-mail-site/record
-    - /var/lib/ha-mail-site/replayed
-    - /etc/ha-mail/site.json
+    removes: /etc/ha-mail/site.json
+    files:
+      - {path: [/etc/ha-mail/site.json, /etc/ha-mail/site-tunnel.conf, /etc/ha-mail/tls/reload.d/site]}
+      - {path: [/etc/systemd/system/ha-mail-site.service, /etc/systemd/system/ha-mail-site-tunnel.service]}
+      - {path: '/var/lib/ha-mail-site/{item}', each: [replayed, record, closed], purge: true}
+      - {path: /run/ha-mail-site, state: directory, purge: true}

@@ -19,7 +19,3 @@ __site_agent_settings:
   max_lag_seconds: "{{ site_agent_max_lag_seconds | int }}"
   mail_path: "{{ site_agent_mail_path }}"
   scope: "{{ site_agent_patroni_scope }}"
-__site_agent_units: "{{ ['ha-mail-site.service'] + (['ha-mail-site-tunnel.service'] if __site_agent_is_mailserver else []) }}"
-__site_agent_inputs:
-  ha-mail-site.service: [/etc/ha-mail/site.json, "{{ __site_agent_program }}"]
-  ha-mail-site-tunnel.service: [/etc/ha-mail/site-tunnel.conf]

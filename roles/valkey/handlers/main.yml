@@ -3,6 +3,6 @@
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: restarted
-  loop: "{{ __valkey_outdated.results | select('changed') | map(attribute='item.name') }}"
+  loop: "{{ __valkey_deployed.units | dict2items | selectattr('value', 'contains', 'restart') | map(attribute='key') }}"
   throttle: 1
   when: not ansible_check_mode

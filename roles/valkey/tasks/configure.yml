@@ -1,50 +1,53 @@
-- name: Write the configuration of Valkey
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: /etc/ha-mail/{{ item }}
-    owner: root
-    group: "{{ 'root' if ansible_check_mode and __valkey_installed is changed else 'valkey' }}"
-    mode: '0640'
-    validate: "{{ 'haproxy -c -f %s' if item == 'valkey-proxy.cfg' else omit }}"
-  loop: "{{ __valkey_units | map(attribute='configuration') | unique }}"
-  diff: false # passwords
-
-- name: Write the units of Valkey
-  ansible.builtin.template:
-    src: "{{ item }}.j2"
-    dest: /etc/systemd/system/{{ item }}
-    owner: root
-    group: root
-    mode: '0644'
-  loop: "{{ __valkey_units | map(attribute='name') }}"
-  register: __valkey_unit_files
-
-- name: Install the certificate hook of Valkey
-  ansible.builtin.copy:
-    src: tls-reload
-    dest: /etc/ha-mail/tls/reload.d/valkey
-    owner: root
-    group: root
-    mode: '0755'
-
-- name: Find changes that the running daemons have not read
-  mail.ha.unit_outdated_info:
-    unit: "{{ item.name }}"
-    files: >-
-      {{ ['/etc/ha-mail/' ~ item.configuration, '/etc/systemd/system/' ~ item.name] + item.programs | default([]) }}
-    since: start
-  loop: "{{ __valkey_units if __valkey_enabled.files | selectattr('path', 'search', 'ha-mail-') | list else [] }}"
-  loop_control:
-    label: "{{ item.name }}"
-  register: __valkey_outdated
-  changed_when: __valkey_outdated.files | length > 0
-  notify: Restart valkey
-
-- name: Start Valkey
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-    enabled: true
-    daemon_reload: "{{ item == __valkey_units[0].name }}"
-  loop: "{{ __valkey_units | map(attribute='name') }}"
-  when: not ansible_check_mode or __valkey_unit_files is not changed
+- name: Deploy Valkey
+  mail.ha.deploy:
+    state: "{{ __valkey_state | default('present') }}"
+    removes: /etc/systemd/system/ha-mail-valkey-agent.service
+    packages: "{{ __valkey_packages }}"
+    programs: [valkey-node]
+    files:
+      - {path: /etc/systemd/system/, template: ha-mail-valkey-agent.service.j2}
+      - {path: /etc/ha-mail/, template: valkey.json.j2, group: valkey, mode: '0640', secret: true}
+      - path: /etc/ha-mail/
+        template: valkey-proxy.cfg.j2
+        group: valkey
+        mode: '0640'
+        secret: false
+        validate: haproxy -c -f %s
+        when: "{{ __valkey_has_server }}"
+      - path: /etc/ha-mail/
+        template: valkey.conf.j2
+        group: valkey
+        mode: '0640'
+        secret: true
+        when: "{{ __valkey_has_server }}"
+      - path: /etc/systemd/system/
+        template: [ha-mail-valkey-proxy.service.j2, ha-mail-valkey.service.j2]
+        when: "{{ __valkey_has_server }}"
+      - {path: /etc/systemd/system/, template: ha-mail-valkey-sentinel.service.j2, when: "{{ __valkey_has_sentinel }}"}
+      - {path: /etc/ha-mail/tls/reload.d/valkey, src: tls-reload, mode: '0755'}
+      - {path: /var/lib/ha-mail-valkey-sentinel, state: absent, purge: true, when: "{{ __valkey_removing }}"}
+    units:
+      # The packages enable these two.
+      - {name: valkey-server.service, state: stopped, keep: true}
+      - name: haproxy.service
+        state: stopped
+        when: "{{ not __valkey_removing and __valkey_has_server and not valkey_on_load_balancer }}"
+      - name: ha-mail-valkey-sentinel.service
+        state: "{{ 'started' if __valkey_has_sentinel else 'stopped' }}"
+        restart_on: [/etc/ha-mail/valkey.json, /etc/systemd/system/ha-mail-valkey-sentinel.service]
+        restart_handler: Restart valkey
+      - name: ha-mail-valkey-proxy.service
+        state: "{{ 'started' if __valkey_has_server else 'stopped' }}"
+        restart_on: [/etc/ha-mail/valkey-proxy.cfg, /etc/systemd/system/ha-mail-valkey-proxy.service]
+        restart_handler: Restart valkey
+      - name: ha-mail-valkey.service
+        state: "{{ 'started' if __valkey_has_server else 'stopped' }}"
+        restart_on: [/etc/ha-mail/valkey.conf, /etc/systemd/system/ha-mail-valkey.service]
+        restart_handler: Restart valkey
+      - name: ha-mail-valkey-agent.service
+        restart_on:
+          - /etc/ha-mail/valkey.json
+          - /etc/systemd/system/ha-mail-valkey-agent.service
+          - /usr/local/lib/ha-mail/valkey-node
+        restart_handler: Restart valkey
+  register: __valkey_deployed

@@ -2,7 +2,7 @@
 - name: Ask the members
   ansible.builtin.import_tasks: member.yml
   vars:
-    __witness_state: started
+    __witness_member_state: started
   check_mode: true
 
 - name: Check that all members work

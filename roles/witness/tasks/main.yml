@@ -1,5 +1,8 @@
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
-- name: Configure
+- name: Configure the member
   ansible.builtin.import_tasks: configure.yml
+
+- name: Reconcile it with the cluster
+  ansible.builtin.import_tasks: reconcile.yml

@@ -1,7 +1,7 @@
-# Takes __witness_state, and sets __witness_result.
+# Takes __witness_member_state, and sets __witness_result.
 - name: Reconcile this member with the cluster
   mail.ha.witness_member:
-    state: "{{ __witness_state }}"
+    state: "{{ __witness_member_state }}"
     member: "{{ __witness_self }}"
     members: "{{ witness_members }}"
     candidates: "{{ witness_candidates }}"
