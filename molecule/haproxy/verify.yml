@@ -351,8 +351,8 @@
       ansible.builtin.assert:
         that:
           - __verify_haproxy_error is defined
-          - __verify_haproxy_error.msg == 'failed to validate'
-          - __verify_haproxy_error.stderr is search("'timeout connect'")
+          - __verify_haproxy_error.msg is search('failed to validate')
+          - __verify_haproxy_error.msg is search("'timeout connect'")
           - __verify_haproxy_after.stat.checksum == __verify_haproxy_before.stat.checksum
 
 - name: Check that a reload missed by an earlier run is done later

@@ -1,22 +1,11 @@
-- name: Remove the web instance
-  ansible.builtin.import_tasks: remove_web.yml
-
-- name: Remove the package, which stops the daemon
+# First, because an interrupted removal is resumed only while the files of the next task exist.
+- name: Remove the package, which stops both instances
   ansible.builtin.apt:
     name: haproxy
     state: absent
     purge: true
   when: not haproxy_keep_package
 
-- name: Stop the daemon where the package stays
-  ansible.builtin.systemd_service:
-    name: haproxy.service
-    state: stopped
-    enabled: false
-  when: haproxy_keep_package
-
-- name: Remove its files
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: [/etc/systemd/system/haproxy.service.d, /usr/local/lib/ha-mail/haproxy-reload]
+- name: Remove both instances
+  ansible.builtin.import_tasks: configure.yml
+  vars: {__haproxy_state: absent}

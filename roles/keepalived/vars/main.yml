@@ -7,3 +7,7 @@ __keepalived_found_interface: >-
   {{ port.device }}{%- endif -%}
   {%- endfor -%}
 __keepalived_interface: "{{ keepalived_interface or keepalived_planned_interface or __keepalived_found_interface or '' }}"
+# Fails when the interface was renamed, or the address has moved to another one.
+__keepalived_interface_probe: >-
+  ip -oneline address show to {{ keepalived_address | quote }} | cut -d' ' -f2
+  | grep -qxF {{ __keepalived_interface | quote }}
