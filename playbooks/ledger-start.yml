@@ -67,27 +67,14 @@
         fail_msg: A ledger is already running on {{ inventory_hostname }}; stop it with mail.ha.ledger_stop first.
         quiet: true
 
-    - name: Install the libraries of the prober
-      ansible.builtin.apt:
-        name: "{{ ['python3-aiosmtplib', 'python3-aioimaplib'] + (['python3-dnspython'] if __two_sites else []) }}"
-        install_recommends: false
-
-    - name: Create its directories
-      ansible.builtin.file:
-        path: "{{ item }}"
-        state: directory
-        mode: '0700'
-      loop: ["{{ __ledger_program }}", "{{ __ledger_program }}/ledger", "{{ __ledger_dir | dirname }}", "{{ __ledger_dir }}"]
-
-    - name: Copy the prober
-      ansible.builtin.copy:
-        src: "{{ item }}"
-        dest: "{{ __ledger_program }}/{{ 'ledger/' if '/ledger/' in item else '' }}"
-        mode: '0644'
-      loop: "{{ query('ansible.builtin.fileglob', '../ledger/*.py')
-                + [playbook_dir ~ '/../plugins/module_utils/_health/mail_clients.py'] }}"
-      loop_control:
-        label: "{{ item | basename }}"
+    - name: Install the prober
+      mail.ha.deploy:
+        packages: "{{ ['python3-aiosmtplib', 'python3-aioimaplib'] + (['python3-dnspython'] if __two_sites else []) }}"
+        files:
+          - {path: ["{{ __ledger_program }}", "{{ __ledger_program }}/ledger"], state: directory, mode: '0700'}
+          - {path: ["{{ __ledger_dir | dirname }}", "{{ __ledger_dir }}"], state: directory, mode: '0700'}
+          - {path: "{{ __ledger_program }}/ledger/", src: "{{ query('ansible.builtin.fileglob', '../ledger/*.py') }}"}
+          - {path: "{{ __ledger_program }}/", src: "{{ playbook_dir }}/../plugins/module_utils/_health/mail_clients.py"}
 
     - name: Trust the service's certificate
       ansible.builtin.import_tasks: tasks/trust-service.yml

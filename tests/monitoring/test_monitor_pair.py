@@ -92,15 +92,14 @@ class Site:
         self.servers.append(server)
 
     def render(self):
-        """Run the role's template tasks, with their validation, into the temporary directory."""
-        tasks = []
-        for name in ("install", "configure", "runbooks"):
-            for task in yaml.safe_load((ROLE / f"tasks/{name}.yml").read_text()):
-                if template := task.get("ansible.builtin.template"):
-                    del template["owner"], template["group"]
-                    if template["dest"].startswith("/"):
-                        template["dest"] = "{{ __monitoring_directory }}/" + template["dest"].rpartition("/")[2]
-                    tasks.append(task)
+        """Deploy the role's templates, with their validation, into the temporary directory."""
+        (task,) = yaml.safe_load((ROLE / "tasks/configure.yml").read_text())
+        entries = [entry for entry in task["mail.ha.deploy"]["files"] if "template" in entry]
+        for entry in entries:
+            entry.pop("group", None)
+            if entry["path"].startswith("/"):
+                entry["path"] = "{{ __monitoring_directory }}/"
+        tasks = [{"mail.ha.deploy": {"files": entries}}]
         files = [str(ROLE / "defaults/main.yml"), str(ROLE / "vars/main.yml")]
         play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars_files": files, "tasks": tasks}
         receiver = {"name": "pager", "type": "webhook", "url": f"http://127.0.0.1:{self.ports['receiver']}/"}

@@ -1,6 +1,5 @@
+# A handler, so that the daemon moves to a new archive_path only when the archive exists there.
 - name: Restart ha-mail-archive
   ansible.builtin.systemd_service:
     name: ha-mail-archive.service
     state: restarted
-    daemon_reload: true
-  when: not ansible_check_mode or __archive_installed is not changed

@@ -1,10 +1,28 @@
-- name: Install the archive
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the archive
   ansible.builtin.import_tasks: configure.yml
 
-- name: Apply pending changes
+# sshd refuses a locked account.
+- name: Let the auditors log in with their keys
+  ansible.builtin.user:
+    name: ha-mail-archive
+    password: '*'
+    create_home: false
+
+- name: Create the archive, or restore it from the second copy; see "journalctl -ft ha-mail-archive" for progress
+  ansible.builtin.command:
+    cmd: /usr/local/lib/ha-mail/archive init
+    creates: "{{ archive_path }}/state/ready"
+
+- name: Start the archive
+  mail.ha.deploy:
+    units:
+      - {name: [ha-mail-archive.service, ha-mail-archive-nightly.timer]}
+    # For the two tasks above.
+    probes:
+      - grep -q '^ha-mail-archive:[*]:' /etc/shadow
+      - test -e {{ archive_path | quote }}/state/ready
+
+- name: Apply pending changes now
   ansible.builtin.meta: flush_handlers
 
 - name: Check the health

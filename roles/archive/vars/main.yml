@@ -29,4 +29,3 @@ __archive_settings:
   forward_port: "{{ archive_forward.port | default(25, true) | int }}"
   forward_address: "{{ archive_forward.address | default('') }}"
   forward_tls: "{{ archive_forward.tls | default('verify', true) }}"
-__archive_units: [ha-mail-archive.service, ha-mail-archive-nightly.service, ha-mail-archive-nightly.timer]

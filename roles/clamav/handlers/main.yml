@@ -1,8 +1,3 @@
-- name: Restart clamav-freshclam
-  ansible.builtin.systemd_service:
-    name: clamav-freshclam.service
-    state: restarted
-
 # One node at a time; the unit has started only when clamd answers.
 - name: Restart clamav-daemon
   ansible.builtin.systemd_service:

@@ -1,48 +1,22 @@
-- name: Write the configuration and the units of ClamAV
-  ansible.builtin.template:
-    src: "{{ item | basename }}.j2"
-    dest: "{{ item }}"
-    owner: root
-    group: root
-    mode: '0644'
-  loop: "{{ __clamav_configuration + __clamav_units + ([__clamav_signature_file] if clamav_signatures else []) }}"
-  register: __clamav_files
-
-# clamd refuses an empty file.
-- name: Remove signatures that the inventory no longer has
-  ansible.builtin.file:
-    path: "{{ __clamav_signature_file }}"
-    state: absent
-  when: clamav_signatures | length == 0
-  notify: Restart clamav-daemon
-
-- name: Start the units of ClamAV that the site uses, now and at boot
-  ansible.builtin.systemd_service:
-    name: "{{ item.unit }}"
-    state: "{{ 'started' if item.wanted else 'stopped' }}"
-    enabled: "{{ item.wanted }}"
-    daemon_reload: true
-  loop:
-    - {unit: clamav-freshclam.service, wanted: "{{ clamav_freshclam }}"}
-    - {unit: clamav-daemon.service, wanted: true}
-    - {unit: ha-mail-clamav-metrics.timer, wanted: true}
-  when: not ansible_check_mode or __clamav_files is not changed
-
-- name: Find changes that the running clamd has not read
-  mail.ha.unit_outdated_info:
-    unit: clamav-daemon.service
-    files: [/etc/clamav/clamd.conf, /etc/systemd/system/clamav-daemon.service, "{{ __clamav_signature_file }}"]
-    since: start
-  register: __clamav_outdated
-  changed_when: __clamav_outdated.files | length > 0
-  notify: Restart clamav-daemon
-
-- name: Find changes that the running freshclam has not read
-  mail.ha.unit_outdated_info:
-    unit: clamav-freshclam.service
-    files: [/etc/clamav/freshclam.conf, /etc/systemd/system/clamav-freshclam.service]
-    since: start
-  when: clamav_freshclam
-  register: __clamav_outdated
-  changed_when: __clamav_outdated.files | length > 0
-  notify: Restart clamav-freshclam
+- name: Deploy or remove ClamAV
+  mail.ha.deploy:
+    state: "{{ __clamav_state | default('present') }}"
+    removes: /etc/systemd/system/ha-mail-clamav-metrics.timer
+    packages: "{{ clamav_packages }}"
+    programs: [check-clamav]
+    files:
+      # Debian's AppArmor profiles allow no other paths.
+      - {path: /etc/clamav/, template: [clamd.conf.j2, freshclam.conf.j2], keep: true}
+      - {path: /etc/systemd/system/, template: [ha-mail-clamav-metrics.service.j2, ha-mail-clamav-metrics.timer.j2]}
+      - {path: /etc/systemd/system/, template: [clamav-daemon.service.j2, clamav-freshclam.service.j2]}
+      # clamd refuses an empty file.
+      - {path: /var/lib/clamav/, template: ha-mail.ndb.j2, state: "{{ 'present' if clamav_signatures else 'absent' }}"}
+      - {path: /run/ha-mail-metrics/clamav.prom, state: absent, when: "{{ __clamav_removing }}"}
+    units:
+      - name: clamav-freshclam.service
+        state: "{{ 'started' if clamav_freshclam else 'stopped' }}"
+        restart_on: [/etc/clamav/freshclam.conf, /etc/systemd/system/clamav-freshclam.service]
+      - name: clamav-daemon.service
+        restart_on: [/etc/clamav/clamd.conf, /etc/systemd/system/clamav-daemon.service, /var/lib/clamav/ha-mail.ndb]
+        restart_handler: Restart clamav-daemon
+      - {name: ha-mail-clamav-metrics.timer}

@@ -9,12 +9,11 @@
     __clamav_format: '[\w.-]+:\d+:[^:\s]+:([0-9a-fA-F?]{2}|\{[\d-]+\}|\[[\d-]+\]|\([BLW]\)|[*(|)!]){3,}(:\d+){0,2}\Z'
     __clamav_malformed: "{{ clamav_signatures | reject('match', __clamav_format) | list }}"
 
-- name: Install ClamAV
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure ClamAV
   ansible.builtin.import_tasks: configure.yml
-  when: not ansible_check_mode or __clamav_installed is not changed
 
 - name: Apply pending changes now
   ansible.builtin.meta: flush_handlers

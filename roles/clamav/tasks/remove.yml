@@ -8,14 +8,9 @@
   when: __clamav_present.stat.exists
   block:
     - name: Stop the units of ClamAV
-      ansible.builtin.systemd_service:
-        name: "{{ item }}"
-        state: stopped
-        enabled: false
-      loop: [ha-mail-clamav-metrics.timer, clamav-daemon.service, clamav-freshclam.service]
-      register: __clamav_stopped
-      # An interrupted run may have removed the units already.
-      failed_when: __clamav_stopped is failed and 'Could not find' not in __clamav_stopped.msg
+      mail.ha.deploy:
+        units:
+          - {name: [ha-mail-clamav-metrics.timer, clamav-daemon.service, clamav-freshclam.service], state: stopped}
 
     # Otherwise Debian's own units would take the place of ours.
     - name: Remove the packages of ClamAV
@@ -25,14 +20,5 @@
         purge: true
 
     - name: Remove the files of ClamAV
-      ansible.builtin.file:
-        path: "{{ item }}"
-        state: absent
-      loop:
-        - "{{ __clamav_signature_file }}"
-        - /run/ha-mail-metrics/clamav.prom
-        - /usr/local/lib/ha-mail/check-clamav
-        - /etc/systemd/system/clamav-daemon.service
-        - /etc/systemd/system/clamav-freshclam.service
-        - /etc/systemd/system/ha-mail-clamav-metrics.service
-        - /etc/systemd/system/ha-mail-clamav-metrics.timer
+      ansible.builtin.import_tasks: configure.yml
+      vars: {__clamav_state: absent}

@@ -1,6 +1,3 @@
-- name: Install the importer
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the importer
   ansible.builtin.import_tasks: configure.yml
 

@@ -1,3 +1,4 @@
+# One command: the program decides whether it may go, so it has to outlast its settings.
 - name: Remove the importer and its records, unless accounts wait for their cut-over
   ansible.builtin.shell:
     cmd: |

@@ -1,87 +1,52 @@
-- name: Install the status page
-  ansible.builtin.copy:
-    src: consoles/
-    dest: "{{ __monitoring_directory }}/consoles/"
-    owner: root
-    group: root
-    mode: '0644'
-    directory_mode: '0755'
-
-- name: Write the configuration
-  ansible.builtin.template:
-    src: "{{ item.name }}.j2"
-    dest: "{{ __monitoring_directory }}/{{ item.name }}"
-    owner: root
-    group: prometheus
-    mode: '0640'
-    validate: "{{ item.validate | default(omit) }}"
-  loop: "{{ __monitoring_files }}"
-  loop_control:
-    label: "{{ item.name }}"
-  no_log: "{{ item.secret | default(false) }}"
-  diff: "{{ ansible_diff_mode and not item.secret | default(false) }}"
-
-- name: Write the routes and receivers
-  ansible.builtin.template:
-    src: alertmanager.yml.j2
-    dest: "{{ __monitoring_directory }}/alertmanager.yml"
-    owner: root
-    group: prometheus
-    mode: '0640'
-    validate: amtool check-config %s
-  no_log: true
-  diff: false
-
-- name: Configure amtool
-  ansible.builtin.template:
-    src: amtool.yml.j2
-    dest: /etc/prometheus/amtool.yml
-    owner: root
-    group: root
-    mode: '0644'
-
-- name: Count the time until the first drill from now
-  ansible.builtin.copy:
-    content: "ha_mail_drill_last_success_timestamp_seconds {{ now().timestamp() | int }}\n"
-    dest: "{{ __monitoring_data }}/node-exporter/ha-mail-drill.prom"
-    mode: '0644'
-    force: false
-  when: monitoring_drills_expected | bool
-
-- name: Count the time until the first site drill from now
-  ansible.builtin.copy:
-    content: "ha_mail_site_monitored_since_timestamp_seconds {{ now().timestamp() | int }}\n"
-    dest: "{{ __monitoring_data }}/node-exporter/ha-mail-site-monitored.prom"
-    mode: '0644'
-    force: false
-  when: "'site' in monitoring_rules"
-
-- name: Remove published metrics that nothing updates any more
-  ansible.builtin.file:
-    path: "{{ __monitoring_data }}/node-exporter/ha-mail-{{ item }}.prom"
-    state: absent
-  loop: [drill, firewall]
-  when: not (monitoring_drills_expected | bool if item == 'drill' else monitoring_firewalls)
-
-- name: Start the daemons
-  ansible.builtin.systemd_service:
-    name: "{{ item }}"
-    state: started
-    enabled: true
-    daemon_reload: "{{ item == __monitoring_units[0] }}"
-  loop: "{{ __monitoring_units }}"
-  # In check mode on a bare node the units do not exist.
-  when: not ansible_check_mode or __monitoring_unit_files is not changed
-
-# Finds the changes of this run, and those of a run that was killed before its handlers.
-- name: Find changes that the running daemons have not read
-  mail.ha.unit_outdated_info:
-    unit: "{{ item.unit }}"
-    files: "{{ item.files }}"
-    since: "{{ item.since }}"
-  loop: "{{ __monitoring_reads }}"
-  loop_control:
-    label: "{{ item.unit }}, since its {{ item.since }}"
-  register: __monitoring_outdated
-  changed_when: __monitoring_outdated.files | length > 0
-  notify: Reload or restart monitoring
+- name: Deploy or remove the monitor
+  mail.ha.deploy:
+    state: "{{ __monitoring_state | default('present') }}"
+    removes: /etc/systemd/system/ha-mail-verdict.service
+    packages: "{{ monitoring_packages }}"
+    programs: [cluster-verdict]
+    files:
+      - {path: /etc/systemd/system/, template: '{item}.j2', each: "{{ __monitoring_units }}"}
+      - {path: /etc/ha-mail/tls/reload.d/monitoring, src: tls-reload, mode: '0755'}
+      - {path: ["{{ __monitoring_directory }}", "{{ __monitoring_directory }}/consoles"], state: directory, purge: true}
+      - {path: "{{ __monitoring_directory }}/consoles/", src: consoles/status.html}
+      # Not a secret, but the diff of a new monitor would be the whole document.
+      - {path: "{{ __monitoring_directory }}/consoles/", template: runbooks.html.j2, secret: true}
+      # In this order, because promtool reads the files that prometheus.yml names.
+      - <<: &configuration {path: "{{ __monitoring_directory }}/", group: prometheus, mode: '0640'}
+        template: password.j2
+        secret: true
+      - {<<: *configuration, template: web.yml.j2, secret: true, validate: promtool check web-config %s}
+      - {<<: *configuration, template: [client.yml.j2, cluster.yml.j2, verdict.json.j2], secret: false}
+      - {<<: *configuration, template: rules.yml.j2, secret: false, validate: promtool check rules %s}
+      - {<<: *configuration, template: prometheus.yml.j2, secret: false, validate: promtool check config %s}
+      - {<<: *configuration, template: alertmanager.yml.j2, secret: true, validate: amtool check-config %s}
+      - {path: /etc/prometheus/, template: amtool.yml.j2}
+      # The time until the first drill, and until the first site drill, counts from now.
+      - path: "{{ __monitoring_data }}/node-exporter/ha-mail-drill.prom"
+        state: "{{ 'absent' if __monitoring_removing or not monitoring_drills_expected | bool else 'present' }}"
+        content: "ha_mail_drill_last_success_timestamp_seconds {{ now().timestamp() | int }}\n"
+        force: false
+      - path: "{{ __monitoring_data }}/node-exporter/ha-mail-site-monitored.prom"
+        content: "ha_mail_site_monitored_since_timestamp_seconds {{ now().timestamp() | int }}\n"
+        force: false
+        when: "{{ __monitoring_removing or 'site' in monitoring_rules }}"
+      - path: "{{ __monitoring_data }}/node-exporter/ha-mail-firewall.prom"
+        state: absent
+        when: "{{ __monitoring_removing or not monitoring_firewalls }}"
+      - path: [/run/ha-mail-metrics/verdict.prom, /var/lib/ha-mail-verdict]
+        state: absent
+        purge: true
+        when: "{{ __monitoring_removing }}"
+    # web.yml, the password and the consoles are read for each request.
+    units:
+      - name: prometheus.service
+        restart_on: [/etc/systemd/system/prometheus.service]
+        reload_on: ["{{ __monitoring_directory }}/prometheus.yml", "{{ __monitoring_directory }}/rules.yml"]
+      - name: prometheus-alertmanager.service
+        restart_on: [/etc/systemd/system/prometheus-alertmanager.service, "{{ __monitoring_directory }}/cluster.yml"]
+        reload_on: ["{{ __monitoring_directory }}/alertmanager.yml"]
+      - name: ha-mail-verdict.service
+        restart_on:
+          - /etc/systemd/system/ha-mail-verdict.service
+          - /usr/local/lib/ha-mail/cluster-verdict
+          - "{{ __monitoring_directory }}/verdict.json"

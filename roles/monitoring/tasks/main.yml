@@ -1,14 +1,8 @@
-- name: Install the units and packages
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure the daemons
   ansible.builtin.import_tasks: configure.yml
-
-- name: Install the runbooks
-  ansible.builtin.import_tasks: runbooks.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

@@ -1,3 +1,4 @@
+__monitoring_removing: "{{ __monitoring_state | default('present') == 'absent' }}"
 __monitoring_directory: /etc/ha-mail/monitoring
 __monitoring_tls: /etc/ha-mail/tls
 __monitoring_data: /var/lib/prometheus
@@ -28,32 +29,3 @@ __monitoring_unused_metrics:
   - (alertmanager|prometheus|etcd_(mvcc|server|snap))_.*_bucket
   - haproxy_(backend|server)_(agg_.*|check_status|max_.*|.*_average_seconds|.*_connections_(current|limit))
   - haproxy_.*_(failed_header_rewriting_total|connection_reuses_total|responses_denied_total|uweight)
-# In this order, because promtool reads the files that prometheus.yml names.
-__monitoring_files:
-  - {name: password, secret: true}
-  - {name: web.yml, secret: true, validate: promtool check web-config %s}
-  - {name: client.yml}
-  - {name: cluster.yml}
-  - {name: rules.yml, validate: promtool check rules %s}
-  - {name: prometheus.yml, validate: promtool check config %s}
-  - {name: verdict.json}
-# web.yml, the password and the consoles are read for each request.
-__monitoring_reads:
-  - unit: prometheus.service
-    since: reload
-    files: ["{{ __monitoring_directory }}/prometheus.yml", "{{ __monitoring_directory }}/rules.yml"]
-  - unit: prometheus.service
-    since: start
-    files: [/etc/systemd/system/prometheus.service]
-  - unit: prometheus-alertmanager.service
-    since: reload
-    files: ["{{ __monitoring_directory }}/alertmanager.yml"]
-  - unit: prometheus-alertmanager.service
-    since: start
-    files: [/etc/systemd/system/prometheus-alertmanager.service, "{{ __monitoring_directory }}/cluster.yml"]
-  - unit: ha-mail-verdict.service
-    since: start
-    files:
-      - /etc/systemd/system/ha-mail-verdict.service
-      - /usr/local/lib/ha-mail/cluster-verdict
-      - "{{ __monitoring_directory }}/verdict.json"

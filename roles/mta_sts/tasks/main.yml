@@ -1,11 +1,8 @@
-- name: Install the TLS policy table
-  ansible.builtin.import_tasks: install.yml
+- name: Prepare for the packages
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Configure the TLS policy table
   ansible.builtin.import_tasks: configure.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

@@ -1,3 +1,4 @@
+__node_monitor_removing: "{{ __node_monitor_state | default('present') == 'absent' }}"
 __node_monitor_packages: >-
   {{ node_monitor_packages + (['smartmontools'] if 'smart' in node_monitor_hardware | map(attribute='kind') else []) }}
 __node_monitor_host: "{{ '[' ~ node_monitor_address ~ ']' if ':' in node_monitor_address else node_monitor_address }}"
@@ -8,17 +9,6 @@ __node_monitor_collectors:
 __node_monitor_watched_units:
   ['ha-mail-[a-z-]+', 'mail-store[a-z-]*', chrony, dovecot, etcd, glusterd, haproxy, keepalived, patroni, postfix,
    postsrsd, 'prometheus[a-z-]*', rspamd, unbound, 'clamav-[a-z]+']
-
-# The exporter's unit replaces Debian's, so that it can never start without TLS.
-__node_monitor_files:
-  - {src: tmpfiles.conf.j2, dest: /etc/tmpfiles.d/ha-mail-metrics.conf}
-  - {src: node-exporter.yml.j2, dest: /etc/ha-mail/node-exporter.yml}
-  - {src: prometheus-node-exporter.service.j2, dest: /etc/systemd/system/prometheus-node-exporter.service}
-  - {src: ha-mail-health.service.j2, dest: /etc/systemd/system/ha-mail-health.service}
-# What each unit reads at its start, besides its unit file.
-__node_monitor_units:
-  prometheus-node-exporter.service: [/etc/ha-mail/node-exporter.yml, /etc/tmpfiles.d/ha-mail-metrics.conf]
-  ha-mail-health.service: [/etc/ha-mail/node-monitor.json, /usr/local/lib/ha-mail/node-monitor]
 
 __node_monitor_settings:
   address: "{{ node_monitor_address }}"
@@ -35,7 +25,3 @@ __node_monitor_settings:
     ports: "{{ node_monitor_ports }}"
     patroni_url: "{{ node_monitor_patroni_url }}"
     ca_file: /etc/ha-mail/tls/ca.crt
-# systemd applies these at its reload, so neither daemon needs a restart.
-__node_monitor_log_filters:
-  - {src: probe-log-filter.conf.j2, dest: /etc/systemd/system/dovecot.service.d/ha-mail-probes.conf}
-  - {src: probe-log-filter.conf.j2, dest: /etc/systemd/system/postfix.service.d/ha-mail-probes.conf}

@@ -1,7 +1,7 @@
 # A new, rebuilt or returning monitor would otherwise lack past outages, and report a spent error budget as intact.
 # current.jsonl comes first, so a span that moves to history.jsonl meanwhile is read twice instead of never.
 - name: Read the histories of outages
-  ansible.builtin.shell: set -- {{ __prober_state | quote }}/*.jsonl; test ! -e "$1" || cat "$@" || exit 3
+  ansible.builtin.shell: set -- {{ __prober_history_directory | quote }}/*.jsonl; test ! -e "$1" || cat "$@" || exit 3
   delegate_to: "{{ item }}"
   loop: "{{ prober_history_hosts }}"
   register: __prober_histories
@@ -17,9 +17,14 @@
       {{ __prober_histories.results | selectattr('stdout', 'defined') | selectattr('stdout')
          | items2dict(key_name='item', value_name='stdout') }}
   block:
+    # The unit comes later, because it marks the histories as inherited.
+    - name: Install the prober without its unit
+      ansible.builtin.import_tasks: configure.yml
+      vars: {__prober_inheriting: true}
+
     - name: Create the directory of the history
       ansible.builtin.file:
-        path: "{{ __prober_state }}"
+        path: "{{ __prober_history_directory }}"
         state: directory
         owner: ha-mail-prober
         group: ha-mail-prober

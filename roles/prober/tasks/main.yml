@@ -1,11 +1,31 @@
-- name: Install the prober
-  ansible.builtin.import_tasks: install.yml
+- name: Check the intervals and timeouts of the prober
+  ansible.builtin.assert:
+    that: __prober_too_short | length == 0
+    fail_msg: >-
+      prober_{{ __prober_too_short | join(', prober_') }}: found less than 1, expected at least 1 second. Correct the
+      inventory.
+    quiet: true
+  vars:
+    __prober_too_short: >-
+      {{ __prober_settings | dict2items | selectattr('key', 'search', 'interval|timeout')
+         | selectattr('value', 'lt', 1) | map(attribute='key') | list }}
+
+# Before the prober starts, which would record a missing account as an outage.
+- name: Reconcile the probe accounts
+  ansible.builtin.import_tasks: reconcile.yml
+
+- name: Find out whether this host is a monitor already
+  ansible.builtin.stat:
+    path: /etc/systemd/system/ha-mail-prober.service
+    get_checksum: false
+  register: __prober_earlier_unit
+
+- name: Inherit the histories of other hosts
+  ansible.builtin.include_tasks: inherit.yml
+  when: not __prober_earlier_unit.stat.exists and not ansible_check_mode
 
 - name: Configure the prober
   ansible.builtin.import_tasks: configure.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

@@ -1,4 +1,6 @@
-__prober_state: /var/lib/ha-mail-prober
+__prober_removing: "{{ __prober_state | default('present') == 'absent' }}"
+__prober_with_unit: "{{ __prober_inheriting is not defined }}"
+__prober_history_directory: /var/lib/ha-mail-prober
 __prober_database: >-
   {{ __prober_databases.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') | first
      | default(prober_directory_nodes | first) }}

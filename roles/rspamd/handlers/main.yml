@@ -1,9 +1,18 @@
-- name: Reload or restart rspamd
+# One node at a time, because a node accepts no mail without these daemons.
+- name: Restart ha-mail-senders
   ansible.builtin.systemd_service:
-    name: "{{ item.unit }}"
-    state: "{{ 'reloaded' if item.since == 'reload' else 'restarted' }}"
-  loop: "{{ __rspamd_outdated.results | select('changed') | map(attribute='item') | list }}"
-  loop_control:
-    label: "{{ item.unit }} {{ item.since }}"
+    name: ha-mail-senders.service
+    state: restarted
   throttle: 1
-  when: not ansible_check_mode
+
+- name: Restart rspamd
+  ansible.builtin.systemd_service:
+    name: rspamd.service
+    state: restarted
+  throttle: 1
+
+- name: Reload rspamd
+  ansible.builtin.systemd_service:
+    name: rspamd.service
+    state: reloaded
+  throttle: 1

@@ -1,6 +1,3 @@
-- name: Install rspamd
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure rspamd
   ansible.builtin.import_tasks: configure.yml
 

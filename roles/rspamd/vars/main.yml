@@ -1,3 +1,4 @@
+__rspamd_removing: "{{ __rspamd_state | default('present') == 'absent' }}"
 # Only these modules of the package are loaded, so an update cannot add a verdict or a call to a public host.
 __rspamd_modules: [bayes_expiry, chartable, dkim, dmarc, forged_recipients, hfilter, maillist, once_received, regexp, spf]
 __rspamd_public_modules: [fuzzy_check, mid, mime_types, multimap, phishing, rbl, whitelist]
@@ -34,7 +35,3 @@ __rspamd_lookup_settings:
   password: "{{ rspamd_directory_password }}"
   service_name: "{{ rspamd_service_name }}"
   node_names: "{{ rspamd_node_names }}"
-
-# In check mode on a bare node there is neither the package's group nor a unit.
-__rspamd_can_run: "{{ not ansible_check_mode or (__rspamd_package is not changed and __rspamd_units is not changed) }}"
-__rspamd_group: "{{ 'root' if ansible_check_mode and __rspamd_package is changed else '_rspamd' }}"

@@ -1,0 +1,1 @@
+__mta_sts_removing: "{{ __mta_sts_state | default('present') == 'absent' }}"
