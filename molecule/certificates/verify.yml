@@ -84,3 +84,19 @@
     - name: Restore the certificate
       ansible.builtin.include_role:
         name: certificates
+
+- name: Check that a damaged key and a damaged certificate are replaced
+  hosts: ops1
+  gather_facts: false
+  tasks:
+    - name: Truncate both
+      ansible.builtin.command: truncate --size=100 /etc/ha-mail/tls/node.key /etc/ha-mail/tls/node.crt
+      changed_when: true
+
+    - name: Apply the role
+      ansible.builtin.include_role:
+        name: certificates
+
+    - name: Verify both
+      ansible.builtin.command: /usr/local/lib/ha-mail/check-certificates
+      changed_when: false

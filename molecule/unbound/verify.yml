@@ -18,7 +18,7 @@
         - name: Check the refusal
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result }}"
-          when: "'no validated answer for the root zone' not in ansible_failed_result.stderr | default('')"
+          when: "'no validated answer for the root zone' not in ansible_failed_result.msg | default('')"
 
     - name: Look up a signed, an unsigned and a bogus domain
       ansible.builtin.command:

@@ -6,17 +6,18 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-TASKS = Path(__file__).resolve().parents[2] / "roles/base/tasks/install.yml"
+from ansible_collections.mail.ha.plugins.module_utils._deploy import commands, prerequisites
+
+VARS = Path(__file__).resolve().parents[2] / "roles/base/vars/main.yml"
 
 
 @pytest.mark.parametrize("listed", [["socat"], ["socat", "sudo"]])
-@pytest.mark.parametrize(("installed", "expected"), [("bash", ["socat", "sudo"]), ("sudo-ldap", ["socat"])])
-def test_sudo_is_installed_only_where_there_is_none(listed, installed, expected):
-    templar = Templar(variables={"base_packages": listed, "ansible_facts": {"packages": {installed: []}}})
-    requested = [
-        package
-        for task in DataLoader().load_from_file(str(TASKS), trusted_as_template=True)
-        if "ansible.builtin.apt" in task and templar.evaluate_conditional(task.get("when", True))
-        for package in templar.template(task["ansible.builtin.apt"]["name"])
-    ]
-    assert requested == expected
+@pytest.mark.parametrize(
+    ("installed", "expected"), [("bash\t5.2\t", ["socat", "sudo"]), ("sudo-ldap\t1.9\tsudo", ["socat"])]
+)
+def test_sudo_is_installed_only_where_there_is_none(monkeypatch, listed, installed, expected):
+    monkeypatch.setattr(commands, "output", lambda *_argv: f"installed\t{installed}\n")
+    variables = DataLoader().load_from_file(str(VARS), trusted_as_template=True)
+    packages = Templar(variables={"base_packages": listed}).template(variables["__base_packages"])
+    wanted = {"packages": packages, "groups": [], "users": []}
+    assert prerequisites.missing(wanted, prerequisites.installed_packages()) == {"packages": expected}

@@ -13,24 +13,17 @@
   check_mode: false
   when: certificates_service_tlsa | length > 0
 
-- name: Record the announced service keys
-  ansible.builtin.copy:
-    content: "{{ certificates_service_tlsa | join(' ') }}"
-    dest: "{{ __certificates_dir }}/acme.tlsa"
-    owner: root
-    group: root
-    mode: '0644'
-
 # Until role acme has a public certificate, the internal CA signs the same key, so the TLSA record is always right.
-- name: Install the service key that all mail servers share
-  ansible.builtin.copy:
-    content: "{{ certificates_service_acme_key }}\n"
-    dest: "{{ __certificates_dir }}/acme.key"
-    owner: root
-    group: ha-mail-tls
-    mode: '0640'
-  no_log: true
-  diff: false
+- name: Install the service key that all mail servers share, and record the announced ones
+  mail.ha.deploy:
+    files:
+      - {path: "{{ __certificates_dir }}/acme.tlsa", content: "{{ certificates_service_tlsa | join(' ') }}"}
+      - {path: "{{ __certificates_dir }}/", template: acme.key.j2, group: ha-mail-tls, mode: '0640', secret: true}
+    # service.key and service.crt are not watched, because role acme's timer replaces them.
+    probes:
+      - >-
+        cd {{ __certificates_dir | quote }} && test -e service.crt && /usr/local/lib/ha-mail/check-certificates .
+        && { {{ __certificates_not_due }} service.crt || ! openssl verify -trusted ca.crt service.crt; }
   register: __certificates_acme_key
 
 # A public certificate stays even if its names or key are outdated: role acme replaces it when it has the next one.
@@ -51,7 +44,7 @@
   check_mode: false
 
 - name: Sign the shared key with the internal CA
-  ansible.builtin.import_tasks: sign.yml
+  ansible.builtin.include_tasks: sign.yml
   vars:
     __certificates_item: "{{ __certificates_service }}"
     __certificates_key_file: acme.key

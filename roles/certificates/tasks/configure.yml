@@ -1,55 +1,57 @@
-- name: Install the CA certificate
-  ansible.builtin.copy:
-    src: "{{ __certificates_ca_crt }}"
-    dest: "{{ __certificates_dir }}/ca.crt"
-    mode: '0644'
-  when: not ansible_check_mode or __certificates_ca_crt is exists
-  notify: Reload certificates
+- name: Deploy the CA certificate and the site's own service certificate
+  mail.ha.deploy:
+    packages: "{{ certificates_packages }}"
+    groups:
+      - {name: ha-mail-tls}
+    files:
+      - {path: ["{{ __certificates_dir }}/reload.d", /usr/local/lib/ha-mail], state: directory}
+      - {path: /usr/local/lib/ha-mail/, src: check-certificates, mode: '0755'}
+      - path: "{{ __certificates_dir }}/ca.crt"
+        src: "{{ __certificates_ca_crt }}"
+        notify: Reload certificates
+        when: "{{ not ansible_check_mode or __certificates_ca_crt is exists }}"
+      # Without this key, role acme's timer leaves service.crt alone.
+      - path: "{{ __certificates_dir }}/acme.key"
+        state: absent
+        when: "{{ certificates_service_wanted and not __certificates_service_acme }}"
+      - path: "{{ __certificates_dir }}/service.key"
+        src: "{{ certificates_service_key_file }}"
+        group: ha-mail-tls
+        mode: '0640'
+        secret: true
+        notify: Reload certificates
+        when: "{{ __certificates_service_own }}"
+      - path: "{{ __certificates_dir }}/service.crt"
+        src: "{{ certificates_service_file }}"
+        group: ha-mail-tls
+        secret: true # a PEM file may contain the key too
+        notify: Reload certificates
+        when: "{{ __certificates_service_own }}"
+    watch: "{{ [__certificates_dir ~ '/'] | product(__certificates_generated, ['.key', '.crt']) | map('join') | list }}"
+    probes:
+      - >-
+        for name in {{ __certificates_generated | join(' ') }};
+        do {{ __certificates_not_due }} {{ __certificates_dir | quote }}/$name.crt || exit 1; done
+  register: __certificates_deployed
 
-- name: Install the program that checks certificates and keys
-  ansible.builtin.copy:
-    src: check-certificates
-    dest: /usr/local/lib/ha-mail/check-certificates
-    mode: '0755'
+# No loop: over values that differ between hosts, it would run one host after the other.
+- name: Issue the certificates
+  # On a bare node, check mode has installed neither the directory nor the Python library that generates keys.
+  when: >-
+    not ansible_check_mode
+    or not (__certificates_deployed.packages or __certificates_dir ~ '/reload.d' in __certificates_deployed.paths)
+  block:
+    - name: Issue the certificate of the node
+      ansible.builtin.import_tasks: issue_if_needed.yml
+      vars:
+        __certificates_item: "{{ __certificates_node }}"
 
-# The same file is included twice instead of in a loop: a loop over values that differ between hosts would run one host after the other.
-- name: Issue the certificate of the node
-  ansible.builtin.import_tasks: issue.yml
-  vars:
-    __certificates_item: "{{ __certificates_node }}"
+    - name: Issue the certificate of the service
+      ansible.builtin.import_tasks: issue_if_needed.yml
+      vars:
+        __certificates_item: "{{ __certificates_service }}"
+      when: __certificates_service_internal
 
-- name: Prepare the service certificate for ACME
-  ansible.builtin.include_tasks: before_acme.yml
-  when: __certificates_service_acme
-
-- name: Check the TLSA records
-  ansible.builtin.import_tasks: check_tlsa.yml
-
-# Without this key, role acme's timer leaves service.crt alone.
-- name: Remove the service key for ACME
-  ansible.builtin.file:
-    path: "{{ __certificates_dir }}/acme.key"
-    state: absent
-  when: certificates_service_wanted and not __certificates_service_acme
-
-- name: Issue the certificate of the service
-  ansible.builtin.import_tasks: issue.yml
-  vars:
-    __certificates_item: "{{ __certificates_service }}"
-  when: __certificates_service_issued and not __certificates_service_acme
-
-- name: Install the service certificate that the site provides
-  ansible.builtin.copy:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: ha-mail-tls
-    mode: "{{ item.mode }}"
-  loop:
-    - {src: "{{ certificates_service_key_file }}", dest: /etc/ha-mail/tls/service.key, mode: '0640'}
-    - {src: "{{ certificates_service_file }}", dest: /etc/ha-mail/tls/service.crt, mode: '0644'}
-  loop_control:
-    label: "{{ item.dest }}"
-  no_log: true
-  when: certificates_service_wanted and certificates_service_file | length > 0
-  notify: Reload certificates
+    - name: Prepare the service certificate for ACME
+      ansible.builtin.include_tasks: before_acme.yml
+      when: __certificates_service_acme

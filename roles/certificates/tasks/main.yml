@@ -6,13 +6,11 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Check the TLSA records
+  ansible.builtin.import_tasks: check_tlsa.yml
 
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
-  # Keys are made with a Python library, which check mode does not install on a bare node.
-  when: not ansible_check_mode or __certificates_directories is not changed
 
 - name: Apply pending changes now
   ansible.builtin.meta: flush_handlers

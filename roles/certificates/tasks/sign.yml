@@ -3,9 +3,7 @@
   community.crypto.openssl_csr_pipe:
     privatekey_path: "{{ __certificates_dir }}/{{ __certificates_key_file | default(__certificates_item.file ~ '.key') }}"
     common_name: "{{ __certificates_item.names | first }}"
-    subject_alt_name: >-
-      {{ __certificates_item.names | map('regex_replace', '^', 'DNS:') | list
-         + __certificates_item.addresses | map('regex_replace', '^', 'IP:') | list }}
+    subject_alt_name: "{{ __certificates_alt_names }}"
     key_usage: [digitalSignature]
     extended_key_usage: [serverAuth, clientAuth]
   register: __certificates_request
@@ -13,13 +11,29 @@
   check_mode: false
 
 - name: Read the present certificate of {{ __certificates_item.file }}
-  ansible.builtin.slurp:
-    src: "{{ __certificates_dir }}/{{ __certificates_item.file }}.crt"
+  ansible.builtin.command:
+    argv: [openssl, x509, -in, "{{ __certificates_dir }}/{{ __certificates_item.file }}.crt"]
+    strip_empty_ends: false
   register: __certificates_present
-  # No certificate yet: the first run.
-  failed_when: false
+  changed_when: false
+  failed_when: false # a missing or damaged one is replaced
+  check_mode: false
 
-- name: Sign the certificate of {{ __certificates_item.file }}
+- name: Sign a certificate that is missing, changed or about to expire, {{ __certificates_item.file }}
+  community.crypto.x509_certificate_pipe:
+    provider: ownca
+    content: "{{ __certificates_content if __certificates_content else omit }}"
+    csr_content: "{{ __certificates_request.csr }}"
+    ownca_content: "{{ lookup('mail.ha.secret', __certificates_ca_crt, make=false) }}"
+    ownca_privatekey_content: "{{ lookup('mail.ha.secret', __certificates_ca_key, make=false) }}"
+    # The control node's clock may be ahead of the nodes' clocks.
+    ownca_not_before: -1h
+    ownca_not_after: "+{{ certificates_days }}d"
+    force: >-
+      {{ not __certificates_content or {__certificates_item.file ~ '.crt': __certificates_content}
+                                       | mail.ha.certificates_due(certificates_renew_days) | length > 0 }}
+  register: __certificates_signed
+  no_log: true
   check_mode: false
   delegate_to: localhost
   become: false
@@ -27,29 +41,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # Without pipelining, Ansible writes a module's arguments, here the authority's key, to a temporary file.
     ansible_pipelining: true
-    __certificates_content: "{{ __certificates_present.content | default('') | b64decode }}"
-  block:
-    - name: Read the expiry date of {{ __certificates_item.file }}
-      community.crypto.x509_certificate_info:
-        content: "{{ __certificates_content }}"
-        valid_at:
-          renewal: "+{{ certificates_renew_days }}d"
-      register: __certificates_life
-      when: __certificates_content | length > 0
-
-    - name: Sign a certificate that is missing, changed or about to expire, {{ __certificates_item.file }}
-      community.crypto.x509_certificate_pipe:
-        provider: ownca
-        content: "{{ __certificates_content if __certificates_content else omit }}"
-        csr_content: "{{ __certificates_request.csr }}"
-        ownca_content: "{{ lookup('mail.ha.secret', __certificates_ca_crt, make=false) }}"
-        ownca_privatekey_content: "{{ lookup('mail.ha.secret', __certificates_ca_key, make=false) }}"
-        # The control node's clock may be ahead of the nodes' clocks.
-        ownca_not_before: -1h
-        ownca_not_after: "+{{ certificates_days }}d"
-        force: "{{ not __certificates_life.valid_at.renewal | default(true) }}"
-      register: __certificates_signed
-      no_log: true
+    __certificates_content: "{{ __certificates_present.stdout | default('') }}"
 
 - name: Install the certificate of {{ __certificates_item.file }}
   ansible.builtin.copy:

@@ -7,3 +7,12 @@ __certificates_ca_key: "{{ certificates_authority_dir | expanduser }}/ca.key"
 __certificates_ca_crt: "{{ certificates_authority_dir | expanduser }}/ca.crt"
 __certificates_node: {file: node, names: "{{ certificates_node_names }}", addresses: "{{ certificates_node_addresses }}"}
 __certificates_service: {file: service, names: "{{ certificates_service_names }}", addresses: []}
+__certificates_service_own: "{{ certificates_service_wanted and certificates_service_file | length > 0 }}"
+__certificates_service_internal: "{{ __certificates_service_issued and not __certificates_service_acme }}"
+# The certificates whose keys are generated on the node.
+__certificates_generated: "{{ ['node'] + (['service'] if __certificates_service_internal else []) }}"
+__certificates_alt_names: >-
+  {{ __certificates_item.names | map('regex_replace', '^', 'DNS:') | list
+     + __certificates_item.addresses | map('regex_replace', '^', 'IP:') | list }}
+# Followed by a file name, this command fails if that certificate is due for renewal.
+__certificates_not_due: openssl x509 -noout -checkend {{ certificates_renew_days | int * 86400 }} -in

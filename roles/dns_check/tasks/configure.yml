@@ -1,20 +1,13 @@
-- name: Write the configuration and the units of the DNS check
-  ansible.builtin.template:
-    src: "{{ item | basename }}.j2"
-    dest: "{{ item }}"
-    owner: root
-    group: root
-    mode: '0644'
-  loop:
-    - /etc/ha-mail/dns-check.json
-    - /etc/systemd/system/ha-mail-dns-check.service
-    - /etc/systemd/system/ha-mail-dns-check.timer
-  register: __dns_check_files
-
-- name: Start the timer of the DNS check
-  ansible.builtin.systemd_service:
-    name: ha-mail-dns-check.timer
-    state: started
-    enabled: true
-    daemon_reload: true
-  when: not ansible_check_mode or __dns_check_files is not changed
+- name: Deploy or remove the DNS check
+  mail.ha.deploy:
+    state: "{{ __dns_check_state | default('present') }}"
+    removes: /etc/systemd/system/ha-mail-dns-check.timer
+    packages: "{{ dns_check_packages }}"
+    programs: [check-dns]
+    files:
+      - {path: /etc/ha-mail/, template: dns-check.json.j2}
+      - {path: /etc/systemd/system/, template: [ha-mail-dns-check.service.j2, ha-mail-dns-check.timer.j2]}
+      - {path: /run/ha-mail-metrics/dns-check.prom, state: absent, when: "{{ __dns_check_state is defined }}"}
+    units:
+      - {name: ha-mail-dns-check.timer}
+      - {name: ha-mail-dns-check.service, state: unmanaged}

@@ -1,6 +1,3 @@
-- name: Install the DNS check
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the DNS check
   ansible.builtin.import_tasks: configure.yml
 

@@ -1,68 +1,39 @@
-- name: Create directories
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: directory
-    owner: root
-    group: root
-    mode: '0755'
-  loop:
-    - /usr/local/lib/ha-mail
-    - /etc/ha-mail/host-firewall
-
-- name: Install the program and the service
-  ansible.builtin.copy:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - {src: host-firewall, dest: /usr/local/lib/ha-mail/host-firewall, mode: '0755'}
-    - {src: ha-mail-host-firewall.service, dest: /etc/systemd/system/ha-mail-host-firewall.service, mode: '0644'}
-  loop_control:
-    label: "{{ item.dest }}"
-  register: __host_firewall_programs
-  notify: Reload host_firewall
-
-# Scripts and people may use "systemctl reload ha-mail-firewall". If that name is still a separate unit, the next daemon-reload merges the two
-# while it runs. It must not be stopped for this, because that would remove the rules.
-- name: Add the short name of the service
-  ansible.builtin.file:
-    path: /etc/systemd/system/ha-mail-firewall.service
-    src: /etc/systemd/system/ha-mail-host-firewall.service
-    state: link
-    force: true
-  notify: Reload host_firewall
-
-- name: Write the wanted rules
-  ansible.builtin.template:
-    src: host-firewall.nft.j2
-    dest: /etc/ha-mail/host-firewall/wanted.nft
-    owner: root
-    group: root
-    mode: '0644'
-    # In check mode the directory and nft may not exist yet.
-    validate: "{{ omit if ansible_check_mode and __host_firewall_install is changed else '/usr/sbin/nft -c -f %s' }}"
+- name: Deploy the packet filter and the wanted rules
+  mail.ha.deploy:
+    packages: "{{ host_firewall_packages }}"
+    files:
+      - {path: [/usr/local/lib/ha-mail, /etc/ha-mail/host-firewall], state: directory}
+      - {path: /usr/local/lib/ha-mail/, src: host-firewall, mode: '0755'}
+      - {path: /etc/systemd/system/, src: ha-mail-host-firewall.service}
+      - path:
+          # The short name. If it is still a separate unit, the daemon-reload merges the two while it runs. Stopping
+          # it would remove the rules.
+          - /etc/systemd/system/ha-mail-firewall.service
+          # systemd also reports a service as enabled if only another of its names is.
+          - /etc/systemd/system/sysinit.target.wants/ha-mail-host-firewall.service
+        link: /etc/systemd/system/ha-mail-host-firewall.service
+      - {path: /etc/systemd/system/sysinit.target.wants/ha-mail-firewall.service, state: absent}
+      - {path: /etc/ha-mail/host-firewall/wanted.nft, template: host-firewall.nft.j2, validate: /usr/sbin/nft -c -f %s}
+      # Not a sysctl file: at boot, the kernel's module and its setting only come with the rules.
+      - {path: /etc/ha-mail/host-firewall/connections, content: "{{ host_firewall_connections }}\n"}
+    probes:
+      - /usr/local/lib/ha-mail/host-firewall status | grep -qv ^pending
+      # In a container the limit is read-only.
+      - >-
+        limit=/proc/sys/net/netfilter/nf_conntrack_max;
+        test ! -w $limit || test "$(cat $limit)" -ge {{ host_firewall_connections | int }}
+  register: __host_firewall_deployed
 
 - name: Compare with the rules in force
   ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall status
   changed_when: false
   check_mode: false
   register: __host_firewall_status
-  when: not ansible_check_mode or __host_firewall_programs is not changed
+  when: not ansible_check_mode or '/usr/local/lib/ha-mail/host-firewall' not in __host_firewall_deployed.paths
 
 - name: Apply the wanted rules if they are not in force
   ansible.builtin.include_tasks: apply.yml
   when: __host_firewall_status.stdout | default('active') is match('pending')
-
-# The program makes room at every boot too, because the kernel's module, and with it the setting, comes with the rules.
-- name: Write how many connections the kernel has to track
-  ansible.builtin.copy:
-    content: "{{ host_firewall_connections }}\n"
-    dest: /etc/ha-mail/host-firewall/connections
-    owner: root
-    group: root
-    mode: '0644'
 
 - name: Size the connection tracking table
   ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall room
@@ -74,24 +45,8 @@
     msg: "{{ inventory_hostname }}: {{ __host_firewall_room.stdout_lines | join('; ') }}."
   when: "'expected room' in __host_firewall_room.stdout | default('')"
 
-- name: Let systemd read the changed unit
-  ansible.builtin.meta: flush_handlers
-
-# The link that "systemctl enable" makes. Asked, systemd also reports a service as enabled if only another of its names is.
-- name: Load the rules at boot, before the network
-  ansible.builtin.file:
-    path: /etc/systemd/system/sysinit.target.wants/ha-mail-host-firewall.service
-    src: /etc/systemd/system/ha-mail-host-firewall.service
-    state: link
-    force: true
-
-- name: Enable the service under one name only
-  ansible.builtin.file:
-    path: /etc/systemd/system/sysinit.target.wants/ha-mail-firewall.service
-    state: absent
-
+# Last, because it starts only with confirmed rules.
 - name: Start the service
-  ansible.builtin.systemd_service:
-    name: ha-mail-host-firewall.service
-    state: started
-  when: not ansible_check_mode or __host_firewall_programs is not changed
+  mail.ha.deploy:
+    units:
+      - {name: ha-mail-host-firewall.service}

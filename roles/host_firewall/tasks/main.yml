@@ -15,9 +15,6 @@
   loop_control:
     label: "{{ item.name }}"
 
-- name: Install
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 

@@ -1,11 +1,5 @@
-- name: Install the programs
-  ansible.builtin.import_tasks: install.yml
-
-- name: Configure the units
+- name: Configure the agent
   ansible.builtin.import_tasks: configure.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

@@ -17,14 +17,8 @@
   vars:
     __overlay_missing: "{{ __overlay_served.results | rejectattr('stdout') | map(attribute='item') | list }}"
 
-- name: Install the packages
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the network
   ansible.builtin.import_tasks: configure.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

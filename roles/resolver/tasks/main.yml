@@ -1,11 +1,5 @@
-- name: Install dnsmasq
-  ansible.builtin.import_tasks: install.yml
-
 - name: Configure the resolver
   ansible.builtin.import_tasks: configure.yml
-
-- name: Apply pending changes now
-  ansible.builtin.meta: flush_handlers
 
 - name: Check the health
   ansible.builtin.import_tasks: health.yml

@@ -6,18 +6,8 @@
   register: __unbound_removed
 
 - name: Remove the files of Unbound # noqa: no-handler
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop:
-    - /etc/default/unbound
-    - /etc/unbound/ha-mail.conf
-    - /etc/systemd/system/ha-mail-unbound-watchdog.service
-    - /etc/systemd/system/unbound.service.d/ha-mail.conf
-    - /etc/systemd/system/unbound.socket
-    - /usr/local/lib/ha-mail/check-unbound
-    - /usr/local/lib/ha-mail/unbound-watchdog
-    - /usr/local/lib/ha-mail/unbound-setup
+  ansible.builtin.import_tasks: before_packages.yml
+  vars: {__unbound_state: absent}
   when: __unbound_removed is changed
 
 - name: Read the restored name servers, for role base # noqa: no-handler

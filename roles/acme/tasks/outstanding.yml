@@ -1,10 +1,3 @@
-# Not left to the timer, so that a rebuilt or added node has its certificates before it enters service.
-- name: Order the certificates that are missing or due
-  ansible.builtin.command: /usr/local/lib/ha-mail/acme renew
-  register: __acme_order
-  changed_when: __acme_order.stdout is search('(?m)^(installed|removed) ')
-  failed_when: __acme_order.rc not in [0, 3]
-
 - name: Bridge a failed order with the certificate of another mail server
   when: __acme_order.stdout is search('(?m)^outstanding service:')
   block:
@@ -31,4 +24,3 @@
     text: |-
       {{ inventory_hostname }} did not get all its public certificates. It serves what it has, and retries automatically.
       {{ __acme_order.stdout }}
-  when: __acme_order.rc == 3

@@ -1,3 +1,0 @@
-- name: Reload host_firewall
-  ansible.builtin.systemd_service:
-    daemon_reload: true
