@@ -44,6 +44,7 @@ def imported_by(source):
     [
         *STATEMENTS.items(),
         ("__import__('ha_mail.a')", "a own/sibling"),
+        ("import importlib\nGauges('ha_mail')", "own/sibling"),
         ("importlib.import_module('..b', __package__)", "b own/sibling"),
         ("importlib.import_module(f'ha_mail.sub.{name}')", "sub/__init__ sub/c own/sibling"),
         ("from ha_mail import sub\npkgutil.iter_modules(sub.__path__)", "sub/__init__ sub/c own/sibling"),

@@ -16,7 +16,8 @@ from collections.abc import Collection
 _FROM = re.compile(r'from(?=[ \t]*([\w.]+)[ \t]*\bimport\b[ \t]*(\((?:#.*|[^)#])*|[\w \t,*]*))')
 _IMPORT = re.compile(r'import(?=[ \t]([\w \t,.]+))')
 _NAME = re.compile(r'[\w.]+')
-_QUOTED_NAME = re.compile(r'''["'](\.+\w[\w.]*|(?:ha_mail|ansible_collections)[\w.]*)''')
+# A name without a dot counts only as the argument of an import, because metrics have the same prefix as our packages.
+_QUOTED_NAME = re.compile(r'''(?:(?:_module|__import__)\(\s*f?["']|["'](?=\w*\.+[\w{%]|\w+\.))([\w.]+)''')
 _DYNAMIC = ('importlib', '__import__', 'pkgutil', 'runpy')
 
 
