@@ -64,6 +64,13 @@ options:
     type: path
     vars:
       - name: mail_firewall_known_hosts
+  keep_session:
+    description: Whether a new session stays open for later tasks. That takes a separate process, which a single task can do without.
+    type: bool
+    default: true
+    version_added: 1.4.0
+    vars:
+      - name: ansible_netmiko_keep_session
   decrypted:
     description: What was in those of the two files that are encrypted. The plugin fills it in itself, for the process that holds the session.
     type: dict
@@ -140,7 +147,12 @@ class Connection(NetworkConnectionBase):
         path = ansible_internals.find_socket(self)
         if path and not holder_stays(path):
             ansible_internals.forget_socket(self)
-        return not self.socket_path
+        return not self.socket_path and self.get_option('keep_session')
+
+    def task_session(self):
+        """A session in this process, which ends with the task."""
+        self.set_option('decrypted', self.get_options()['decrypted'])
+        return self._connect()
 
     def get_options(self, hostvars=None):
         """What the process that holds the session starts with. It has no vault passwords."""
@@ -158,7 +170,7 @@ class Connection(NetworkConnectionBase):
             from ansible_collections.mail.ha.plugins.plugin_utils._firewall.session import Session  # pylint: disable=import-outside-toplevel
 
             option = self.get_option
-            self._session = Session(option('platform'), option('host'), option('port'), option('remote_user'), option('password') or '',
+            self._session = Session(option('platform'), option('host'), int(option('port')), option('remote_user'), option('password') or '',
                                     self._file('private_key_file'), option('secret') or '', self._file('known_hosts'))
             self._session.known_hosts = option('known_hosts')  # as messages name it
         self._connected = True

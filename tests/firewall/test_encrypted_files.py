@@ -4,11 +4,14 @@ import pathlib
 import subprocess
 import sys
 
+import pytest
+
 from conftest import Pair
 from test_change import PLATFORM, play
 
 
-def test_known_hosts_may_be_encrypted(tmp_path):
+@pytest.mark.parametrize("keep_session", [True, False])
+def test_known_hosts_may_be_encrypted(tmp_path, keep_session):
     pair = Pair(PLATFORM, tmp_path)
     vault = tmp_path / "vault-password"
     vault.write_text("opens it\n")
@@ -26,6 +29,7 @@ def test_known_hosts_may_be_encrypted(tmp_path):
     )
     try:
         tasks = [{"name": "info", "mail.ha.firewall_info": {"platform": PLATFORM, "version": "21.4"}}]
+        tasks[0]["vars"] = {"ansible_netmiko_keep_session": keep_session}
         code, said, text = play(pair, tmp_path, tasks, "--vault-password-file", str(vault))
         assert code == 0 and set(said["info"]) == {"fw1", "fw2"}, text
         code, said, text = play(pair, tmp_path, tasks)

@@ -51,6 +51,8 @@ class FirewallAction(ActionBase):
 
     def _dialect(self, platform):
         socket_path = getattr(self._connection, 'socket_path', None)
+        if not socket_path and hasattr(self._connection, 'task_session'):
+            return firewall_platforms.DIALECTS[platform](self._connection.task_session())
         if not socket_path:
             raise RefusedError("found no session with the device, expected one by the connection mail.ha.netmiko; "
                                "set 'connection: mail.ha.netmiko' for the play.")

@@ -6,6 +6,8 @@
         platform: "{{ firewall_pair_platform }}"
         version: "{{ firewall_pair_version }}"
         gather_policy: true
+      vars:
+        ansible_netmiko_keep_session: false
       register: __cluster_gate_firewall
       timeout: "{{ cluster_gate_timeout }}"
       ignore_unreachable: true

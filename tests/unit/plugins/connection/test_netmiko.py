@@ -74,6 +74,7 @@ class Plugin(Connection):
 
     def __init__(self, path):  # pylint: disable=super-init-not-called
         self._socket_path, self._connected = path, True
+        self.get_option = {'keep_session': True}.get
 
     def _update_connection_state(self):
         pass
