@@ -12,6 +12,8 @@ version_added: 0.2.0
 description:
   - Runs the checks of several C(_info) modules at the same time, in one task, and returns the result of each.
   - A check that fails is part of the report; the module itself does not fail.
+  - With pipelining, a node that has exactly this release's checks installed runs those, which saves sending and
+    compiling them. Results are never cached.
 options:
   round:
     description: Name of the round. It is returned, so that an old report is recognised.
@@ -97,22 +99,18 @@ problems:
   version_added: 1.4.0
 '''
 
-import queue
-import threading
-import time
+import functools
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.mail.ha.plugins.module_utils._health import checks as package
+from ansible_collections.mail.ha.plugins.module_utils._health import checks as package, report_options
 from ansible_collections.mail.ha.plugins.module_utils._store import seat_placement
 # Ansible sends to a node what is imported by name, so every check is.
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import (  # pylint: disable=unused-import
-    CheckError, certificates, dovecot, etcd, haproxy, mail_store, maintenance, node, patroni, postfix_queue, vrrp)
-from ansible_collections.mail.ha.plugins.module_utils._health.maintenance import STATES
+    certificates, dovecot, etcd, haproxy, mail_store, maintenance, node, patroni, postfix_queue, vrrp)
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckOptions, CheckResult, NodeReport
+from ansible_collections.mail.ha.plugins.module_utils._health.report import list_problems, run_check, run_checks
 
 CHECKS = {name: check for name, check in vars(package).items() if hasattr(check, 'answer')}
-AT_ONCE = 2  # checks: most start programs, and a small node has few processors to spare
 
 
 def ask(check, options: CheckOptions | None) -> CheckResult:
@@ -121,17 +119,7 @@ def ask(check, options: CheckOptions | None) -> CheckResult:
     :param check: a value of CHECKS.
     :param options: for it (dict), or None where nobody gave any.
     """
-    try:
-        if options is None:
-            raise CheckError('found no options for it in questions, expected those of its module.')
-        found = ArgumentSpecValidator(check.ARGUMENTS, **getattr(check, 'RULES', {})).validate(options)
-        if found.error_messages:
-            raise CheckError('; '.join(found.error_messages))
-        return check.answer(found.validated_parameters)
-    except CheckError as error:
-        return {'failed': True, 'msg': str(error)}
-    except Exception as error:  # pylint: disable=broad-except # whatever went wrong, the other checks are to be asked
-        return {'failed': True, 'msg': '%s: %s' % (type(error).__name__, error)}
+    return run_check(lambda: check.answer(report_options.validate(check, options)))
 
 
 def ask_all(options: dict[str, CheckOptions | None], deadline: float, checks) -> dict[str, CheckResult]:
@@ -141,65 +129,19 @@ def ask_all(options: dict[str, CheckOptions | None], deadline: float, checks) ->
     :param deadline: seconds for all together (float).
     :param checks: CHECKS or stand-ins.
     """
-    waiting, found = queue.SimpleQueue(), {}
-    for name in options:
-        waiting.put(name)
-
-    def work():
-        try:
-            while True:
-                name = waiting.get_nowait()
-                found[name] = ask(checks[name], options[name])
-        except queue.Empty:
-            pass
-
-    # Daemons: one that hangs does not keep the report from being sent.
-    threads = [threading.Thread(target=work, daemon=True) for dummy in range(AT_ONCE)]
-    end = time.monotonic() + deadline
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join(max(0, end - time.monotonic()))
-    late = {'failed': True, 'msg': 'it gave no answer within %g s.' % deadline}
-    return {name: found.get(name, late) for name in options}
-
-
-def list_problems(results: dict[str, CheckResult]) -> list[str]:
-    """The messages of all failed checks. Maintenance is no problem, but an invalid state is."""
-    problems = [
-        f'{name}: {message}'
-        for name, result in results.items()
-        for message in ([result['msg']] if result.get('failed') else result.get('problems', []))
-    ]
-    state = results.get('maintenance', {}).get('old', {}).get('state', 'ready')
-    if state not in STATES:
-        problems.append(f'maintenance: found the state {state}, expected ready, drain or maint. Run mail.ha.maintenance.')
-    return problems
+    return run_checks({name: functools.partial(ask, checks[name], options[name]) for name in options}, deadline)
 
 
 def main():
     """Entry point."""
-    module = AnsibleModule(
-        argument_spec={
-            'round': {'type': 'str', 'required': True},
-            'checks': {'type': 'list', 'elements': 'str', 'required': True},
-            'commands': node.ARGUMENTS['commands'],
-            'questions': {'type': 'dict', 'required': True},
-            'deadline': {'type': 'float', 'default': 25},
-            'placement': {'type': 'bool', 'default': False},
-        },
-        supports_check_mode=True,
-    )
+    module = AnsibleModule(argument_spec=report_options.ARGUMENTS, supports_check_mode=True)
     wanted = module.params
     unknown = [name for name in wanted['checks'] if name not in CHECKS]
     if unknown:
         module.fail_json(msg='checks: found %s, expected only %s; correct the name.' % (', '.join(unknown), ', '.join(CHECKS)))
-    # The commands share the CPU with all other checks, below the daemons' priority. A busy node is not a broken one.
-    timeout = max(node.ARGUMENTS['timeout']['default'], wanted['deadline'] * 2 / 3)
-    options = dict(wanted['questions'], node={'commands': wanted['commands'], 'timeout': timeout})
     report = NodeReport(
         round=wanted['round'],
-        checks=ask_all({check: options.get(check) for check in wanted['checks']}, wanted['deadline'], CHECKS),
+        checks=ask_all(report_options.by_check(wanted), wanted['deadline'], CHECKS),
         placement=seat_placement.read() if wanted['placement'] else {},
     )
     module.exit_json(changed=False, problems=list_problems(report['checks']), **report)
