@@ -70,7 +70,9 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __check_health_keys: [healthy, strength, answered, can_lose, why_not, in_use, unwell, holders, active_firewall, problems, evidence]
-    __check_health_json: "{{ cluster_gate_verdict | ansible.utils.keep_keys(target=__check_health_keys) | to_nice_json(sort_keys=false) }}"
+    __check_health_json: >-
+      {{ cluster_gate_verdict | dict2items | selectattr('key', 'in', __check_health_keys) | items2dict
+         | to_nice_json(sort_keys=false) }}
     __check_health_may_lose: "{{ check_health_may_lose | default('') }}"
   tasks:
     - name: Write the requested files

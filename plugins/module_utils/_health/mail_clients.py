@@ -25,7 +25,8 @@ def tls_context(ca_file=None, verify=True):
     :param ca_file: path of a PEM file with the trusted authorities (str); None means those of the system.
     :param verify: False accepts any certificate, for reading what is served.
     """
-    context = ssl.create_default_context(cafile=ca_file)
+    # The default context reads all CA certificates of the system, which costs more than the handshake.
+    context = ssl.create_default_context(cafile=ca_file) if verify else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     if not verify:
         context.check_hostname = False

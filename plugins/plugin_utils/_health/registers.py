@@ -135,8 +135,10 @@ def registered(registers: Registers, kind: str, groups: Iterable[str]) -> Any:
         _together,
         (
             entry[kind]
-            for entry in _enabled_entries(registers)
-            if kind in entry and not set(groups).isdisjoint(entry['groups'])
+            for entries in registers.values()
+            for entry in entries
+            # "enabled" comes last, because reading it evaluates a template.
+            if kind in entry and not set(groups).isdisjoint(entry['groups']) and entry.get('enabled', True)
         ),
         NOTHING[kind],
     )
