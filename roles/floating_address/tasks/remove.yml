@@ -8,7 +8,7 @@
 - name: Take the addresses off this machine
   ansible.builtin.command:
     cmd: /usr/local/lib/ha-mail/floating-address release
-    removes: /etc/ha-mail/floating-address/settings.json
+    removes: /usr/local/lib/ha-mail/floating-address
 
 - name: Remove the floating address daemon
   ansible.builtin.import_tasks: configure.yml
