@@ -147,6 +147,9 @@ areas:
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
                  'plugins/*configuration*.py', 'plugins/*/installed_secrets.py', 'plugins/*/secret_comparison.py',
                  'plugins/*/secret_verdict.py', plugins/filter/secrets_refusal.py]
+  site: [playbooks/site.yml, 'playbooks/_site_*', 'playbooks/roles/*', playbooks/tasks/admit-node.yml,
+         playbooks/tasks/plan-roles.yml, 'playbooks/tasks/*-conversion.yml', playbooks/tasks/check-vrrp-peers.yml,
+         playbooks/tasks/read-site-mode.yml, playbooks/tasks/check-node-health.yml]
   lock: ['playbooks/tasks/*lock.yml', 'plugins/*/cluster_lock.py', 'plugins/*/lock_verdict.py', 'plugins/*/lease.py',
          'plugins/*/process.py']
   package: [tools/dist, tools/allow-list, 'plugins/*new_site*', 'playbooks/new?site.yml', tests/e2e/release_source.py,
@@ -154,7 +157,7 @@ areas:
             playbooks/collect_journals.yml, playbooks/replay_journal.yml, playbooks/migrate_store.yml,
             playbooks/promote_seat.yml, playbooks/prove_restore.yml, playbooks/trace_message.yml]
   # Decides for every role whether its daemon needs a restart.
-  restarts: ['plugins/*/unit.py', 'plugins/*/unit_outdated_info.py']
+  restarts: ['plugins/*/unit.py', 'plugins/*/unit_outdated_info.py', 'plugins/*deploy*']
   drift: ['plugins/*/drift*', 'plugins/*/twin_state*', playbooks/check-drift.yml]
   ledger: ['ledger/*', 'playbooks/ledger-*', playbooks/group_vars/all/ledger.yml, 'plugins/*/ledger*']
   validate_inventory: ['plugins/inventory/*', 'plugins/*/_startup/*',
@@ -220,7 +223,7 @@ parts:
       lab/enter lab/build-image &&
       lab/enter ansible-playbook playbooks/lab-up.yml -e lab_only=lb1,mail1,ops1 &&
       ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook --check --diff --skip-tags firewall_pair --limit localhost,lb1,mail1,ops1 playbooks/site.yml
-    covers: [tasks, playbooks/site.yml]
+    covers: [tasks, site]
     reads: ['playbooks/group_vars/all/wiring/*']
     lab: untouched
     bare: true
@@ -233,19 +236,27 @@ parts:
     bare: true
   lab:
     run: lab/make-lab
-    covers: [roles, node_programs, lab, directory, service, playbooks/site.yml, 'inventories/lab/*']
+    covers: [roles, node_programs, lab, directory, service, site, 'inventories/lab/*']
     core: true
     lab: cluster
     makes: true
   again:
     run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
-    covers: [roles, restarts, directory, playbooks/site.yml, playbooks/test-again.yml, 'inventories/lab/*',
+    covers: [roles, restarts, directory, site, playbooks/test-again.yml, 'inventories/lab/*',
              node_programs, node_records, 'plugins/*/*_playbook.py']
     core: true
     lab: cluster
+  deploy:
+    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_deploy.py
+    covers: [restarts, tests/e2e/test_deploy.py]
+    lab: cluster
+  repair:
+    run: lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_repair.py
+    covers: [tasks, restarts, node_records, site, tests/e2e/test_repair.py, tests/e2e/node_state.py]
+    lab: cluster
   again-check-mode:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=check -e test_again_limit=lb1,mail1,ops1,fw1,fw2
-    covers: [tasks, directory, playbooks/site.yml, playbooks/test-again.yml]
+    covers: [tasks, directory, site, playbooks/test-again.yml]
     reads: ['playbooks/group_vars/all/wiring/*']
     lab: cluster
 
@@ -348,7 +359,7 @@ parts:
     lab: cluster
   internet-switch:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_internet_switch.py
-    covers: [playbooks/site.yml, tests/e2e/test_internet_switch.py]
+    covers: [site, tests/e2e/test_internet_switch.py]
     lab: cluster
   role-haproxy: {run: lab/enter molecule verify -s haproxy, covers: [haproxy], lab: cluster}
   role-keepalived: {run: lab/enter molecule verify -s keepalived, covers: [keepalived, node_library], lab: cluster}
@@ -689,7 +700,7 @@ parts:
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
   site-operations:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
-    covers: [site_agent, upgrade, playbooks/site.yml, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
+    covers: [site_agent, upgrade, site, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
     reads: [tests/e2e/two_sites.py, tests/e2e/reboots.py]
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.

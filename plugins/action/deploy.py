@@ -10,6 +10,7 @@ import re
 import stat
 from typing import Any
 
+from ansible import constants
 from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleUndefinedVariable
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
@@ -94,7 +95,8 @@ class ActionModule(ActionBase):
         if entry['src']:
             return secret_files.decrypted(self._find_needle('files', entry['src']))
         path = pathlib.Path(self._find_needle('templates', entry['template']))
-        variables = {'ansible_managed': 'Ansible managed', **self._variables}
+        # The setting in ansible.cfg ends with ansible-core 2.23.
+        variables = {'ansible_managed': getattr(constants, 'DEFAULT_MANAGED_STR', 'Ansible managed'), **self._variables}
         if entry['each'] is not None:
             variables['item'] = entry['item']
         directories = [f'{base}/templates' for base in self._variables.get('ansible_search_path', [])]

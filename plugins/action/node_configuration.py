@@ -5,15 +5,18 @@
 from __future__ import annotations
 
 import pathlib
+from collections.abc import Iterable
 from typing import Any
 
+from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
-from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration
+from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration, configuration_index
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
+_ROOT = pathlib.Path(__file__).resolve().parents[2]
 _OVERRIDES = {
     # The lookup mail.ha.secret then returns a placeholder for a missing secret, and neither creates it nor fails.
     'ansible_check_mode': True,
@@ -22,6 +25,10 @@ _OVERRIDES = {
     # site.yml gathers facts, and upgrade.yml does not.
     'ansible_facts': {},
 }
+
+
+def _having(roles: Iterable[str], tasks: str) -> list[str]:
+    return [role for role in roles if (_ROOT / 'roles' / role / 'tasks' / f'{tasks}.yml').is_file()]
 
 
 class ActionModule(ActionBase):
@@ -38,11 +45,34 @@ class ActionModule(ActionBase):
             holds=lambda condition: templar.evaluate_conditional(trust_as_template(condition)),
             read=self._read,
         )
-        only_query = self._task.args.get('state', 'query') == 'query'
-        tags = [] if only_query else [variables['ansible_run_tags'], variables['ansible_skip_tags']]
-        checksums = configuration.checksums(pathlib.Path(__file__).resolve().parents[2], node, *tags)
-        arguments = {'checksums': checksums, 'complete': configuration.PLAYS in checksums, **self._task.args}
-        return {**result, **self._execute_module('mail.ha.node_configuration', arguments, task_vars=task_vars)}
+        state = self._task.args.get('state', 'query')
+        tags = [] if state == 'query' else [variables['ansible_run_tags'], variables['ansible_skip_tags']]
+        index = configuration_index.cached(_ROOT, pathlib.Path(constants.DEFAULT_LOCAL_TMP))
+        wanted = configuration.wanted(index, node, *tags)
+        arguments = {
+            'checksums': wanted.checksums,
+            'complete': configuration.PLAYS in wanted.checksums,
+            'roles': {'inputs': wanted.inputs, 'forced': wanted.forced, 'off': wanted.off},
+            **self._task.args,
+        }
+        result.update(self._execute_module('mail.ha.node_configuration', arguments, task_vars=task_vars))
+        if state == 'started':
+            result.update(enabled=list(wanted.inputs), reconcile=_having(wanted.inputs, 'reconcile'))
+        if result.get('new'):
+            # Role base has run by then: it sets the name servers, which apt needs.
+            later = [role for role in wanted.inputs if role != 'base']
+            result['packages'] = sorted({name for role in later for name in self._packages(role, variables)})
+            result['before_packages'] = _having(later, 'before_packages')
+        return result
+
+    def _packages(self, role: str, variables: dict[str, Any]) -> list[str]:
+        defaults, own = (
+            (path.is_file() and self._loader.load_from_file(str(path), trusted_as_template=True)) or {}
+            for path in (_ROOT / 'roles' / role / part / 'main.yml' for part in ('defaults', 'vars'))
+        )
+        scope = {**defaults, **variables, **own}
+        packages = scope.get(f'__{role}_packages', scope.get(f'{role}_packages', []))
+        return list(self._templar.copy_with_new_env(available_variables=scope).template(packages))
 
     def _read(self, name: str) -> bytes:
         path = self._loader.path_dwim(name)

@@ -14,6 +14,7 @@ description:
   - A node records one checksum for each role that C(site.yml) has applied to it, and one for the plays of C(site.yml).
   - A role's checksum covers its files, the plugins and node programs that it uses, and the values of its inputs.
   - A missing or unreadable record, or that of a release before 1.0.0, makes everything outdated.
+  - V(started) also compares the node with what M(mail.ha.deploy) has recorded, and returns the roles to apply.
 notes:
   - Internal. It needs the variables of this collection's playbooks and, on a mail server, the stored placement.
 options:
@@ -31,6 +32,26 @@ options:
   complete:
     description: Whether O(checksums) has all roles of the node, so that others are dropped. The action plugin sets it.
     type: bool
+  force:
+    description: With V(started), returns all selected roles for applying. A tag of the run does that for its roles.
+    type: bool
+    default: false
+    version_added: 1.4.0
+  applied:
+    description: With V(finished), the roles that the run has applied. The next run may skip them.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.4.0
+  roles:
+    description: The roles that are on, off and forced. The action plugin sets it.
+    type: dict
+    version_added: 1.4.0
+  records:
+    description: The directory with the records of M(mail.ha.deploy).
+    type: path
+    default: /var/lib/ha-mail-deploy
+    version_added: 1.4.0
   path:
     description: The record. Nothing is recorded before a role has created its directory.
     type: path
@@ -61,13 +82,84 @@ outdated:
   type: list
   elements: str
   sample: [postfix]
+enabled:
+  description: The selected roles that the node has, in the order of C(site.yml).
+  returned: with O(state=started)
+  type: list
+  elements: str
+  sample: [base, postgresql, postfix]
+apply:
+  description: Those of RV(enabled) that have to be applied, each with one reason.
+  returned: with O(state=started)
+  type: dict
+  sample: {postfix: /etc/postfix/main.cf differs in content}
+reconcile:
+  description: Those of RV(enabled) that have tasks for a run that skips them.
+  returned: with O(state=started)
+  type: list
+  elements: str
+  sample: [postgresql]
+remove:
+  description: The roles that are off, and may still be installed.
+  returned: with O(state=started)
+  type: list
+  elements: str
+  sample: [clamav]
+new:
+  description: Whether the node has never been configured.
+  returned: with O(state=started)
+  type: bool
+  sample: false
+packages:
+  description: The packages of RV(enabled).
+  returned: for a new node
+  type: list
+  elements: str
+  sample: [patroni, postfix]
+before_packages:
+  description: Those of RV(enabled) that have tasks which must precede their packages.
+  returned: for a new node
+  type: list
+  elements: str
+  sample: [postgresql]
 '''
 
 import pathlib
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.mail.ha.plugins.module_utils._deploy import commands, drift, programs, record
 from ansible_collections.mail.ha.plugins.module_utils._operations import node_record
+
+
+def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool) -> dict[str, Any]:
+    """Decide which roles to apply and to remove."""
+    roles, directory = params['roles'], pathlib.Path(params['records'])
+    known = {
+        **dict.fromkeys(outdated, 'the node is new' if new else 'its settings or its code have changed'),
+        **dict.fromkeys(roles['inputs'] if params['force'] else roles['forced'], 'forced'),
+    }
+    reasons = drift.find(directory, roles['inputs'], known)
+    for role in reasons if writable else ():
+        drift.begin(directory, role)
+    # Releases before 1.4.0 kept no records.
+    unknown = not new and (params['force'] or not params['complete'] or 'site.yml' in outdated)
+    remove = [
+        role
+        for role in roles['off']
+        if unknown or (not new and role in outdated) or (directory / f'{role}.json').exists()
+    ]
+    return {'apply': reasons, 'remove': remove, 'new': new}
+
+
+def finish(params: dict[str, Any]) -> None:
+    """Let the next run skip what this one has done."""
+    roles, directory = params['roles'], pathlib.Path(params['records'])
+    for role in roles['inputs'].keys() & params['applied']:
+        drift.complete(directory, role, roles['inputs'][role])
+    for role in roles['off'] if params['complete'] else ():
+        (directory / f'{role}.json').unlink(missing_ok=True)
 
 
 def main() -> None:
@@ -78,6 +170,10 @@ def main() -> None:
             'state': {'type': 'str', 'choices': ['query', 'started', 'finished'], 'default': 'query'},
             'checksums': {'type': 'dict'},
             'complete': {'type': 'bool'},
+            'force': {'type': 'bool', 'default': False},
+            'applied': {'type': 'list', 'elements': 'str', 'default': []},
+            'roles': {'type': 'dict'},
+            'records': {'type': 'path', 'default': str(record.DIRECTORY)},
             'path': {'type': 'path', 'default': '/etc/ha-mail/configuration'},
         },
     )
@@ -90,17 +186,25 @@ def main() -> None:
     outdated = sorted(name for name in {*before, *wanted} if before.get(name) != wanted.get(name))
     current = {name: checksum for name, checksum in before.items() if name not in outdated}
     after = {'query': before, 'started': current, 'finished': wanted}[module.params['state']]
-    if after == before or not (module.check_mode or path.parent.is_dir()):
-        module.exit_json(changed=False, outdated=outdated)
-    if not module.check_mode:
-        try:
-            node_record.write(path, after, 0o600)
-        except OSError as error:
-            module.fail_json(
-                msg=f'Cannot write {path} ({error.strerror}), expected root and a writable disk with '
-                'free space. Fix that and run the playbook again.'
-            )
-    module.exit_json(changed=True, outdated=outdated, diff={'before': before, 'after': after})
+    writable = not module.check_mode and path.parent.is_dir()
+    result: dict[str, Any] = {'changed': after != before and (writable or module.check_mode), 'outdated': outdated}
+    try:
+        if module.params['state'] == 'started':
+            result.update(start(module.params, outdated, not (before or programs.ROOT.exists()), writable))
+        elif module.params['state'] == 'finished' and writable:
+            finish(module.params)
+        if result['changed']:
+            result['diff'] = {'before': before, 'after': after}
+            if writable:
+                node_record.write(path, after, 0o600)
+    except commands.DeployError as error:
+        module.fail_json(msg=str(error))
+    except OSError as error:
+        module.fail_json(
+            msg=f'Cannot write {path} or {module.params["records"]} ({error}), expected root and a writable disk with '
+            'free space. Fix that and run the playbook again.'
+        )
+    module.exit_json(**result)
 
 
 if __name__ == '__main__':

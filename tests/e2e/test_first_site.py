@@ -137,7 +137,7 @@ def test_a_message_in_and_out():
 
 def test_a_second_run_changes_nothing():
     for name in ("site", "accounts"):
-        changes = re.findall(r"changed=(\d+)", playbook(name).stdout)
+        changes = re.findall(r"changed=(\d+)", playbook(name, "-e", "mail_force_roles=true").stdout)
         assert changes and set(changes) == {"0"}
 
 

@@ -135,7 +135,7 @@ def test_a_reinstall_from_git_keeps_the_state(user, release):
 
 @pytest.mark.usefixtures("machines")
 def test_the_installation_from_git_changes_nothing(user):
-    screen = playbook(user, "site")
+    screen = playbook(user, "site", "-e", "mail_force_roles=true")
     changes = dict(re.findall(r"(?m)^(\S+) +: ok=\d+ +changed=(\d+)", screen))
     changed_tasks = [task for task in screen.split("\n\n") if "\nchanged:" in task]
     assert set(NODES) <= set(changes) and set(changes.values()) == {"0"}, "\n".join(changed_tasks)

@@ -46,7 +46,7 @@ def tags_in(node):
 
 
 def playbooks(root):
-    for path in root.glob("playbooks/*.yml"):
+    for path in root.glob("playbooks/[!_]*.yml"):
         yield f"playbook {path.name}", {}
         for tag in tags_in(load(path)):
             yield f"tag {tag} of {path.name}", {}

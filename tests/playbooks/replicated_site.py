@@ -30,6 +30,12 @@ def plays_of(playbook: str, *names: str) -> list[dict[str, Any]]:
     return [next(play for play in plays if play["name"].startswith(name)) for name in names]
 
 
+def tasks_of(name: str, module: str) -> list[dict[str, Any]]:
+    """The tasks of a file in playbooks/tasks that use a module."""
+    tasks = yaml.safe_load((ROOT / "playbooks/tasks" / name).read_text(encoding="utf-8"))
+    return [task for task in tasks if module in task]
+
+
 class ReplicatedSite:
     """ssh, systemctl and a nested ansible-playbook are programs that only leave a trace."""
 
@@ -38,7 +44,7 @@ class ReplicatedSite:
         for name, code in (("ssh", 255), ("systemctl", 0), ("ansible-playbook", 0)):
             self.write(f"programs/{name}", f'#!/bin/sh\necho "$*" >>{directory}/{name}.calls\nexit {code}\n')
         (directory / "playbooks").mkdir()
-        for name in ("group_vars", "tasks"):
+        for name in ("group_vars", "roles", "tasks"):
             (directory / "playbooks" / name).symlink_to(ROOT / "playbooks" / name)
 
     def write(self, name: str, content: object) -> None:

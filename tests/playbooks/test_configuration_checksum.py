@@ -1,6 +1,7 @@
 """Which inventory changes make a node outdated: site.yml's own plays and wiring, with the records in a directory."""
 
 import json
+import re
 import shutil
 import sys
 
@@ -11,7 +12,9 @@ from test_check_inventory import Site
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 
-START, FINISH = plays_of("site.yml", "Compare the configuration", "8.")
+(END,) = plays_of("_site_end.yml", "Check and record")
+START = {**END, "tasks": [{"ansible.builtin.import_tasks": "tasks/plan-roles.yml"}]}
+FINISH = {**END, "tasks": [task for task in END["tasks"] if "mail.ha.node_configuration" in task]}
 SECRETS = (
     "ca/ca.key ca/ca.crt directory_reader directory_writer login_guard dovecot_backup postgresql_superuser "
     "postgresql_replication postgresql_rewind patroni_api backup_archive overlay service.crt service.key "
@@ -28,7 +31,8 @@ class RecordingSite(Site):
         super().__init__(source, directory)
         self.playbook = directory / "playbooks/test.yml"
         self.playbook.parent.mkdir()
-        (directory / "playbooks/group_vars").symlink_to(ROOT / "playbooks/group_vars")
+        for name in ("group_vars", "roles", "tasks"):
+            (directory / "playbooks" / name).symlink_to(ROOT / "playbooks" / name)
         for name, content in {**{name: f"secret of {name}\n" for name in SECRETS.split()}, **KEYS}.items():
             self.file(f"secrets/{name}").parent.mkdir(parents=True, exist_ok=True)
             self.file(f"secrets/{name}").write_text(content)
@@ -38,6 +42,7 @@ class RecordingSite(Site):
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
             "__configuration_path": f"{directory}/{{{{ inventory_hostname }}}}.json",
+            "__records_path": f"{directory}/records-{{{{ inventory_hostname }}}}",
         }
 
     def records(self):
@@ -56,6 +61,7 @@ class RecordingSite(Site):
             self.playbook, "--limit=lb1,mail1,ops1", "-e", f"@{self.directory}/extra.yml", "--diff", "-v", *arguments
         )
         assert run.returncode == 0 and "secret of" not in run.stdout, run.stdout
+        self.applied = set(re.findall(r"(?m)^ +(\w+): .*\)$", run.stdout.partition("Roles to apply:")[2]))
         return {name for name, _checksum in before.items() ^ self.records().items()}
 
     def reverse_hosts(self):
@@ -134,8 +140,22 @@ def test_a_value_a_secret_and_a_certificate_change_only_the_roles_that_use_them(
 def test_an_awx_job_without_monitoring_needs_none_of_its_secrets(site):
     for name in ("monitoring", "prober"):
         site.file(f"secrets/{name}").unlink()
-    plays = [START, *plays_of("site.yml", "Monitoring"), FINISH]
+    plays = [START, *plays_of("site.yml", "11. Monitoring"), FINISH]
     assert site.run("--check", plays=plays, mail_monitoring=False, mail_secrets_make=False) == set()
+
+
+def test_only_changed_and_forced_roles_are_applied(site):
+    site.run()
+    everything = site.applied
+    assert {"base", "postfix", "backup"} <= everything, "the nodes have checksums, but no records"
+    site.run("--check", certificates_renew_days=100, haproxy_retries=4)
+    assert site.applied == {"certificates", "haproxy"}
+    site.run("--tags=postfix", plays=[START])
+    assert site.applied == {"postfix"}
+    site.run()
+    assert site.applied == {"postfix"}, "the run before was interrupted"
+    site.run(plays=[START], mail_force_roles="yes")
+    assert site.applied == everything
 
 
 def test_a_run_with_tags_records_only_its_roles(site):

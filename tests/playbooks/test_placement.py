@@ -17,9 +17,9 @@ STORED = {
     "seat5": ["mail1", "mail3"],
     "seat6": ["mail1", "mail2"],
 }
-TLSA, PLAN, BEGIN, FINISH = plays_of(
-    "site.yml", "Check that no TLSA", "Check that the mailbox", "Begin the conv", "Finish the conv"
-)
+TLSA, PLAN = plays_of("_site_begin.yml", "Check that no TLSA", "Check that the mailbox")
+MAIL_SERVERS, SEATS = plays_of("site.yml", "6. Mail servers", "8. Service VIPs")
+BEGIN, FINISH = {**MAIL_SERVERS, "roles": []}, {**SEATS, "pre_tasks": [], "roles": []}
 FIRST = {
     "hosts": "mailservers",
     "gather_facts": False,

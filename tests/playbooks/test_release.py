@@ -4,7 +4,7 @@ import json
 
 import pytest
 import yaml
-from replicated_site import ROOT, ReplicatedSite, plays_of
+from replicated_site import ROOT, ReplicatedSite, plays_of, tasks_of
 
 from ansible_collections.mail.ha.plugins.module_utils._operations.release import FORMAT
 
@@ -16,7 +16,7 @@ RECORD = {
     "name": "Change",
     "hosts": "mailservers",
     "gather_facts": False,
-    "tasks": [task for task in plays_of("site.yml", "1.")[0]["pre_tasks"] if "mail.ha.node_release" in task],
+    "tasks": tasks_of("admit-node.yml", "mail.ha.node_release"),
 }
 PATH = ("-e", json.dumps({"__release_path": "{{ __replicator_root }}/release", "__release_timeout": 200}))
 
@@ -71,7 +71,7 @@ def test_recording_refuses_a_newer_format_and_writes_nothing_in_check_mode(site)
 @pytest.mark.parametrize(
     "name",
     [
-        "site",
+        "_site_begin",
         "accounts",
         "backup",
         "maintenance",
@@ -106,6 +106,10 @@ def test_playbooks_that_change_nodes_check_before_their_first_play_on_nodes(name
     plays = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())
     position = [play.get("ansible.builtin.import_playbook") for play in plays].index("check-release.yml")
     assert {play.get("hosts", "localhost") for play in plays[:position]} <= {"localhost"}
+
+
+def test_site_begins_with_its_guards():
+    assert plays_of("site.yml", "")[0]["ansible.builtin.import_playbook"] == "_site_begin.yml"
 
 
 def test_a_drill_checks_in_a_child_playbook():

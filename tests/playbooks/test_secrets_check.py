@@ -4,7 +4,7 @@ import json
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from replicated_site import ReplicatedSite, plays_of
+from replicated_site import ReplicatedSite, plays_of, tasks_of
 from test_check_inventory import ROOT, Site
 
 NODES = ["mail1", "mail2"]
@@ -13,7 +13,7 @@ CHANGE = {
     "name": "Change",
     "hosts": "mailservers",
     "gather_facts": False,
-    "tasks": [task for task in plays_of("site.yml", "1.")[0]["pre_tasks"] if "mail.ha.node_release" in task],
+    "tasks": tasks_of("admit-node.yml", "mail.ha.node_release"),
 }
 
 

@@ -18,7 +18,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup.options import Op
 from ansible_collections.mail.ha.plugins.plugin_utils._startup.selection import Selection
 
 ROOT = Path(__file__).resolve().parents[2]
-NAMES = sorted(path.stem for path in ROOT.glob("playbooks/*.yml") if not path.is_symlink())
+NAMES = sorted(path.stem for path in ROOT.glob("playbooks/[!_]*.yml") if not path.is_symlink())
 GUARDS = ("check-inventory", "check-limit", "check-release")
 GROUPS = {
     "all": ["lb1", "lb2", "mail1", "mail2", "ops1", "fw1", "fw2", "outside", "stranger"],

@@ -7,11 +7,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration
-from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load, role_name
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = [
-    ROOT / "roles" / role_name(entry) for play in load(ROOT / "playbooks/site.yml") for entry in play.get("roles", [])
+    ROOT / "roles" / entry["apply_role"]
+    for play in load(ROOT / "playbooks/site.yml")
+    for entry in play.get("roles", [])
+    if "apply_role" in entry
 ]
 
 
@@ -34,7 +37,7 @@ def fixture_original():
 def fixture_changed_by(tmp_path_factory, original):
     """Appends to files of a copy that, like an installation, has other modes and times and no tests."""
     root = tmp_path_factory.mktemp("collection")
-    for name in ("roles", "playbooks", "plugins", "node"):
+    for name in ("roles", "playbooks", "plugins", "node", "docs"):
         shutil.copytree(
             ROOT / name,
             root / name,
@@ -85,6 +88,22 @@ def test_comments_documentation_and_the_code_of_other_nodes_change_nothing(chang
 )
 def test_code_that_configures_the_node_changes_its_checksum(changed_by, name, text, role):
     assert role in changed_by({name: text})
+
+
+def test_a_node_module_outdates_only_the_roles_whose_programs_import_it(changed_by):
+    assert changed_by({"node/ha_mail_vrrp_fence/__init__.py": "A = 1", "node/ha_mail/duplicates.py": "A = 1"}) == {
+        "keepalived"
+    }
+
+
+def test_every_program_counts_for_a_role():
+    sources = Sources(ROOT)
+    covered = {name for role in ROLES for name in sources.of_role(role.name)}
+    missing = {
+        path.name for path in (ROOT / "node/bin").iterdir() if path.is_file() and f"node/bin/{path.name}" not in covered
+    }
+    # These are copied as single files, outside site.yml's roles.
+    assert {name for name in missing if not name.startswith("ha-mail-firewall")} <= {"mail-store-compare"}
 
 
 def test_the_runbooks_count_because_monitors_serve_them(tmp_path):

@@ -15,10 +15,10 @@ import pathlib
 from collections.abc import Callable, Collection
 from typing import Any
 
-from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load, role_name
+from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration_index
 
 PLAYS = 'site.yml'
-# Inputs that leave no trace in a node's configuration. Every other input counts, so a new one cannot be missed.
+# Inputs for which upgrade.yml drains no node. Every other input counts, so a new one cannot be missed.
 IGNORED_INPUTS = frozenset(
     {
         # Paths on the control node.
@@ -61,27 +61,58 @@ class Node:
     read: Callable[[str], bytes]
 
 
+@dataclasses.dataclass(frozen=True)
+class Wanted:
+    """What a run with certain tags should leave on a node."""
+
+    # Of each selected role, on or off, and of PLAYS if the tags leave out no role.
+    checksums: dict[str, str]
+    # Of each selected role that is on, in the order of the run. These cover IGNORED_INPUTS too.
+    inputs: dict[str, str]
+    # The roles that a tag names.
+    forced: list[str]
+    # The roles of site.yml that the node does not have.
+    off: list[str]
+
+
+def wanted(
+    index: dict[str, Any], node: Node, tags: Collection[str] = ('all',), skip_tags: Collection[str] = ()
+) -> Wanted:
+    """Combine the sources, as configuration_index describes them, with the variables of a node."""
+    plays = [play for play in index['plays'] if _configures(play, node.groups)]
+    entries = [entry for play in plays for entry in play['roles']]
+    enabled = {entry['name'] for entry in entries if node.holds(entry['when'])}
+    selected = [entry for entry in entries if _selected(entry['tags'], tags, skip_tags)]
+    authority = node.values(['certificates_authority_dir'])['certificates_authority_dir']
+    # No node has the CA's key, so a checksum cannot be used to guess a password among the inputs.
+    key = node.read(f'{authority}/ca.key').strip()
+
+    def checksum(*parts: Any) -> str:
+        return hmac.digest(key, json.dumps(parts, sort_keys=True).encode(), 'sha256').hex()
+
+    result = Wanted(
+        checksums={PLAYS: checksum([play['checksum'] for play in plays])} if selected == entries else {},
+        inputs={},
+        forced=[entry['name'] for entry in selected if not set(entry['tags']).isdisjoint(tags)],
+        off=sorted(index['roles'].keys() - enabled),
+    )
+    for name in (entry['name'] for entry in selected):
+        if name not in enabled:
+            result.checksums[name] = checksum()
+            continue
+        role = index['roles'][name]
+        values = _inputs(role, node, authority)
+        result.inputs[name] = checksum(role['checksum'], values)
+        lasting = {option: value for option, value in values.items() if option not in IGNORED_INPUTS}
+        result.checksums[name] = checksum(role['checksum'], lasting)
+    return result
+
+
 def checksums(
     root: pathlib.Path, node: Node, tags: Collection[str] = ('all',), skip_tags: Collection[str] = ()
 ) -> dict[str, str]:
     """The checksum of each role that a run with these tags applies, and that of PLAYS if it leaves out none."""
-    sources = Sources(root)
-    plays = [play for play in load(root / 'playbooks' / PLAYS) if _configures(play, node.groups)]
-    entries = [entry for play in plays for entry in play.get('roles', [])]
-    selected = [entry for entry in entries if _selected(entry['tags'], tags, skip_tags)]
-    authority = node.values(['certificates_authority_dir'])['certificates_authority_dir']
-    parts: dict[str, Any] = {PLAYS: sources.of_plays(plays)} if selected == entries else {}
-    for entry in selected:
-        name = role_name(entry)
-        files = sources.of_role(name) if node.holds(entry.get('when', 'true')) else {}
-        with_included = {path.split('/')[1] for path in files if path.startswith('roles/')}
-        parts[name] = [files, {role: _inputs(root / 'roles' / role, node, authority) for role in with_included}]
-    # No node has the CA's key, so a checksum cannot be used to guess a password among the inputs.
-    key = node.read(f'{authority}/ca.key').strip()
-    return {
-        name: hmac.digest(key, json.dumps(part, sort_keys=True).encode(), 'sha256').hex()
-        for name, part in parts.items()
-    }
+    return wanted(configuration_index.build(root), node, tags, skip_tags).checksums
 
 
 def _configures(play: dict[str, Any], groups: Collection[str]) -> bool:
@@ -99,10 +130,9 @@ def _selected(own: Collection[str], tags: Collection[str], skip_tags: Collection
     return not names.isdisjoint(tags) and names.isdisjoint(skip_tags)
 
 
-def _inputs(role: pathlib.Path, node: Node, authority: str) -> Any:
-    options = load(role / 'meta/argument_specs.yml')['argument_specs']['main']['options']
-    values = {**load(role / 'defaults/main.yml'), **node.values(options.keys() - IGNORED_INPUTS)}
-    if role.name == 'certificates':
+def _inputs(role: dict[str, Any], node: Node, authority: str) -> Any:
+    values = {**role['defaults'], **node.values([*role['options'], 'ansible_managed'])}
+    if 'certificates_service_wanted' in values:
         values['ca.crt'] = node.read(f'{authority}/ca.crt').hex()
         if values['certificates_service_wanted']:
             for name in ('certificates_service_file', 'certificates_service_key_file'):

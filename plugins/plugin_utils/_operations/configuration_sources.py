@@ -39,19 +39,24 @@ class Sources:
 
     def __init__(self, root: pathlib.Path) -> None:
         self.root = root
+        self.load = functools.cache(load)
         self._python = functools.cache(_python)
         self.of_role = functools.cache(self._of_role)
 
     def _of_role(self, name: str) -> dict[str, str]:
         """A role, with the roles, plugins and node programs that it uses."""
         role = self.root / 'roles' / name
-        data = {path: load(path) for part in ('tasks', 'handlers', 'defaults', 'vars') for path in _files(role / part)}
+        data = {
+            path: self.load(path) for part in ('tasks', 'handlers', 'defaults', 'vars') for path in _files(role / part)
+        }
         found = {self._name(path): json.dumps(content, default=str) for path, content in data.items()}
         found.update({self._name(path): _template(path) for path in _files(role / 'templates')})
         found.update(self._plugins(found.values()))
         found.update(self._copied(role / 'files'))
-        if name == 'node_library':
-            found['node'] = project.checksum(project.read(self.root / 'node'))
+        for program in self.programs(name):
+            found[f'node/bin/{program}'] = project.checksum(project.code_of(program, self._node_files))
+            library = self.root / 'roles/node_library/defaults/main.yml'
+            found[self._name(library)] = json.dumps(self.load(library))
         if name == 'monitoring':
             found['docs/runbooks.md'] = (self.root / 'docs/runbooks.md').read_text(encoding='utf-8')
         used = [*_arguments(list(data.values()), 'role'), *load(role / 'meta/main.yml').get('dependencies', [])]
@@ -59,10 +64,30 @@ class Sources:
             found.update(self.of_role(other))
         return found
 
+    @functools.cached_property
+    def _node_files(self) -> project.Files:
+        return project.read(self.root / 'node')
+
+    def programs(self, name: str) -> set[str]:
+        """The node programs that a role's deploy tasks name, directly or through the role's vars."""
+        role = self.root / 'roles' / name
+        variables = self.load(role / 'vars/main.yml')
+        tasks = [self.load(path) for path in _files(role / 'tasks')]
+        pending = [arguments.get('programs', []) for arguments in _values(tasks, ('mail.ha.deploy',))]
+        words: set[str] = set()
+        while pending:
+            added = set(re.findall(r'[\w-]+', str(pending.pop()))) - words
+            pending += [variables[word] for word in added if word in variables]
+            words |= added
+        return {word for word in words if f'bin/{word}' in self._node_files}
+
     def of_plays(self, plays: list[dict[str, Any]]) -> dict[str, str]:
-        """Plays with the task files and plugins that they use, but without the roles under their key ``roles``."""
+        """Plays with the task files and plugins that they use, but without the roles that they apply."""
         found = {'plays': json.dumps(plays, default=str)}
         pending = [(self.root / 'playbooks', plays)]
+        for entry in (entry for play in plays for entry in play.get('roles', [])):
+            path = self.root / 'playbooks/roles' / role_name(entry) / 'tasks/main.yml'
+            found[self._name(path)] = json.dumps(self.load(path))
         while pending:
             directory, content = pending.pop()
             paths = [
@@ -75,7 +100,7 @@ class Sources:
             ]
             for path in (path.with_suffix('.yml') for path in paths):
                 if self._name(path) not in found:
-                    tasks = load(path)
+                    tasks = self.load(path)
                     found[self._name(path)] = json.dumps(tasks, default=str)
                     pending.append((path.parent, tasks))
         return {**found, **self._plugins(found.values())}
@@ -127,12 +152,16 @@ def _files(directory: pathlib.Path) -> list[pathlib.Path]:
 
 def _arguments(content: Any, kind: str) -> Iterator[Any]:
     """The arguments of every include_KIND and import_KIND."""
+    return _values(content, (f'include_{kind}', f'import_{kind}'))
+
+
+def _values(content: Any, key_endings: tuple[str, ...]) -> Iterator[Any]:
     if isinstance(content, dict):
-        yield from (value for key, value in content.items() if str(key).endswith((f'include_{kind}', f'import_{kind}')))
+        yield from (value for key, value in content.items() if str(key).endswith(key_endings))
         content = list(content.values())
     if isinstance(content, list):
         for item in content:
-            yield from _arguments(item, kind)
+            yield from _values(item, key_endings)
 
 
 def _template(path: pathlib.Path) -> str:

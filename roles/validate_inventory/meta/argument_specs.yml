@@ -90,6 +90,10 @@ argument_specs:
         description: >-
           Takes the cluster lock from its holder, and continues even if most database nodes are down. Give it with -e
           for one run, after making sure that no other run is active.
+      mail_force_roles:
+        type: bool
+        default: false
+        description: Makes mail.ha.site apply all roles, also those that have neither changed nor drifted.
       mail_host_order:
         type: dict
         description: >-

@@ -1,0 +1,9 @@
+# Removes those of remove_roles that are off and may still be installed, unless remove_when is false.
+- name: Remove roles that are off
+  ansible.builtin.include_role:
+    name: "{{ __remove_role }}"
+    tasks_from: remove
+  loop: "{{ remove_roles | select('in', __site_configuration['remove']) }}"
+  loop_control:
+    loop_var: __remove_role
+  when: remove_when | default(true)

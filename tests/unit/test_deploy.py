@@ -1,0 +1,210 @@
+"""The module deploy and the drift check on real files. tests/e2e/test_deploy.py has systemd, apt and users."""
+
+import json
+import os
+import random
+import shutil
+
+import pytest
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ansible_collections.mail.ha.plugins.module_utils._deploy import arguments, deployment, drift, record, units
+from ansible_collections.mail.ha.plugins.module_utils._deploy.commands import DeployError
+from ansible_collections.mail.ha.plugins.plugin_utils._operations import deploy_request
+
+
+def request_of(**options):
+    validated = ArgumentSpecValidator(arguments.SPEC).validate(options)
+    assert validated.error_messages == []
+    return deploy_request.build(validated.validated_parameters, lambda entry: f"{entry['item']}\n".encode())
+
+
+@pytest.fixture(name="root")
+def fixture_root(tmp_path):
+    (tmp_path / "node").mkdir()
+    return tmp_path / "node"
+
+
+def deploy(root, *files, check=False, **options):
+    request = request_of(files=[{**entry, "path": f"{root}/{entry['path']}"} for entry in files], **options)
+    request.update(programs={}, record=str(root.parent / "records/role.json"), provided=False)
+    call = deployment.Deployment(json.loads(json.dumps(request)), check)
+    call.run()
+    return call.result
+
+
+def complete(root):
+    drift.complete(root.parent / "records", "role", "inputs")
+
+
+def reason(root, inputs="inputs"):
+    return drift.find(root.parent / "records", {"role": inputs}, {}).get("role")
+
+
+def tree(root):
+    return {
+        str(path.relative_to(root)): (
+            path.lstat().st_mode,
+            os.readlink(path) if path.is_symlink() else path.is_file() and path.read_bytes(),
+        )
+        for path in root.rglob("*")
+    }
+
+
+ROLE = [
+    {"path": "etc/maps", "state": "directory", "mode": "0750", "only": ["*.db"]},
+    {"path": "etc/maps/{item}", "template": "map.j2", "each": ["a", "b,c", "[ü] *"]},
+    {"path": "etc/key", "content": "hush\n", "mode": "0600"},
+    {"path": "etc/empty", "content": ""},
+    {"path": "etc/link", "link": "nowhere"},
+    {"path": "etc/old", "state": "absent"},
+]
+
+
+def damage(root, generator):
+    path = (
+        root / "etc" / generator.choice(["maps", "maps/a", "maps/[ü] *", "maps/stray", "key", "empty", "link", "old"])
+    )
+    how = generator.choice(["delete", "edit", "mode", "link"])
+    path.parent.mkdir(exist_ok=True)
+    if how == "mode" and path.exists():
+        path.chmod(0o777)
+    elif path.name == "maps":
+        shutil.rmtree(path, ignore_errors=True)
+    else:
+        path.unlink(missing_ok=True)
+        if how == "edit":
+            path.write_text("huss\n")
+        elif how == "link":
+            path.symlink_to("elsewhere")
+
+
+@pytest.mark.parametrize("seed", range(30))
+def test_any_damage_is_found_predicted_and_repaired(root, seed):
+    generator = random.Random(seed)
+    deploy(root, *ROLE)
+    complete(root)
+    right = tree(root)
+    for _ in range(generator.randrange(4)):
+        damage(root, generator)
+    damaged, everything = tree(root) != right, tree(root.parent)
+    assert bool(reason(root)) == damaged
+    predicted = deploy(root, *ROLE, check=True)
+    assert tree(root.parent) == everything and bool(predicted["diff"]) == damaged
+    assert deploy(root, *ROLE) == predicted and tree(root) == right
+    assert "hush" not in json.dumps(predicted) + (root.parent / "records/role.json").read_text()
+    assert deploy(root, *ROLE)["diff"] == []
+
+
+def test_modes_do_not_depend_on_the_umask(root):
+    previous = os.umask(0o077)
+    try:
+        deploy(root, {"path": "a/b/c", "content": "x"})
+    finally:
+        os.umask(previous)
+    assert {name: mode & 0o777 for name, (mode, _) in tree(root).items()} == {"a": 0o755, "a/b": 0o755, "a/b/c": 0o644}
+
+
+@pytest.mark.parametrize("mode, shown", [("0644", True), ("0640", False)])
+def test_a_refused_file_leaves_the_old_one_and_no_secret(root, mode, shown):
+    deploy(root, {"path": "a b", "content": "old", "mode": "0664", "validate": "grep old %s"})
+    before = tree(root)
+    with pytest.raises(DeployError, match="a b was not replaced") as error:
+        deploy(root, {"path": "a b", "content": "hush", "mode": mode, "validate": "sh -c 'cat \"$0\"; false' %s"})
+    assert tree(root) == before and ("hush" in str(error.value)) == shown
+
+
+@pytest.mark.parametrize(
+    "entry, message",
+    [
+        ({"path": "mail", "state": "absent"}, "directory with files"),
+        ({"path": "mail", "content": "x", "purge": True}, "directory with files"),
+        ({"path": "mail/1", "state": "directory"}, "found a file"),
+        ({"path": "x", "content": "x", "owner": "no-such-user"}, "no no-such-user"),
+        ({"path": "x", "content": "x", "mode": 644}, "in quotes"),
+        ({"path": "x", "content": {"a": 1}}, "no text"),
+        ({"path": "x", "content": "x", "validate": "true"}, "no %s"),
+        ({"path": "x"}, "found no file"),
+        ({"path": "{item}", "content": "x", "each": ["../x"]}, "expected an absolute one"),
+        ({"path": "{item.name}", "content": "x", "each": [{}]}, "without name"),
+        ({"path": "/first", "content": "x"}, "two entries"),
+    ],
+)
+def test_a_bad_entry_is_refused_before_any_change(root, entry, message):
+    deploy(root, {"path": "mail/1", "content": "message"})
+    before = tree(root)
+    with pytest.raises(DeployError, match=message):
+        deploy(root, {"path": "first", "content": "x"}, entry)
+    assert tree(root) == before
+
+
+def test_removal_keeps_data_needs_its_marker_and_deletes_that_last(root):
+    entries = [
+        {"path": "mail", "state": "directory"},
+        {"path": "cache", "state": "directory", "purge": True},
+        {"path": "key", "content": "x", "keep": True},
+        {"path": "marker", "content": "x"},
+    ]
+    deploy(root, *entries, {"path": "{item}/1", "content": "x", "each": ["mail", "cache"]})
+    assert deploy(root, *entries, state="absent", removes=f"{root}/other")["paths"] == []
+    removed = deploy(root, *entries, state="absent", removes=f"{root}/marker")["paths"]
+    assert removed == [f"{root}/cache", f"{root}/marker"] and tree(root).keys() == {"mail", "mail/1", "key"}
+
+
+def test_force_false_keeps_the_content(root):
+    (root / "spool").write_text("queued")
+    deploy(root, {"path": "spool", "content": "", "force": False, "mode": "0600"})
+    assert tree(root) == {"spool": (0o100600, b"queued")}
+
+
+def test_a_role_is_skipped_only_after_a_complete_run_with_the_same_inputs(root):
+    deploy(root, {"path": "a", "content": "site"})
+    assert reason(root) == "no complete run is recorded"
+    complete(root)
+    deploy(root, {"path": "a", "content": "site"})
+    assert reason(root) is None and reason(root, "other") == "its settings have changed"
+    deploy(root, {"path": "a", "content": "the role alone, with other variables"})
+    assert reason(root) == "no complete run is recorded"
+
+
+@pytest.mark.parametrize("content", ["", "[]", '{"completed": "inputs"}'])
+def test_a_damaged_record_applies_the_role(root, content):
+    complete(root)
+    (root.parent / "records/role.json").write_text(content)
+    assert reason(root) == "no complete run is recorded"
+
+
+def test_watched_paths_and_probes(root):
+    deploy(root, watch=[f"{root}/*.key"], probes=[f"test ! -e {root}/expired"])
+    (root / "node.key").write_text("made by a later task")
+    complete(root)
+    assert reason(root) is None
+    (root / "expired").touch()
+    assert "probe fails" in reason(root)
+    (root / "node.key").chmod(0o666)
+    assert reason(root) == f"{root}/*.key has changed"
+
+
+def test_a_new_run_forgets_the_entries_but_not_the_restarts_that_are_due(tmp_path):
+    record.write(tmp_path / "role.json", record.Record(packages=["a"], due={"restart a.service": 1}, completed="x"))
+    drift.begin(tmp_path, "role")
+    assert record.read(tmp_path / "role.json") == record.Record(due={"restart a.service": 1})
+
+
+@pytest.mark.parametrize(
+    "modified, reload_result, expected",
+    [(150, "success", []), (150, "exit-code", ["reload"]), (250, "success", ["reload"])],
+)
+def test_a_failed_reload_has_read_nothing(root, modified, reload_result, expected):
+    (root / "a").touch()
+    os.utime(root / "a", (modified, modified))
+    values = {
+        "LoadState": "loaded",
+        "ActiveState": "active",
+        "NeedDaemonReload": "no",
+        "ReloadResult": reload_result,
+        "ExecMainStartTimestamp": "Thu 1970-01-01 00:01:40.000000 UTC",
+        "StateChangeTimestamp": "Thu 1970-01-01 00:03:20.000000 UTC",
+    }
+    [entry] = request_of(units=[{"name": "a.service", "reload_on": [f"{root}/*"]}])["units"]
+    assert units.verbs(entry, units.parse(values, "enabled"), {}) == expected
