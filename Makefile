@@ -10,6 +10,7 @@
 export LAB ?= $(or $(LAYOUT),lab)
 export LAYOUT
 # `make lab` and `make test` use mitogen unless FAST=0.
+# NEWEST_ANSIBLE=1 uses the newest tested ansible-core instead of the oldest; it needs Python 3.13.
 # A site of your own: make health SITE=inventories/mysite
 SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
@@ -58,4 +59,4 @@ docs:           ## fill in what is generated from argument specs
 dist:           ## build the release of the last commit: dist/mail-ha-VERSION.tar.gz
 	@tools/run tools/dist
 requirements:   ## regenerate the pinned versions from .config/requirements.in
-	@tools/run uv pip compile --quiet --no-header --no-annotate --python-version 3.11 .config/requirements.in -o requirements.txt
+	@tools/run tools/pin-requirements

@@ -1,6 +1,6 @@
 namespace: mail
 name: ha
-version: 1.3.0
+version: 1.4.0
 readme: README.md
 authors:
   - ha-mail

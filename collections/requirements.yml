@@ -1,5 +1,5 @@
-# What roles and playbooks use. The `ansible` package of requirements.txt carries them all, in the execution environment of awx/ too; whoever has only
-# ansible-core installs them from here.
+# What roles and playbooks use. The `ansible` package has them all, except that its version 15 lacks awx.awx. With
+# ansible-core alone, install them from here.
 collections:
   - {name: ansible.netcommon, version: ">=8.0.0,<9.0.0"}
   - {name: ansible.posix, version: ">=2.1.0,<3.0.0"}

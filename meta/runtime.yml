@@ -1,4 +1,4 @@
-requires_ansible: '>=2.19.0,<2.20'
+requires_ansible: '>=2.19.0'
 
 # Import paths from before module_utils was split into packages. This section serves modules ...
 plugin_routing:

@@ -13,20 +13,23 @@ description:
   - Every task of every host runs in a separate process, forked from that of the playbook. Plugins that such a process loads are lost with it, and
     the variables of a cluster use many filters.
   - This callback loads all filters and tests of ansible-core and of this collection, the lookups named in its source, and the metadata of
-    all installed collections in the playbook's own process, before the first task, and the others inherit them. It prints nothing.
+    the required collections in the playbook's own process, before the first task, and the others inherit them. It prints nothing.
   - It also makes Ansible compile each Jinja template once in a run, instead of at each use.
+  - It turns itself off on an ansible-core that is newer than the tested versions.
 requirements:
   - Enable it with C(callbacks_enabled) in C(ansible.cfg).
 '''
 
+import contextlib
 import gc
+import importlib
 import pathlib
 
-from ansible.collections.list import list_collection_dirs
+from ansible import constants
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import filter_loader, lookup_loader, test_loader
 
-from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
+from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation
 from ansible_collections.mail.ha.plugins.plugin_utils._startup.compiled_templates import CompiledTemplates
 
 PLUGINS = pathlib.Path(__file__).resolve().parents[1]
@@ -46,7 +49,7 @@ class CallbackModule(CallbackBase):
         self._loaded = False
         self._templates = CompiledTemplates()
         # The preflight checks report another version.
-        self.disabled = bool(ansible_internals.version_error())
+        self.disabled = not ansible_internals.may_optimise()
         if not self.disabled:
             ansible_internals.compile_templates_once(self._templates)
 
@@ -73,5 +76,9 @@ class CallbackModule(CallbackBase):
             ansible_internals.keep_plugins(loader, own)
         for name in LOOKUPS:
             lookup_loader.get(name)
-        for _path in list_collection_dirs():
-            pass
+        for name in installation.required_collections():
+            with contextlib.suppress(ImportError):
+                importlib.import_module(f'ansible_collections.{name}')
+        # Mitogen lists all collections in every task. Other runs are spared that, and a warning of ansible-core 2.22.
+        if 'mitogen' in constants.DEFAULT_STRATEGY:
+            list(importlib.import_module('ansible.collections.list').list_collection_dirs())

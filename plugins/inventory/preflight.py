@@ -10,8 +10,9 @@ short_description: Check the control node and the inventory's files before Ansib
 version_added: 1.0.0
 author: ha-mail (@ha-mail)
 description:
-  - Adds no hosts. Ends the run with exit code 2 if the version of ansible-core is untested, a required collection is
+  - Adds no hosts. Ends the run with exit code 2 if the version of ansible-core is too old, a required collection is
     missing, the site's C(ansible.cfg) is not in use, or Ansible would read the directory C(secrets) as lists of hosts.
+  - Warns of an ansible-core that is newer than the tested versions.
   - For the playbooks of this collection it also prints which inventory is used, and reports files that cannot be
     parsed by name and line, without quoting them.
   - List it first in C(enable_plugins), in the section C([inventory]) of C(ansible.cfg).

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from release_source import ROOT
 
+PINS = ".config/requirements-newest.txt" if os.environ.get("NEWEST_ANSIBLE") == "1" else "requirements.txt"
 # In a mount namespace of its own, where an empty file system covers the checkout. ssh needs an entry in /etc/passwd.
 ENTER = """
 mount -t tmpfs -o ro none "$1"
@@ -37,7 +38,7 @@ class OrdinaryUser:
             "LANG": "C.UTF-8",
             "PYTHONPYCACHEPREFIX": str(self.home / "bytecode"),
         }
-        packages = ["ansible", "-r", ROOT / "meta/requirements.txt"]
+        packages = ["ansible", "-r", ROOT / "meta/requirements-tested.txt"]
         if os.environ.get("FAST") == "1":
             packages.append("mitogen")
             strategies = shutil.copytree(ROOT / "lab/strategy_plugins", directory / "strategy_plugins")
@@ -52,7 +53,7 @@ class OrdinaryUser:
                 "--python",
                 venv / "bin/python",
                 "--constraint",
-                ROOT / "requirements.txt",
+                ROOT / PINS,
                 *packages,
             ],
             check=True,

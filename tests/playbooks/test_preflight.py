@@ -125,7 +125,7 @@ def test_python_packages_are_demanded_only_where_they_are_used(tmp_path):
             json.dumps({"mail_backups": {"recipients": recipients}}),
             prelude="sys.modules.update(netmiko=None, pyrage=None, passlib=None)",
         )
-        return re.findall(rf"{re.escape(sys.executable)} -m pip install '(\w+)>=", output)
+        return re.findall(rf"{re.escape(sys.executable)} -m pip install (\w+)==", output)
 
     assert demanded("age1" + "q" * 58) == ["libpass", "netmiko", "pyrage"]
     site.without_firewalls()
@@ -133,9 +133,26 @@ def test_python_packages_are_demanded_only_where_they_are_used(tmp_path):
 
 
 @pytest.mark.parametrize("options", [{}, {"cwd": "/", "source": "hosts.yml"}], ids=["settings", "no settings"])
-def test_an_untested_ansible_core(site, options):
-    output = site.refusal(HEALTH, prelude="import ansible.release; ansible.release.__version__ = '2.20.1'", **options)
-    assert "Found ansible-core 2.20.1, expected 2.19" in output and "pip install 'ansible-core==2.19.*'" in output
+def test_too_old_an_ansible_core(site, options):
+    output = site.refusal(HEALTH, prelude="import ansible.release; ansible.release.__version__ = '2.18.1'", **options)
+    assert "Found ansible-core 2.18.1, expected 2.19" in output and "pip install 'ansible-core==2.19.*'" in output
+
+
+def test_a_newer_ansible_core_gets_one_warning_and_is_not_patched(site):
+    prelude = (
+        "import atexit, ansible.release; ansible.release.__version__ = '2.99.0'; "
+        "atexit.register(lambda: print('compiled by', "
+        "sys.modules['ansible._internal._templating._jinja_bits'].AnsibleEnvironment.compile.__module__))"
+    )
+    run = site.run("mail.ha.check_inventory", prelude=prelude)
+    assert run.returncode == 0 and NO_ERRORS in run.stdout, run.stdout
+    assert run.stdout.count("Found ansible-core 2.99.0; mail.ha is tested up to") == 1
+    assert re.search(r"compiled by (ansible|jinja2)\.", run.stdout), run.stdout
+
+
+def test_the_settings_of_earlier_releases_work_without_a_warning(site):
+    site.settings.write_text(site.settings.read_text().replace("[defaults]", "[defaults]\ngather_subset = !all,min"))
+    assert site.run("mail.ha.check_inventory").stdout.splitlines()[1:] == [NO_ERRORS]
 
 
 @pytest.mark.parametrize("path", ["state", "{{ inventory_dir }}/state"])

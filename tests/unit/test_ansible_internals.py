@@ -1,13 +1,15 @@
-"""Private APIs of ansible-core are used in one module only, and only with the tested version."""
+"""Private APIs of ansible-core are used in one module only, which copes with untested versions."""
 
 import ast
 import re
+import sys
 from pathlib import Path
 
 import pytest
 import yaml
 from ansible import release
 from ansible.errors import AnsibleError
+from ansible.inventory.manager import IGNORED
 from packaging.specifiers import SpecifierSet
 
 from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals, installation
@@ -22,6 +24,7 @@ PLUGIN_API = {
     "_connection",
     "_connected",
     "_execute_module",
+    "_find_needle",
     "_low_level_execute_command",
 }
 NOT_ANSIBLE = {
@@ -43,7 +46,7 @@ def private_uses(source):
     own |= {
         node.attr
         for function in functions
-        if function.name in ("__init__", "__post_init__")
+        if function.name in ("__init__", "__post_init__", "run")
         for node in ast.walk(function)
         if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)
     }
@@ -87,19 +90,51 @@ def test_each_kind_of_use_is_found(source):
 
 
 @pytest.mark.parametrize(
-    ("version", "tested"),
-    [("2.18.9", False), ("2.19.0", True), ("2.19.14", True), ("2.20.0", False), ("2.190.0", False), ("3.0.0", False)],
+    ("version", "status"),
+    [
+        ("2.9.27", "refused"),
+        ("2.18.9", "refused"),
+        ("2.19.0", "tested"),
+        ("2.20.10", "tested"),
+        ("2.22.99", "tested"),
+        ("2.23.0.dev0", "newer"),
+        ("2.190.0", "newer"),
+        ("3.0.0", "newer"),
+    ],
 )
-def test_the_declared_versions_are_the_accepted_ones(monkeypatch, version, tested):
+def test_the_declared_versions_are_the_accepted_ones(monkeypatch, version, status):
     declared = SpecifierSet(yaml.safe_load((ROOT / "meta/runtime.yml").read_bytes())["requires_ansible"])
     monkeypatch.setattr(release, "__version__", version)
-    assert (version in declared) == (not ansible_internals.version_error()) == tested
+    assert declared.contains(version, prereleases=True) == (status != "refused")
+    assert bool(ansible_internals.version_error()) == (status == "refused")
+    assert bool(ansible_internals.version_warning()) == (status == "newer")
+    assert ansible_internals.may_optimise() == (status == "tested")
 
 
 def test_a_plugin_in_another_playbook_names_the_version(monkeypatch):
-    monkeypatch.setattr(release, "__version__", "2.20.1")
-    with pytest.raises(AnsibleError, match=r"Found ansible-core 2\.20\.1, expected 2\.19"):
+    monkeypatch.setattr(release, "__version__", "2.18.1")
+    with pytest.raises(AnsibleError, match=r"Found ansible-core 2\.18\.1, expected 2\.19 or newer"):
         ansible_internals.vault_passwords()
+
+
+def test_a_newer_version_may_lack_the_optional_apis(monkeypatch):
+    warnings = []
+    monkeypatch.setattr(ansible_internals.Display(), "warning", warnings.append)
+    monkeypatch.setattr(release, "__version__", "2.99.0")
+    monkeypatch.delattr("ansible.parsing.vault.VaultSecretsContext")
+    for module in ("ansible._internal._datatag._tags", "ansible.executor.process.worker"):
+        monkeypatch.setitem(sys.modules, module, None)
+    assert ansible_internals.source_position("value") == (None, None)
+    assert ansible_internals.find_socket(object()) is None
+    assert ansible_internals.vault_passwords() == []
+    assert ansible_internals.login_passwords() == (None, None)
+    assert ["install a tested version" in warning for warning in warnings] == [True, True]
+
+
+def test_the_ignored_inventory_files_are_those_of_ansible():
+    for stem in ("", "hosts", "secrets", "my-secrets", "files", "group_vars", "host_vars", "vars_plugins", "büro"):
+        for name in (stem + suffix for suffix in ("", ".yml", ".ini", ".md", ".MD", ".CSV", "~", ".orig", ".md.yml")):
+            assert ansible_internals.is_ignored(name) == bool(IGNORED.search(name.encode())), name
 
 
 @pytest.mark.parametrize(

@@ -17,6 +17,11 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import 
 # A name without one of our prefixes counts as a slip of the pen only when it is this close to one of ours.
 _SLIP = 0.9
 _SECRET = re.compile(r'password|passphrase|secret|token|_key$|credentials', re.IGNORECASE)
+# These mix secrets with names and numbers. They cannot have no_log: ansible-core 2.22 would mask all their values.
+_CONTAIN_SECRETS = (
+    'backup_valkey', 'cluster_gate_commands', 'importer_source', 'ldap_server', 'monitoring_receivers',
+    'node_monitor_checks',
+)
 _TRUE = ('true', 'yes', 'on', '1', 'y', 't', '1.0')
 _FALSE = ('false', 'no', 'off', '0', 'n', 'f', '0.0')
 # A text of several lines breaks the file that it is written to, or, as a password, is none that anybody can type. These are meant to have them.
@@ -31,7 +36,7 @@ _TYPE_WORDS = {
 
 def holds_secret(name, option=None):
     """True when the value of a variable must never be printed: its spec says so, or its name does."""
-    return bool((option or {}).get('no_log')) or bool(_SECRET.search(name))
+    return bool((option or {}).get('no_log')) or name in _CONTAIN_SECRETS or bool(_SECRET.search(name))
 
 
 def check_names(defined, known, prefixes, hosts):

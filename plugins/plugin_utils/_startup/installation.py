@@ -74,4 +74,5 @@ def missing_packages(packages: Iterable[str]) -> dict[str, str]:
 
 
 def _requirement(package: str) -> str:
-    return re.findall(rf'(?m)^{package}\b\S*', (ROOT / 'meta/requirements.txt').read_text(encoding='utf-8'))[0]
+    pins = (ROOT / 'meta/requirements-tested.txt').read_text(encoding='utf-8')
+    return re.findall(rf'(?m)^{package}==\S*', pins)[0]

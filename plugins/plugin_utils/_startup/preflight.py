@@ -54,8 +54,10 @@ def before_inventory() -> None:
 
 
 def check_control_node() -> None:
-    """End the run on an untested ansible-core, without the site's settings, or if a collection is missing."""
+    """End the run on too old an ansible-core, without the site's settings, or if a collection is missing."""
     _refuse(ansible_internals.version_error())
+    if warning := ansible_internals.version_warning():
+        Display().warning(warning)
     playbooks = _site_playbooks()
     if not playbooks:
         return
