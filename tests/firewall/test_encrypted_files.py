@@ -5,7 +5,6 @@ import subprocess
 import sys
 
 import pytest
-
 from conftest import Pair
 from test_change import PLATFORM, play
 
