@@ -99,7 +99,7 @@ areas:
   floating_address: [node/bin/floating-address, 'node/ha_mail_floating_address/*',
                      tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
-  postgresql: ['node/bin/patroni-*', 'node/ha_mail_leader_fence/*', 'plugins/*/patroni*']
+  postgresql: ['node/bin/patroni-*', 'node/ha_mail_leader_fence/*', 'plugins/*/patroni*', 'plugins/*/differing_paths.*']
   dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
             'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import pathlib
 from collections.abc import Iterable
 from typing import Any
@@ -44,6 +45,7 @@ class ActionModule(ActionBase):
             values=lambda names: plain(templar.template({name: variables[name] for name in variables.keys() & names})),
             holds=lambda condition: templar.evaluate_conditional(trust_as_template(condition)),
             read=self._read,
+            first_checksum=self._first_checksum,
         )
         state = self._task.args.get('state', 'query')
         tags = [] if state == 'query' else [variables['ansible_run_tags'], variables['ansible_skip_tags']]
@@ -52,7 +54,12 @@ class ActionModule(ActionBase):
         arguments = {
             'checksums': wanted.checksums,
             'complete': configuration.PLAYS in wanted.checksums,
-            'roles': {'inputs': wanted.inputs, 'forced': wanted.forced, 'off': wanted.off},
+            'roles': {
+                'inputs': wanted.inputs,
+                'forced': wanted.forced,
+                'off': wanted.off,
+                'untagged_run': 'all' in variables['ansible_run_tags'] and not variables['ansible_skip_tags'],
+            },
             **self._task.args,
         }
         result.update(self._execute_module('mail.ha.node_configuration', arguments, task_vars=task_vars))
@@ -73,6 +80,10 @@ class ActionModule(ActionBase):
         scope = {**defaults, **variables, **own}
         packages = scope.get(f'__{role}_packages', scope.get(f'{role}_packages', []))
         return list(self._templar.copy_with_new_env(available_variables=scope).template(packages))
+
+    def _first_checksum(self, name: str) -> str:
+        path = pathlib.Path(constants.DEFAULT_LOCAL_TMP, f'ha-mail-{hashlib.sha256(name.encode()).hexdigest()}')
+        return configuration_index.once(path, lambda: hashlib.sha256(self._read(name)).hexdigest())
 
     def _read(self, name: str) -> bytes:
         path = self._loader.path_dwim(name)

@@ -150,6 +150,10 @@ def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool
         for role in roles['off']
         if unknown or (not new and role in outdated) or (directory / f'{role}.json').exists()
     ]
+    # Tags may postpone a removal. Its record makes a later run do it.
+    for role in remove if writable and 'site.yml' in outdated else ():
+        directory.mkdir(0o700, exist_ok=True)
+        (directory / f'{role}.json').touch(0o600)
     return {'apply': reasons, 'remove': remove, 'new': new}
 
 
@@ -158,7 +162,7 @@ def finish(params: dict[str, Any]) -> None:
     roles, directory = params['roles'], pathlib.Path(params['records'])
     for role in roles['inputs'].keys() & params['applied']:
         drift.complete(directory, role, roles['inputs'][role])
-    for role in roles['off'] if params['complete'] else ():
+    for role in roles['off'] if roles['untagged_run'] else ():
         (directory / f'{role}.json').unlink(missing_ok=True)
 
 

@@ -158,6 +158,16 @@ def test_only_changed_and_forced_roles_are_applied(site):
     assert site.applied == everything
 
 
+def test_a_removal_stays_due_until_a_run_without_tags(site):
+    record = site.directory / "records-mail1/site_agent.json"
+    record.parent.mkdir()
+    record.touch()
+    site.run("--skip-tags=firewall_pair")
+    assert record.exists()
+    site.run()
+    assert not record.exists()
+
+
 def test_a_run_with_tags_records_only_its_roles(site):
     site.edit("hosts.yml", "192.0.2.23", "192.0.2.24")
     roles = site.records().keys()

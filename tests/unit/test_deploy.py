@@ -127,6 +127,7 @@ def test_a_refused_file_leaves_the_old_one_and_no_secret(root, mode, shown):
         ({"path": "x"}, "found no file"),
         ({"path": "{item}", "content": "x", "each": ["../x"]}, "expected an absolute one"),
         ({"path": "{item.name}", "content": "x", "each": [{}]}, "without name"),
+        ({"path": "mail/{item}", "each": [""], "state": "absent", "purge": True}, "empty item"),
         ({"path": "/first", "content": "x"}, "two entries"),
     ],
 )
@@ -149,6 +150,23 @@ def test_removal_keeps_data_needs_its_marker_and_deletes_that_last(root):
     assert deploy(root, *entries, state="absent", removes=f"{root}/other")["paths"] == []
     removed = deploy(root, *entries, state="absent", removes=f"{root}/marker")["paths"]
     assert removed == [f"{root}/cache", f"{root}/marker"] and tree(root).keys() == {"mail", "mail/1", "key"}
+
+
+def test_purge_does_not_override_keep(root):
+    with pytest.raises(DeployError, match="keep inside"):
+        deploy(root, {"path": "a", "state": "directory", "purge": True}, {"path": "a/b", "keep": True}, state="absent")
+
+
+def test_a_rejected_file_needs_no_restart_and_a_crash_loop_is_drift(root, monkeypatch):
+    status = units.Status("loaded", "activating", "enabled", False, {"restart": 2.0**40})
+    monkeypatch.setattr(units, "read", lambda names: dict.fromkeys(names, status))
+    unit = [{"name": "a.service", "restart_on": [f"{root}/a"], "restart_handler": "Restart"}]
+    with pytest.raises(DeployError, match="not replaced"):
+        deploy(root, {"path": "a", "content": "bad", "validate": "false %s"}, units=unit)
+    assert deploy(root, {"path": "a", "state": "absent"}, units=unit)["handlers"] == []
+    complete(root)
+    assert "keeps restarting" in reason(root)
+    assert deploy(root, {"path": "a", "content": "good"}, units=unit)["handlers"] == ["Restart"]
 
 
 def test_force_false_keeps_the_content(root):

@@ -50,6 +50,7 @@ class Deployment:
         if self._check_mode:
             # A real run sees from their modification times which launchers were written.
             changing += [str(programs.ROOT / name) for name in outdated]
+        due_before = dict(self._record.due)
         self._announce(changing)
 
         self._run_for_all(
@@ -57,6 +58,16 @@ class Deployment:
         )
         if outdated:
             self._install_programs(installed)
+        try:
+            self._apply_files(changes)
+        except commands.DeployError:
+            # A rejected file, and those after it, need no restart.
+            self._record.due = due_before
+            self._announce(self.result['paths'])
+            raise
+        self._apply_units([entry for entry in request['units'] if entry['state'] != 'stopped'])
+
+    def _apply_files(self, changes: list[tuple[files.Entry, dict[str, Any]]]) -> None:
         for entry, found in changes:
             diff, paths = files.diff(entry, found), [entry['path'], *files.strays(entry)]
             if not self._check_mode:
@@ -64,7 +75,6 @@ class Deployment:
             self.result['diff'] += diff
             self.result['paths'] += paths
             self.result['handlers'] += entry['notify']
-        self._apply_units([entry for entry in request['units'] if entry['state'] != 'stopped'])
 
     def _needs(self, installed: programs.Installed | None) -> dict[str, Any]:
         packages = prerequisites.installed_packages() if self._request['packages'] else {}

@@ -90,6 +90,8 @@ def _drifted(records: Mapping[str, record.Record]) -> dict[str, str]:
         for name, entry in recorded.units.items():
             for verb in units.verbs(entry, status[name], recorded.due):
                 yield f'{name} needs "systemctl {verb}"'
+            if entry['state'] == 'started' and status[name].active == 'activating':
+                yield f'{name} is still starting, or keeps restarting'
             if entry['state'] != 'stopped' and status[name].needs_daemon_reload:
                 yield f'{name} needs "systemctl daemon-reload"'
         for probe in recorded.probes:

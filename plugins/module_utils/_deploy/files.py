@@ -114,8 +114,8 @@ def check(entry: Entry, check_mode: bool) -> None:
     if entry['kind'] == 'directory' and kind not in ('directory', 'absent'):
         raise commands.DeployError(f'{path}: found a {kind}, expected a directory. Move it away.')
     if kind == 'directory' and entry['kind'] != 'directory':
-        if os.path.ismount(path):
-            raise commands.DeployError(f'{path}: found a mount point, expected {entry["kind"]}. Unmount it.')
+        if any(os.path.ismount(directory) for directory, _names, _files in os.walk(path)):
+            raise commands.DeployError(f'{path}: found a mount point in it, expected {entry["kind"]}. Unmount it.')
         if not (entry['purge'] and entry['kind'] == 'absent') and any(path.iterdir()):
             raise commands.DeployError(f'{path}: found a directory with files, expected {entry["kind"]}. Move it away.')
     # In check mode, earlier tasks have created neither users nor files.

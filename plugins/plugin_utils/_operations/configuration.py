@@ -18,12 +18,12 @@ from typing import Any
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration_index
 
 PLAYS = 'site.yml'
+# These differ between administrators, and count for nothing.
+_CONTROL_NODE_PATHS = frozenset({'backup_control_node', 'certificates_authority_dir'})
 # Inputs for which upgrade.yml drains no node. Every other input counts, so a new one cannot be missed.
 IGNORED_INPUTS = frozenset(
     {
-        # Paths on the control node.
-        'backup_control_node',
-        'certificates_authority_dir',
+        *_CONTROL_NODE_PATHS,
         # upgrade.yml renews certificates while the node stays in service.
         'certificates_renew_days',
         # A new domain must not drain a node.
@@ -59,6 +59,8 @@ class Node:
     holds: Callable[[str], bool]
     # The decrypted content of a file on the control node; empty if there is none.
     read: Callable[[str], bytes]
+    # The checksum of such a file when the run first read it. A renewal job may replace it after its role has run.
+    first_checksum: Callable[[str], str] | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -131,12 +133,13 @@ def _selected(own: Collection[str], tags: Collection[str], skip_tags: Collection
 
 
 def _inputs(role: dict[str, Any], node: Node, authority: str) -> Any:
-    values = {**role['defaults'], **node.values([*role['options'], 'ansible_managed'])}
+    values = {**role['defaults'], **node.values({*role['options'], 'ansible_managed'} - _CONTROL_NODE_PATHS)}
     if 'certificates_service_wanted' in values:
         values['ca.crt'] = node.read(f'{authority}/ca.crt').hex()
         if values['certificates_service_wanted']:
+            checksum_of = node.first_checksum or (lambda path: node.read(path).hex())
             for name in ('certificates_service_file', 'certificates_service_key_file'):
-                values[name] = values[name] and node.read(values[name]).hex()
+                values[name] = values[name] and checksum_of(values[name])
         else:
             values = {name: value for name, value in values.items() if not name.startswith('certificates_service_')}
     # AWX passes variables as JSON, which turns all keys into strings.

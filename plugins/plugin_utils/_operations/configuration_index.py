@@ -8,6 +8,7 @@ import fcntl
 import hashlib
 import json
 import pathlib
+from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.plugin_utils._operations.configuration_sources import Sources, load
@@ -45,13 +46,18 @@ def build(root: pathlib.Path) -> dict[str, Any]:
 
 def cached(root: pathlib.Path, run_directory: pathlib.Path) -> dict[str, Any]:
     """Build the index once for each run. A file that is edited during the run is then outdated in the next one."""
-    with (run_directory / 'ha-mail-sources.json').open('a+', encoding='utf-8') as file:
+    return dict(json.loads(once(run_directory / 'ha-mail-sources', lambda: json.dumps(build(root), default=str))))
+
+
+def once(path: pathlib.Path, calculate: Callable[[], str]) -> str:
+    """The text that the first of Ansible's worker processes has calculated."""
+    with path.open('a+', encoding='utf-8') as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         file.seek(0)
         if not (text := file.read()):
-            text = json.dumps(build(root), default=str)
+            text = calculate()
             file.write(text)
-    return dict(json.loads(text))
+    return text
 
 
 def _checksum(files: dict[str, str]) -> str:

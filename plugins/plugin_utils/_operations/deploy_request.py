@@ -56,6 +56,9 @@ def _removal(paths: list[Entry], units: list[Entry], options: Mapping[str, Any])
     removed = [
         entry for entry in reversed(paths) if not entry['keep'] and (entry['kind'] != 'directory' or entry['purge'])
     ]
+    for kept_path in (entry['path'] for entry in paths if entry['keep']):
+        if any(entry['purge'] and kept_path.startswith(entry['path'] + '/') for entry in removed):
+            raise DeployError(f'{kept_path}: found keep inside a directory with purge, expected only one of them.')
     removed += [{'path': str(programs.ROOT / name), 'purge': False, 'notify': []} for name in options['programs']]
     # The next run finishes an interrupted removal only while this path exists.
     removed.sort(key=lambda entry: f'{options["removes"]}/'.startswith(entry['path'] + '/'))
@@ -76,7 +79,10 @@ def _texts(entry: Entry, key: str, item: Any) -> list[str]:
     def value(match: re.Match[str]) -> str:
         if match[1] and not (isinstance(item, Mapping) and match[1] in item):
             raise DeployError(f'{entry["path"]}: found an item of each without {match[1]}, expected it in all items.')
-        return str(item[match[1]] if match[1] else item)
+        text = item[match[1]] if match[1] else item
+        if text in (None, ''):
+            raise DeployError(f'{entry["path"]}: found an empty item in each, expected a name.')
+        return str(text)
 
     texts = entry[key] if isinstance(entry[key], list) else [entry[key]]
     if not all(isinstance(text, str) and text for text in texts):
