@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-NODE, NAME = "lb2", "deploy-test"
+NODE, NAME = "mail2", "deploy-test"
 UNIT = f"""[Service]
 ExecStartPre=/bin/sh -c 'echo start >>/run/{NAME}.log'
 ExecStart=/bin/sleep 3600
