@@ -17,6 +17,8 @@
         template: probe-log-filter.conf.j2
         each: [dovecot, postfix]
         when: "{{ __node_monitor_removing or node_monitor_probers | length > 0 }}"
+      # From before_packages.yml.
+      - {path: /etc/systemd/system/prometheus-node-exporter.service.d/ha-mail-new.conf, state: absent}
     units:
       - name: prometheus-node-exporter.service
         restart_on:

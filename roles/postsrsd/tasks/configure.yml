@@ -8,6 +8,8 @@
       - {path: /etc/, template: postsrsd.secret.j2, mode: '0600', secret: true}
       - {path: /usr/local/sbin/, template: ha-mail-postsrsd.j2, mode: '0755'}
       - {path: /etc/systemd/system/, template: postsrsd.service.j2}
+      # From before_packages.yml.
+      - {path: /etc/systemd/system/postsrsd.service.d/ha-mail-new.conf, state: absent}
     units:
       - name: postsrsd.service
         restart_on: [/etc/postsrsd.secret, /usr/local/sbin/ha-mail-postsrsd, /etc/systemd/system/postsrsd.service]
