@@ -16,5 +16,5 @@
       remove_roles: >-
         {{ (['site_agent'] if __site_leaves and not ansible_skip_tags else [])
            + (['witness'] if __site_leaves or __two_sites and not __witnessed else []) }}
-      remove_found: "{{ __site_leaves }}"
+      remove_always: "{{ __site_leaves }}"
       remove_when: "{{ group_names | intersect(['mailservers', 'databases']) | length > 0 }}"

@@ -38,7 +38,9 @@
   roles:
     - {role: apply, apply_role: etcd, tags: [etcd]}
     - {role: apply, apply_role: witness, tags: [witness], apply_when: __witnessed and __is_witness_member}
-    - {role: remove, remove_roles: [witness], tags: [witness], remove_when: "{{ __witnessed }}"}
+    # A former member may have to stay until a later run.
+    - {role: remove, remove_roles: [witness], tags: [witness], remove_always: true,
+       remove_when: "{{ __witnessed and not __is_witness_member }}"}
 
 - name: 3. Site agent, which knows the active one of two sites
   hosts: mailservers:databases

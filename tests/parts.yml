@@ -85,7 +85,7 @@ areas:
   cluster_gate: [playbooks/check-limit.yml, 'plugins/*/_health/model.py', 'plugins/*/gate.py',
                  'plugins/module_utils/_health/checks/*', 'plugins/*/cluster_*', 'plugins/*/node_report_info.py', 'plugins/*/registers.py',
                  playbooks/check-health.yml, 'plugins/*/commands_info.py', 'plugins/*/access_errors.py',
-                 'plugins/*/*_checks.py',
+                 'plugins/*/*_checks.py', 'plugins/*/_health/report*.py',
                  'plugins/module_utils/_health/neighbours.py',
                  'plugins/module_utils/_health/dovecot.py', 'plugins/module_utils/_health/etcd.py',
                  'plugins/module_utils/_health/haproxy.py', 'plugins/module_utils/_health/patroni.py',

@@ -1,10 +1,10 @@
 # Removes those of remove_roles that are off and may still be installed, unless remove_when is false.
-# remove_found says that they were found on the node, whatever its records say.
+# remove_always ignores the node's records.
 - name: Remove roles that are off
   ansible.builtin.include_role:
     name: "{{ __remove_role }}"
     tasks_from: remove
-  loop: "{{ remove_roles if remove_found | default(false) else remove_roles | select('in', __removable) }}"
+  loop: "{{ remove_roles if remove_always | default(false) else remove_roles | select('in', __removable) }}"
   vars:
     __removable: "{{ __site_configuration['remove'] }}"
   loop_control:
