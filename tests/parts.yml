@@ -42,7 +42,7 @@ labs:
 # Only parts that name these under `reads` depend on them.
 documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.yml']
 # Only the linters and the unit tests read these.
-without_tests: [LICENSE, .config/ansible-lint.yml, .config/requirements.in, docs/generate.py,
+without_tests: [LICENSE, .config/ansible-lint.yml, '.config/requirements*.in', tools/pin-requirements, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
                 tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
                 node/pyproject.toml]
@@ -813,6 +813,20 @@ parts:
                            'plugins/*/*upgrade*']
     bare: true
   upgrade-from-9194cbd: {run: MONITORING=1 tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
+
+  # ---- the newest ansible-core, which needs Python 3.13 ----
+  newest-playbooks:
+    run: >-
+      NEWEST_ANSIBLE=1 lab/enter tests/run-unit tests/unit/test_{pins,ansible_internals}.py
+      tests/playbooks/test_{ansible_facts,compiled_templates,preflight,preload,run_playbook,screen,secrets,cluster_lock}.py
+    covers: &newest [.config/requirements-newest.txt, 'plugins/*/_startup/*']
+  newest-first-site:
+    run: >-
+      NEWEST_ANSIBLE=1 FAST=0 LAYOUT=hoster LAB=first-test
+      lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
+    covers: *newest
+    bare: true
+  newest-upgrade: {run: NEWEST_ANSIBLE=1 tests/upgrade-from 53e58ff, covers: *newest, bare: true}
 
 # What all commands find in their environment.
 environment:

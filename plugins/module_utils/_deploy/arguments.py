@@ -14,7 +14,8 @@ _FILE = {
     'state': {'type': 'str', 'choices': ['present', 'directory', 'absent'], 'default': 'present'},
     'template': {'type': 'raw'},
     'src': {'type': 'raw'},
-    'content': {'type': 'raw', 'no_log': True},
+    # No no_log: ansible-core 2.22 would mask this text in all output. The node gets it inside `request`.
+    'content': {'type': 'raw'},
     'link': {'type': 'str'},
     'each': {'type': 'list', 'elements': 'raw'},
     'owner': {'type': 'str'},

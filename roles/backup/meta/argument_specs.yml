@@ -124,5 +124,4 @@ argument_specs:
       backup_valkey:
         type: dict
         default: {}
-        no_log: true
         description: The `hosts`, `port` and `password` of the spam filter's Valkey servers; empty if there are none.

@@ -151,7 +151,6 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        no_log: true
         description: Checks of this host as commands that change nothing, in the form that mail.ha.commands_info takes.
 
   batch:

@@ -10,7 +10,6 @@ argument_specs:
       importer_source:
         type: dict
         required: true
-        no_log: true
         description: The old server, with the keys of mail_import.
       importer_stage:
         type: path

@@ -7,7 +7,7 @@ argument_specs:
         elements: str
         default: [dovecot-ldap, haproxy, python3-ldap3, python3-psycopg2]
         description: Debian packages.
-      ldap_server: {type: dict, required: true, no_log: true, description: The keys of mail_ldap.}
+      ldap_server: {type: dict, required: true, description: The keys of mail_ldap.}
       ldap_port: {type: int, default: 636, description: Port of the servers for LDAPS.}
       ldap_proxy_port: {type: int, required: true, description: Port on 127.0.0.1 at which Dovecot reaches them.}
       ldap_on_load_balancer:

@@ -60,7 +60,6 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        no_log: true
         description: Where alerts are sent, as in C(mail_alert_receivers).
       monitoring_heartbeat_url:
         type: str

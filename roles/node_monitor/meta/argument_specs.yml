@@ -13,7 +13,6 @@ argument_specs:
       node_monitor_checks:
         type: dict
         required: true
-        no_log: true
         description: Options of each health check, as mail.ha.check_options returns them. They may contain passwords.
       node_monitor_placement:
         type: bool
