@@ -817,16 +817,16 @@ parts:
   # ---- the newest ansible-core, which needs Python 3.13 ----
   newest-playbooks:
     run: >-
-      NEWEST_ANSIBLE=1 lab/enter tests/run-unit tests/unit/test_{pins,ansible_internals}.py
+      tests/with-newest-ansible lab/enter tests/run-unit tests/unit/test_{pins,ansible_internals}.py
       tests/playbooks/test_{ansible_facts,compiled_templates,preflight,preload,run_playbook,screen,secrets,cluster_lock}.py
-    covers: &newest [.config/requirements-newest.txt, 'plugins/*/_startup/*']
+    covers: &newest [tests/with-newest-ansible, .config/requirements-newest.txt, 'plugins/*/_startup/*']
   newest-first-site:
     run: >-
-      NEWEST_ANSIBLE=1 FAST=0 LAYOUT=hoster LAB=first-test
+      FAST=0 LAYOUT=hoster LAB=first-test tests/with-newest-ansible
       lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
     covers: *newest
     bare: true
-  newest-upgrade: {run: NEWEST_ANSIBLE=1 tests/upgrade-from 53e58ff, covers: *newest, bare: true}
+  newest-upgrade: {run: tests/with-newest-ansible tests/upgrade-from 53e58ff, covers: *newest, bare: true}
 
 # What all commands find in their environment.
 environment:
