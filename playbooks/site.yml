@@ -1,5 +1,5 @@
 # Turns bare Debian servers into a highly available mail cluster. On a running cluster it applies only the roles that
-# have changed or drifted; --tags ROLE forces one, and -e mail_force_roles=true all. See playbooks/roles for `apply`.
+# have changed or drifted, or that a tag names (docs/applying-changes.md). playbooks/roles has `apply` and `remove`.
 - name: Check that the run is safe, and lock the cluster
   ansible.builtin.import_playbook: _site_begin.yml
 
