@@ -115,6 +115,7 @@ options:
         type: list
         elements: str
       purge: {description: Allows deleting a directory with all that it contains., type: bool, default: false}
+      prune: {description: Whether deleting the path also deletes its empty parent., type: bool, default: false}
       keep: {description: Whether the path stays with O(state=absent)., type: bool, default: false}
       notify:
         description: Handlers for a change of this entry. Unlike those of a unit, an interrupted run loses them.

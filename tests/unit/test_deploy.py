@@ -169,6 +169,12 @@ def test_a_rejected_file_needs_no_restart_and_a_crash_loop_is_drift(root, monkey
     assert deploy(root, {"path": "a", "content": "good"}, units=unit)["handlers"] == ["Restart"]
 
 
+def test_prune_deletes_only_an_empty_parent(root):
+    deploy(root, {"path": "{item}", "each": ["a/ours", "b/ours", "b/theirs"], "content": ""})
+    deploy(root, {"path": "{item}/ours", "each": ["a", "b"], "state": "absent", "prune": True})
+    assert tree(root).keys() == {"b", "b/theirs"}
+
+
 def test_force_false_keeps_the_content(root):
     (root / "spool").write_text("queued")
     deploy(root, {"path": "spool", "content": "", "force": False, "mode": "0600"})

@@ -26,6 +26,7 @@ _FILE = {
     'secret': {'type': 'bool', 'no_log': False},
     'only': {'type': 'list', 'elements': 'str'},
     'purge': _FALSE,
+    'prune': _FALSE,
     'keep': _FALSE,
     'notify': _NAMES,
     'when': _TRUE,

@@ -178,6 +178,8 @@ def apply(entry: Entry) -> None:
     else:
         _replace(path, entry)
     sync(path.parent)
+    if entry['prune'] and not any(path.parent.iterdir()):
+        path.parent.rmdir()
 
 
 def _make_directory(path: Path, mode: int = 0o755) -> None:

@@ -20,7 +20,8 @@ Entry = dict[str, Any]
 
 _ITEM = re.compile(r'\{item(?:\.(\w+))?\}')
 _UNIT_NAME = re.compile(r'[\w:.\\-]+(@[\w:.\\-]+)?\.(service|socket|timer|path|mount|automount|target|slice|swap)')
-_SENT = (*files.COMPARED, 'data', 'validate', 'secret', 'purge', 'notify')
+_SENT = (*files.COMPARED, 'data', 'validate', 'secret', 'purge', 'prune', 'notify')
+_SENT_FOR_REMOVAL = ('path', 'purge', 'prune', 'notify')
 
 
 def build(options: Mapping[str, Any], content_of: Callable[[Entry], bytes]) -> dict[str, Any]:
@@ -65,7 +66,7 @@ def _removal(paths: list[Entry], units: list[Entry], options: Mapping[str, Any])
     stopped, kept = {'state': 'stopped', 'enabled': False}, {'state': 'unmanaged', 'enabled': None}
     return {
         'files': [
-            {**dict.fromkeys(_SENT), 'kind': 'absent', **{key: entry[key] for key in ('path', 'purge', 'notify')}}
+            {**dict.fromkeys(_SENT), 'kind': 'absent', **{key: entry.get(key) for key in _SENT_FOR_REMOVAL}}
             for entry in removed
         ],
         'units': [{**entry, **(kept if entry['keep'] else stopped)} for entry in units],

@@ -18,7 +18,7 @@
         each: [dovecot, postfix]
         when: "{{ __node_monitor_removing or node_monitor_probers | length > 0 }}"
       # From before_packages.yml.
-      - {path: /etc/systemd/system/prometheus-node-exporter.service.d/ha-mail-new.conf, state: absent}
+      - {path: /etc/systemd/system/prometheus-node-exporter.service.d/ha-mail-new.conf, state: absent, prune: true}
     units:
       - name: prometheus-node-exporter.service
         restart_on:

@@ -22,7 +22,7 @@
         src: [units/ha-mail-senders.socket, units/ha-mail-senders.service, units/rspamd.service]
       - {path: /run/ha-mail-metrics/senders.prom, state: absent, when: "{{ __rspamd_removing }}"}
       # From before_packages.yml.
-      - {path: /etc/systemd/system/rspamd.service.d/ha-mail-new.conf, state: absent}
+      - {path: /etc/systemd/system/rspamd.service.d/ha-mail-new.conf, state: absent, prune: true}
     units:
       - {name: ha-mail-senders.socket}
       - name: ha-mail-senders.service
