@@ -41,7 +41,10 @@ def tags_in(node):
             yield from tags_in(child)
     elif isinstance(node, dict):
         tags = node.get("tags", [])
-        yield from [tags] if isinstance(tags, str) else tags
+        # Ansible's own tag `always`, written out or computed, selects nothing that a run would otherwise leave out.
+        yield from (
+            tag for tag in ([tags] if isinstance(tags, str) else tags) if not re.search(r"^always$|'always'", tag)
+        )
         yield from tags_in(list(node.values()))
 
 

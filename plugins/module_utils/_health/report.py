@@ -111,4 +111,5 @@ def print_installed_report(request_json: str) -> None:
         'placement': placement.read() if request['placement'] else {},
         'problems': list_problems(results),
     }
-    print(MARKER + json.dumps(report), flush=True)
+    sys.stdout.write(MARKER + json.dumps(report) + '\n')
+    sys.stdout.flush()

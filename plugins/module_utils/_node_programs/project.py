@@ -23,6 +23,9 @@ SOURCE_PATH = re.compile(r'bin/[a-z0-9-]+|ha_mail\w*(/\w+)+\.py')
 IMPORT = re.compile(rb'^ *(?:from|import) (ha_mail\w*)', re.MULTILINE)
 # The health checks and the verdict also run in daemons. Their modules are installed under their usual import path.
 COLLECTION = 'ansible_collections/mail/ha/'
+# Unused here; earlier releases offered these names.
+COLLECTION_IMPORT = re.compile(r'^ *from (ansible_collections\.[\w.]+) import (\([^)]*\)|.*)', re.MULTILINE)
+CHECKS = f'{COLLECTION}plugins/module_utils/_health/checks/'
 
 
 def walk(directory: Path | str, prefix: str = '') -> Iterator[tuple[str, os.DirEntry[str]]]:

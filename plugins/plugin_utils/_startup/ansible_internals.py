@@ -25,6 +25,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._startup.compiled_template
 
 OLDEST = '2.19'
 NEWEST = '2.22'
+TESTED = OLDEST  # its name in earlier releases
 
 
 def _series(version: str) -> list[int]:
