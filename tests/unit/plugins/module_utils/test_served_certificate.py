@@ -62,7 +62,7 @@ def serve(dialogue, certificate, key, directory, last=None):
     def run():
         with listener, listener.accept()[0] as sock:
             for received, sent in dialogue:
-                if received and sock.recv(100) != received:
+                if received and sock.recv(len(received), socket.MSG_WAITALL) != received:
                     return
                 sock.sendall(sent)
             try:
