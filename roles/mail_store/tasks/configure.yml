@@ -1,21 +1,10 @@
-- name: Check whether the user that owns the mailboxes exists
-  ansible.builtin.getent:
-    database: passwd
-    key: "{{ mail_store_user }}"
-    fail_key: false
+- name: Create the owner of the mailboxes
+  ansible.builtin.import_tasks: before_packages.yml
 
 - name: Deploy the mail store
   mail.ha.deploy:
     packages: "{{ __mail_store_packages }}"
-    groups:
-      - {name: "{{ mail_store_group }}", gid: "{{ mail_store_gid }}"}
     users:
-      - name: "{{ mail_store_user }}"
-        uid: "{{ mail_store_uid }}"
-        group: "{{ mail_store_group }}"
-        # usermod refuses to change the home of a user that has processes.
-        home: "{{ (ansible_facts['getent_passwd'][mail_store_user] or {4: mail_store_path})[4] }}"
-        shell: /usr/sbin/nologin
       # Role dovecot needs it, and runs before role replicator.
       - name: ha-mail-replicator
         home: /var/lib/ha-mail-replicator
