@@ -5,4 +5,3 @@
 - name: Install the Python programs
   mail.ha.node_programs:
     src: "{{ role_path }}/../../node"
-    programs: "{{ __node_library_programs | default([]) }}"
