@@ -16,7 +16,7 @@
         checks: "{{ __cluster_gate_check_names }}"
         commands: "{{ cluster_gate_commands }}"
         questions: "{{ __cluster_gate_check_options }}"
-        deadline: "{{ cluster_gate_timeout * 3 // 4 }}"
+        deadline: "{{ cluster_gate_timeout | int * 3 // 4 }}"
         placement: "{{ cluster_gate_stored_placement }}"
       # For a connection that hangs; each check has a shorter limit.
       timeout: "{{ cluster_gate_timeout }}"

@@ -13,7 +13,7 @@
 
 - name: Set the deadline
   ansible.builtin.set_fact:
-    __cluster_gate_until: "{{ now(utc=true).timestamp() + cluster_gate_patience }}"
+    __cluster_gate_until: "{{ now(utc=true).timestamp() + cluster_gate_patience | int }}"
   run_once: true
 
 - name: Check the cluster until it is healthy or the timeout expires

@@ -6,7 +6,7 @@
     programs: [delivered-already, end-sessions, sieve-sendmail]
     files:
       - {path: /etc/dovecot/, template: [directory.conf.j2, backup.conf.j2], mode: '0600', secret: true}
-      - {path: /etc/dovecot/, template: replicator.lua.j2, when: "{{ dovecot_replicator_port > 0 }}"}
+      - {path: /etc/dovecot/, template: replicator.lua.j2, when: "{{ dovecot_replicator_port | int > 0 }}"}
       - {path: /etc/dovecot/, template: replicator.conf.j2}
       - path: /etc/ha-mail/
         template: pg_service.conf.j2

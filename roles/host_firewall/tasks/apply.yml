@@ -13,7 +13,7 @@
       ansible.builtin.wait_for_connection:
         connect_timeout: 5
         sleep: 1
-        timeout: "{{ [host_firewall_rollback_after - 15, 10] | max }}"
+        timeout: "{{ [host_firewall_rollback_after | int - 15, 10] | max }}"
 
     - name: Confirm the rules
       ansible.builtin.command: /usr/local/lib/ha-mail/host-firewall confirm
@@ -22,7 +22,7 @@
     - name: Wait until the node has restored the old rules
       ansible.builtin.wait_for_connection:
         connect_timeout: 5
-        timeout: "{{ host_firewall_rollback_after + 60 }}"
+        timeout: "{{ host_firewall_rollback_after | int + 60 }}"
 
     - name: Fail, with the reason and what to do
       ansible.builtin.fail:

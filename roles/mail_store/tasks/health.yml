@@ -9,7 +9,7 @@
       register: __mail_store_health
       until: not __mail_store_health.problems
       # GlusterFS may need time to heal; a file system that the site mounts works at once or not at all.
-      retries: "{{ (mail_store_health_timeout / 2) | int if __mail_store_kind == 'glusterfs' else 5 }}"
+      retries: "{{ (mail_store_health_timeout | int / 2) | int if __mail_store_kind == 'glusterfs' else 5 }}"
       delay: 2
   rescue:
     - name: Fail if the store is not healthy

@@ -12,7 +12,7 @@
 
 - name: Check the times of the automatic client restart
   ansible.builtin.assert:
-    that: mail_store_remedy_after >= 6 and mail_store_remedy_pause >= mail_store_remedy_after
+    that: mail_store_remedy_after | int >= 6 and mail_store_remedy_pause | int >= mail_store_remedy_after | int
     fail_msg: >-
       mail_store_remedy_after is {{ mail_store_remedy_after }} and mail_store_remedy_pause is {{ mail_store_remedy_pause }}, expected 6 seconds
       or more, and a pause that is not shorter; the defaults are 60 and 300.

@@ -21,13 +21,13 @@
          + (['postfix_seats needs items with an address and a name of letters, digits, - and _; found: ' ~ __postfix_odd_seats | join(', ') ~ '.']
             if __postfix_odd_seats else [])
          + (['postfix_message_size_limit is ' ~ postfix_message_size_limit ~ ' bytes: below 1048576 (1 MiB) ordinary mail is refused;
-            is it meant in another unit?'] if postfix_message_size_limit < 1048576 else [])
+            is it meant in another unit?'] if postfix_message_size_limit | int < 1048576 else [])
          + (['postfix_inet_protocols is ipv6, but Internet mail needs 127.0.0.1: remove it, and set
             postfix_outbound_protocols to ipv6 instead.'] if postfix_internet and postfix_inet_protocols == 'ipv6' else [])
          + (['postfix_directory_timeout is ' ~ postfix_directory_timeout ~ ' s: 2 is the least that libpq takes.']
-            if postfix_directory_timeout < 2 else [])
+            if postfix_directory_timeout | int < 2 else [])
          + (['postfix_retry_first (' ~ postfix_retry_first ~ ' s) must lie between 3 and postfix_retry_longest (' ~ postfix_retry_longest ~ ' s).']
-            if not 3 <= postfix_retry_first <= postfix_retry_longest else [])
+            if not 3 <= postfix_retry_first | int <= postfix_retry_longest | int else [])
          + (['postfix_queue_lifetime and postfix_bounce_lifetime are a number with one of s, m, h, d, w, such as 4d; found: '
             ~ __postfix_odd_times | join(', ') ~ '.'] if __postfix_odd_times else []) }}
 

@@ -77,7 +77,7 @@ __postfix_uri_options: >-
   }}&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&tcp_user_timeout=4000
 
 # Seconds: one round over all databases when none of them answers, and one more turn.
-__postfix_directory_patience: "{{ postfix_directory_timeout * (1 + postfix_directory_sockets | length + postfix_directory_hosts | length) }}"
+__postfix_directory_patience: "{{ postfix_directory_timeout | int * (1 + postfix_directory_sockets | length + postfix_directory_hosts | length) }}"
 
 # Settings that a running master applies only after a restart.
 __postfix_restart_parameters:

@@ -2,8 +2,8 @@
   ansible.builtin.assert:
     that:
       - postgresql_address in postgresql_members | map(attribute='address')
-      - postgresql_patroni_loop_wait + 2 * postgresql_patroni_retry_timeout <= postgresql_patroni_ttl
-      - postgresql_patroni_ttl >= 20 and postgresql_patroni_loop_wait >= 1 and postgresql_patroni_retry_timeout >= 3
+      - postgresql_patroni_loop_wait | int + 2 * postgresql_patroni_retry_timeout | int <= postgresql_patroni_ttl | int
+      - postgresql_patroni_ttl | int >= 20 and postgresql_patroni_loop_wait | int >= 1 and postgresql_patroni_retry_timeout | int >= 3
     fail_msg: >-
       {{ inventory_hostname }}: found postgresql_address {{ postgresql_address }}, postgresql_patroni_ttl {{ postgresql_patroni_ttl }},
       loop_wait {{ postgresql_patroni_loop_wait }}, retry_timeout {{ postgresql_patroni_retry_timeout }}. Expected an address

@@ -108,7 +108,7 @@ __postgresql_healthy: >-
      and ([__postgresql_leaders[0].role, __postgresql_leaders[0].state] == ['standby_leader', 'running']
           or __postgresql_this.timeline | default(0) == __postgresql_leaders[0].timeline)
      and (__postgresql_leads
-          or __postgresql_this.state == 'streaming' and __postgresql_this.lag is number and __postgresql_this.lag <= postgresql_health_max_lag) }}
+          or __postgresql_this.state == 'streaming' and __postgresql_this.lag is number and __postgresql_this.lag <= postgresql_health_max_lag | int) }}
 # Whether all members are present and working. A member checks this before it stops itself.
 __postgresql_complete: >-
   {{ __postgresql_healthy
