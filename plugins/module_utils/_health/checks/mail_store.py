@@ -8,7 +8,7 @@ import json
 import os
 
 from ansible_collections.mail.ha.plugins.module_utils._store import gluster, mail_copies, mail_store
-from ansible_collections.mail.ha.plugins.module_utils._health.asking import bounded, run as run_command
+from ansible_collections.mail.ha.plugins.module_utils._health.asking import bounded, reason, run as run_command
 
 PLACE, ANSWER = 50, 'writable'
 ARGUMENTS = {
@@ -54,9 +54,13 @@ def examine(parameters, run, mountinfo):
         answer['problems'] += mail_store.low_space(answer['space'], parameters['path'], parameters['min_free_percent'])
     # While mailboxes move to two mailservers each, the shared store is there too.
     if parameters.get('copies'):
-        code, out, err = run_bounded([REPLICATOR, 'status', '--json'])
+        status = [REPLICATOR, 'status', '--json']
+        code, out, err = run_bounded(status)
         answer['copies'] = json.loads(out) if code == 0 else None
-        answer['problems'] += mail_copies.problems(answer['copies']) if code == 0 else [(err or out).strip()]
+        if code == 0:
+            answer['problems'] += mail_copies.problems(answer['copies'])
+        else:
+            answer['problems'].append((err or out).strip() or reason(status, code, '', parameters['timeout']))
     if parameters['engine'] == 'local':
         return answer
     if parameters['engine'] == 'glusterfs':

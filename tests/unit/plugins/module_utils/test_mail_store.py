@@ -140,3 +140,9 @@ def test_a_disk_that_fills_is_reported(code, numbers, problems):
         return (0, 'ok, 0.016 s\n', '') if argv[3] == PROBE else (code, numbers, '')
     found = check.examine({'engine': 'local', 'path': '/srv/mail', 'probe': PROBE, 'min_free_percent': 10, 'timeout': 30}, run, '')
     assert [problem.partition(' (mail_store_min')[0] for problem in found['problems']] == problems
+
+
+def test_a_timeout_of_the_replicator_is_named():
+    parameters = {'engine': 'local', 'path': '/srv/mail', 'probe': PROBE, 'copies': True, 'timeout': 30}
+    found = check.examine(parameters, lambda argv: (124, '', ''), '')
+    assert found['problems'][-1] == f'"{check.REPLICATOR} status --json" gave no answer within 30 s'
