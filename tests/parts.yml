@@ -145,6 +145,7 @@ areas:
   node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
   # What a node records about the release and the configuration that it has.
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
+                 'plugins/*/evaluated_variables.py',
                  'plugins/*configuration*.py', 'plugins/*/installed_secrets.py', 'plugins/*/secret_comparison.py',
                  'plugins/*/secret_verdict.py', plugins/filter/secrets_refusal.py]
   site: [playbooks/site.yml, 'playbooks/_site_*', 'playbooks/roles/*', playbooks/tasks/admit-node.yml,

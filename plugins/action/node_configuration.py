@@ -15,7 +15,7 @@ from ansible.template import trust_as_template
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration, configuration_index
-from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.evaluated_variables import EvaluatedVariables
 
 _ROOT = pathlib.Path(__file__).resolve().parents[2]
 _OVERRIDES = {
@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         templar = self._templar.copy_with_new_env(available_variables=variables)
         node = configuration.Node(
             groups=variables['group_names'],
-            values=lambda names: plain(templar.template({name: variables[name] for name in variables.keys() & names})),
+            values=EvaluatedVariables(templar, variables).values,
             holds=lambda condition: templar.evaluate_conditional(trust_as_template(condition)),
             read=self._read,
             first_checksum=self._first_checksum,
