@@ -165,14 +165,14 @@
           ansible.builtin.set_fact:
             __rebuild_error: "{{ ansible_failed_result.msg }}"
 
-        # The monitoring roles are the last in site.yml, and node_monitor is the first of them.
+        # A run on one node ends with the play that fails, and monitoring is the last stage of site.yml.
         - name: Stop unless all other roles were applied
           ansible.builtin.fail:
             msg: "{{ __rebuild_error }}"
           when: >-
             not __monitored or node not in cluster_gate_nodes or ansible_failed_result.rc | default(0) != 2
             or lookup('ansible.builtin.file', (mail_state_dir ~ '/upgrade/site.log') | realpath)
-               is not search('TASK .(mail.ha.)?node_monitor :')
+               | regex_findall('(?m)^PLAY .([^]]*)] ') | last | default('') is not search('[.] Monitoring$')
 
 - name: 4. Give it its share of the work
   hosts: loadbalancers:mailservers:databases:monitors:backups

@@ -126,7 +126,7 @@
     - {role: remove, remove_roles: [importer], tags: [importer]}
     - {role: remove, remove_roles: [archive], tags: [archive]}
 
-# The last roles, with node_monitor first: rebuild-node.yml goes on if only these fail.
+# The last stage: rebuild-node.yml knows its name, and goes on if only it fails.
 - name: 11. Monitoring
   hosts: loadbalancers:mailservers:databases:monitors:backups
   gather_facts: false

@@ -64,11 +64,17 @@ def test_a_dead_host_blocks_a_rebuild_unless_it_only_monitors(tmp_path, groups, 
     assert expected in output, output
 
 
-@pytest.mark.parametrize(("role", "in_service"), [("node_monitor", True), ("dovecot", False)])
-def test_a_rebuilt_node_goes_into_service_if_only_monitoring_failed(tmp_path, role, in_service):
-    child = f"echo 'TASK [{role} : Install] ***'; echo '[ERROR]: no such package'; exit 2"
+@pytest.mark.parametrize(("failing", "in_service"), [(-3, False), (-2, True), (-1, False)])
+def test_a_rebuilt_node_goes_into_service_if_only_monitoring_failed(tmp_path, failing, in_service):
+    """The child has the stages of site.yml. On a new node, role node_monitor has a task in the first one too."""
+    early = {"name": "node_monitor : Prepare", "debug": {}}
+    stages = yaml.safe_load((PLAYBOOKS / "site.yml").read_text())
+    plays = [{"name": stage["name"], "hosts": "all", "gather_facts": False, "tasks": [early]} for stage in stages]
+    plays[failing]["tasks"].append({"fail": {"msg": "no such package"}})
+    (tmp_path / "stages.yml").write_text(yaml.dump(plays))
+    child = f"cd {tmp_path} && exec {sys.executable} -m ansible playbook -i hosts.yml --limit=new stages.yml"
     code, output = run(tmp_path, "rebuild-node.yml", "2345", {"new": ["monitors"]}, child, node="new")
-    assert code == 2 and "failed, no such package" in output, output
+    assert code == 2 and "no such package" in output, output
     assert ("new is in sync" in output, "its monitoring is not set up" in output) == (in_service, in_service)
 
 
