@@ -255,6 +255,10 @@ parts:
     run: lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_repair.py
     covers: [tasks, restarts, node_records, site, tests/e2e/test_repair.py, tests/e2e/node_state.py]
     lab: cluster
+  roles-alone:
+    run: lab/enter pytest -v -p no:cacheprovider tests/e2e/test_roles_alone.py
+    covers: [tasks, tests/e2e/test_roles_alone.py]
+    lab: cluster
   again-check-mode:
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=check -e test_again_limit=lb1,mail1,ops1,fw1,fw2
     covers: [tasks, directory, site, playbooks/test-again.yml]

@@ -7,7 +7,7 @@
       block:
         - name: Install ClamAV in a lab that does not have it
           ansible.builtin.include_role:
-            name: clamav
+            name: mail.ha.clamav
           when: not __clamav
 
         - name: Expect that a virus at the end of the largest message is found

@@ -74,7 +74,7 @@ def test_a_rebuilt_node_goes_into_service_if_only_monitoring_failed(tmp_path, fa
     (tmp_path / "stages.yml").write_text(yaml.dump(plays))
     child = f"cd {tmp_path} && exec {sys.executable} -m ansible playbook -i hosts.yml --limit=new stages.yml"
     code, output = run(tmp_path, "rebuild-node.yml", "2345", {"new": ["monitors"]}, child, node="new")
-    assert code == 2 and "no such package" in output, output
+    assert code == 2 and "failed, new: no such package" in output, output
     assert ("new is in sync" in output, "its monitoring is not set up" in output) == (in_service, in_service)
 
 

@@ -13,7 +13,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
-# The wiring's own variables. A site's may have lookups, which must not run for a branch that is not taken.
+# Only the wiring's own variables, because they are evaluated even in a branch that is not taken.
 _SHARED = re.compile(r'\b__[a-z]\w*')
 
 

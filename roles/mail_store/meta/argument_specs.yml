@@ -59,7 +59,9 @@ argument_specs:
         description: Owner of all mailboxes.
       mail_store_uid:
         type: int
-        description: User id of the owner. It must be the same on every node, because the file system stores ids, not names.
+        description: >-
+          User id of the owner. It must be the same on every node, because the file system stores ids, not names.
+          It must also be free; the packages of role base take ids from 100 upwards and from 999 downwards.
       mail_store_group:
         type: str
         description: Group of all mailboxes.
