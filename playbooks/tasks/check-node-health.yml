@@ -65,6 +65,7 @@
   ansible.builtin.include_role:
     name: "{{ __skipped_role }}"
     tasks_from: health
-  loop: "{{ __site_skipped_roles if __node_health.problems else [] }}"
+  # The witness's check needs the other site, and a run must succeed without it. The role has already warned.
+  loop: "{{ __site_skipped_roles | reject('eq', 'witness') | list if __node_health.problems else [] }}"
   loop_control:
     loop_var: __skipped_role

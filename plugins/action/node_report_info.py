@@ -22,6 +22,8 @@ from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 INSTALLED = '/usr/local/lib/ha-mail/current'
 # The script comes on standard input, because it contains passwords.
 COMMAND = '/usr/bin/python3 -IB -'
+# Ansible imports this file before it forks, so the checks are compiled once and not for each node.
+CHECKS = known()
 
 
 def make_script(arguments: dict[str, Any], directory: str) -> bytes | None:
@@ -33,7 +35,7 @@ def make_script(arguments: dict[str, Any], directory: str) -> bytes | None:
         return None
     try:
         checks = {
-            name: report_options.validate(known()[name], options)
+            name: report_options.validate(CHECKS[name], options)
             for name, options in report_options.by_check(arguments).items()
         }
     except (CheckError, KeyError, AttributeError):

@@ -14,6 +14,7 @@ def test_skipped_roles_decide_only_on_nodes_with_a_fault(play, tmp_path):
         "faulty": faulty,
         "silent": {**node, "ansible_python_interpreter": "/bin/false"},
         "applied": {**faulty, "__site_skipped_roles": []},
+        "member": {**faulty, "__site_skipped_roles": ["witness"]},
     }
     check = {"ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/check-node-health.yml")}
     went_on = {"ansible.builtin.debug": {"msg": "{{ inventory_hostname }} went on"}}
@@ -23,8 +24,8 @@ def test_skipped_roles_decide_only_on_nodes_with_a_fault(play, tmp_path):
         return [host for host in hosts if message.format(host) in result.output]
 
     assert hosts_with("All health checks passed on {}.") == ["healthy"], result
-    assert hosts_with("WARNING: health checks fail on {};") == ["faulty", "silent", "applied"], result
+    assert hosts_with("WARNING: health checks fail on {};") == ["faulty", "silent", "applied", "member"], result
     assert hosts_with("example is down on {}") == ["faulty", "silent"], result
-    assert hosts_with("{} went on") == ["healthy", "applied"], result
+    assert hosts_with("{} went on") == ["healthy", "applied", "member"], result
     assert "node: clock: found exit code 1" in result.output and "The checks could not run" in result.output
     assert result.code != 0

@@ -8,6 +8,13 @@
     loop_var: __packages_role
 
 - name: Install the packages of a new node
-  mail.ha.deploy:
-    packages: "{{ __site_configuration.packages }}"
   when: __site_configuration.new and not ansible_check_mode
+  block:
+    - name: Install all packages in one transaction
+      mail.ha.deploy:
+        packages: "{{ __site_configuration.packages }}"
+  rescue:
+    # An unavailable monitoring package must not keep a rebuilt node out of service.
+    - name: Leave the packages to the roles
+      mail.ha.show:
+        text: "WARNING: the combined installation failed on {{ inventory_hostname }}; each role installs its packages."
