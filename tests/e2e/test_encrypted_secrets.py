@@ -80,7 +80,8 @@ def fixture_encrypted(tmp_path_factory):
 @pytest.mark.parametrize(
     "playbook, changes_nothing",
     [
-        (["site.yml", "--check"], True),
+        # Forced, because a skipped role does not render its secrets.
+        (["site.yml", "--check", "-e", "mail_force_roles=true"], True),
         (["accounts.yml"], True),
         (["check-service.yml"], True),
         (["test-service.yml"], False),
