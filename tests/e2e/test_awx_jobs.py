@@ -25,7 +25,7 @@ def fixture_job(tmp_path_factory):
         )
         print(output)
         assert code == 0
-        return stats
+        return stats | {"output": output}
 
     return run
 
@@ -40,8 +40,13 @@ def test_the_upgrade_plan_drains_no_node(job):
     assert job("upgrade", "--check")["artifact_data"]["upgrade_result"]["left"] == []
 
 
-def test_site_changes_nothing(job):
+def test_site_skips_all_roles(job):
     stats = job("site", "--diff")
+    assert "Roles to apply: none." in stats["output"] and stats["changed"] == {}
+
+
+def test_site_with_all_roles_changes_nothing(job):
+    stats = job("site", "--diff", mail_force_roles=True)
     assert stats["ok"]["mail2"] > 50 and stats["changed"] == {}
 
 
