@@ -15,6 +15,7 @@
       mail.ha.node_configuration:
         state: finished
         applied: "{{ __site_applied }}"
+        inputs: "{{ __site_configuration.inputs }}"
         path: "{{ __configuration_path | default(omit) }}"
         records: "{{ __records_path | default(omit) }}"
       when: >-

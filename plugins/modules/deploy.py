@@ -146,7 +146,7 @@ options:
         elements: str
         default: []
       reload_on:
-        description: Paths or shell patterns of the files that a reload reads.
+        description: Paths or shell patterns of the files that a reload reads. A unit that is still starting is restarted.
         type: list
         elements: str
         default: []

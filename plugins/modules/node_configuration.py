@@ -43,6 +43,11 @@ options:
     elements: str
     default: []
     version_added: 1.4.0
+  inputs:
+    description: With V(finished), RV(inputs) of the same run. A role whose inputs have changed since is applied again.
+    type: dict
+    default: {}
+    version_added: 1.4.0
   roles:
     description: The roles that are on, off and forced. The action plugin sets it.
     type: dict
@@ -93,6 +98,11 @@ apply:
   returned: with O(state=started)
   type: dict
   sample: {postfix: /etc/postfix/main.cf differs in content}
+inputs:
+  description: The checksum of each role's inputs. Empty for a new node, whose run may still create its secrets.
+  returned: with O(state=started)
+  type: dict
+  sample: {postfix: 9f2c}
 reconcile:
   description: Those of RV(enabled) that have tasks for a run that skips them.
   returned: with O(state=started)
@@ -154,14 +164,15 @@ def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool
     for role in remove if writable and 'site.yml' in outdated else ():
         directory.mkdir(0o700, exist_ok=True)
         (directory / f'{role}.json').touch(0o600)
-    return {'apply': reasons, 'remove': remove, 'new': new}
+    return {'apply': reasons, 'remove': remove, 'new': new, 'inputs': {} if new else roles['inputs']}
 
 
 def finish(params: dict[str, Any]) -> None:
     """Let the next run skip what this one has done."""
     roles, directory = params['roles'], pathlib.Path(params['records'])
     for role in roles['inputs'].keys() & params['applied']:
-        drift.complete(directory, role, roles['inputs'][role])
+        # A secret may have been replaced after its role has run.
+        drift.complete(directory, role, params['inputs'].get(role, roles['inputs'][role]))
     for role in roles['off'] if roles['untagged_run'] else ():
         (directory / f'{role}.json').unlink(missing_ok=True)
 
@@ -176,6 +187,7 @@ def main() -> None:
             'complete': {'type': 'bool'},
             'force': {'type': 'bool', 'default': False},
             'applied': {'type': 'list', 'elements': 'str', 'default': []},
+            'inputs': {'type': 'dict', 'default': {}},
             'roles': {'type': 'dict'},
             'records': {'type': 'path', 'default': str(record.DIRECTORY)},
             'path': {'type': 'path', 'default': '/etc/ha-mail/configuration'},

@@ -158,6 +158,13 @@ def test_only_changed_and_forced_roles_are_applied(site):
     assert site.applied == everything
 
 
+def test_a_secret_that_is_replaced_during_a_run_is_applied_by_the_next(site):
+    copy = {"dest": str(site.file("secrets/login_guard")), "content": "replaced\n"}
+    site.run(plays=[START, {**END, "tasks": [{"ansible.builtin.copy": copy, "run_once": True}]}, FINISH])
+    site.run("--check")
+    assert site.applied == {"dovecot"}
+
+
 def test_a_removal_stays_due_until_a_run_without_tags(site):
     record = site.directory / "records-mail1/site_agent.json"
     record.parent.mkdir()

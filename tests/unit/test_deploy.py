@@ -169,6 +169,15 @@ def test_a_rejected_file_needs_no_restart_and_a_crash_loop_is_drift(root, monkey
     assert deploy(root, {"path": "a", "content": "good"}, units=unit)["handlers"] == ["Restart"]
 
 
+@pytest.mark.parametrize(("phase", "expected"), [("start", True), ("start-post", True), ("auto-restart", False)])
+def test_a_starting_unit_is_restarted_in_place_of_a_reload(root, monkeypatch, phase, expected):
+    values = {"LoadState": "loaded", "ActiveState": "activating", "SubState": phase, "NeedDaemonReload": "no"}
+    status = units.parse({**values, "ExecMainStartTimestamp": "Thu 2026-01-01 00:00:00.000000 UTC"}, "enabled")
+    monkeypatch.setattr(units, "read", lambda names: dict.fromkeys(names, status))
+    unit = {"name": "a.service", "reload_on": [f"{root}/a"], "restart_handler": "Restart", "reload_handler": "Reload"}
+    assert deploy(root, {"path": "a", "content": "new"}, units=[unit])["handlers"] == ["Restart"] * expected
+
+
 def test_prune_deletes_only_an_empty_parent(root):
     deploy(root, {"path": "{item}", "each": ["a/ours", "b/ours", "b/theirs"], "content": ""})
     deploy(root, {"path": "{item}/ours", "each": ["a", "b"], "state": "absent", "prune": True})

@@ -18,7 +18,10 @@ from ansible_collections.mail.ha.plugins.module_utils._operations.unit import RU
 
 Entry = Mapping[str, Any]
 
-_PROPERTIES = 'LoadState,ActiveState,NeedDaemonReload,ReloadResult,ExecMainStartTimestamp,ActiveEnterTimestamp,StateChangeTimestamp'
+_PROPERTIES = (
+    'LoadState,ActiveState,SubState,NeedDaemonReload,ReloadResult,'
+    'ExecMainStartTimestamp,ActiveEnterTimestamp,StateChangeTimestamp'
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +34,8 @@ class Status:
     needs_daemon_reload: bool
     # When the running unit last read the files of `restart` and of `reload`, in seconds since the epoch.
     read_at: dict[str, float]
+    # The daemon has been started, and is not yet ready.
+    starting: bool = False
 
 
 def read(names: Iterable[str]) -> dict[str, Status]:
@@ -66,7 +71,8 @@ def parse(values: Mapping[str, str], enablement: str) -> Status:
         for verb, stamp in stamps.items()
         if stamp
     }
-    return Status(values['LoadState'], values['ActiveState'], enablement, values['NeedDaemonReload'] == 'yes', read_at)
+    stale, starting = values['NeedDaemonReload'] == 'yes', values.get('SubState') in ('start', 'start-post')
+    return Status(values['LoadState'], values['ActiveState'], enablement, stale, read_at, starting)
 
 
 def matches(paths: Iterable[str], patterns: Collection[str]) -> bool:
@@ -74,12 +80,17 @@ def matches(paths: Iterable[str], patterns: Collection[str]) -> bool:
     return any(PurePath(path).match(pattern) for path in paths for pattern in patterns)
 
 
+def _patterns(entry: Entry, status: Status, verb: str) -> list[str]:
+    """The files whose change needs this verb. A starting unit may have read them, and systemd cannot reload it."""
+    return [*entry[f'{verb}_on'], *(entry['reload_on'] if status.starting else [])]
+
+
 def due_after(entry: Entry, status: Status, changing: Collection[str]) -> dict[str, float]:
     """The restart and reload that a change will need, as {'VERB UNIT': time}. Each is due until read_at is later."""
     return {
         f'{verb} {entry["name"]}': read_at
         for verb, read_at in status.read_at.items()
-        if matches(changing, entry[f'{verb}_on'])
+        if matches(changing, _patterns(entry, status, verb))
     }
 
 
@@ -108,10 +119,9 @@ def verbs(entry: Entry, status: Status, due: Mapping[str, float]) -> list[str]:
         return needed + (['reset-failed', 'start'] if status.active == 'failed' else ['start'])
     for verb, read_at in status.read_at.items():
         # Another task of the role may list the unit only to start it, and must not bypass its handlers.
-        responsible = entry[f'{verb}_on'] or entry[f'{verb}_handler']
-        if responsible and (
-            due.get(f'{verb} {entry["name"]}', 0) >= read_at or _modified_after(entry[f'{verb}_on'], read_at)
-        ):
+        patterns = _patterns(entry, status, verb)
+        responsible = patterns or entry[f'{verb}_handler']
+        if responsible and (due.get(f'{verb} {entry["name"]}', 0) >= read_at or _modified_after(patterns, read_at)):
             return [*needed, verb]
     return needed
 
