@@ -159,8 +159,8 @@ def test_only_changed_and_forced_roles_are_applied(site):
 
 
 def test_a_secret_that_is_replaced_during_a_run_is_applied_by_the_next(site):
-    copy = {"dest": str(site.file("secrets/login_guard")), "content": "replaced\n"}
-    site.run(plays=[START, {**END, "tasks": [{"ansible.builtin.copy": copy, "run_once": True}]}, FINISH])
+    replace = {"ansible.builtin.raw": f"echo replaced >{site.file('secrets/login_guard')}", "run_once": True}
+    site.run(plays=[START, {**END, "tasks": [replace]}, FINISH])
     site.run("--check")
     assert site.applied == {"dovecot"}
 

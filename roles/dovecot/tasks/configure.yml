@@ -10,7 +10,7 @@
       - {path: /etc/dovecot/, template: replicator.conf.j2}
       - path: /etc/ha-mail/
         template: pg_service.conf.j2
-        group: "{{ 'ha-mail-replicator' if dovecot_replicator_port else 'root' }}"
+        group: "{{ 'ha-mail-replicator' if dovecot_replicator_port | int else 'root' }}"
         mode: '0640'
         secret: true
       - {path: /etc/dovecot/, template: once.sieve.j2}

@@ -61,7 +61,7 @@ argument_specs:
         type: int
         description: >-
           User id of the owner. It must be the same on every node, because the file system stores ids, not names.
-          It must also be free; the packages of role base take ids from 100 upwards and from 999 downwards.
+          It must also be free; Debian packages take ids from 100 upwards and from 999 downwards.
       mail_store_group:
         type: str
         description: Group of all mailboxes.
