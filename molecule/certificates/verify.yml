@@ -100,3 +100,40 @@
     - name: Verify both
       ansible.builtin.command: /usr/local/lib/ha-mail/check-certificates
       changed_when: false
+
+- name: Renew a certificate with a reload that fails
+  hosts: ops1
+  gather_facts: false
+  tasks:
+    - name: Install a hook that fails once
+      ansible.builtin.copy:
+        content: "#!/bin/sh\necho run >>/run/verify-reloads\ntest $(wc -l </run/verify-reloads) -gt 1\n"
+        dest: /etc/ha-mail/tls/reload.d/zz-verify
+        mode: '0755'
+
+    - name: Renew the certificate
+      block:
+        - name: Apply the role
+          ansible.builtin.include_role:
+            name: certificates
+          vars:
+            certificates_renew_days: 398
+      rescue:
+        - name: Check that the hook was the cause
+          ansible.builtin.assert:
+            that: "'zz-verify' in ansible_failed_result.stderr"
+
+- name: Check that the next run repeats the reload, and the one after it does not
+  hosts: ops1
+  gather_facts: false
+  tasks:
+    - name: Apply the role twice
+      ansible.builtin.include_role:
+        name: certificates
+      loop: [1, 2]
+
+    - name: Remove the hook, and count its runs
+      ansible.builtin.shell: rm /etc/ha-mail/tls/reload.d/zz-verify; wc -l </run/verify-reloads; rm /run/verify-reloads
+      register: __verify_certificates_reloads
+      changed_when: true
+      failed_when: __verify_certificates_reloads.stdout != '2'

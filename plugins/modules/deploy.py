@@ -19,7 +19,9 @@ description:
 author: ["ha-mail authors (@ha-mail)"]
 attributes:
   check_mode:
-    description: Reports all changes, also where packages, owners or units are missing. It does not run validators.
+    description:
+      - Reports all changes, also where packages, owners or units are missing. It does not run validators.
+      - It does not update apt's lists, so it fails for a package that only newer lists have.
     support: full
   diff_mode:
     description: Shows contents, attributes and unit commands. It shows no content of secret or removed files.

@@ -34,7 +34,7 @@ def fixture_deploy(tmp_path):
         task = {
             "state": state,
             "record": f"/run/{NAME}.json",
-            "packages": ["hello"],
+            "packages": ["nmap"],  # the lab's lists have only the packages of the roles and of lab/vars.yml
             "users": [{"name": NAME}],
             "files": [
                 {"path": f"/etc/{NAME}", "state": "directory", "purge": True},
@@ -67,16 +67,16 @@ def fixture_deploy(tmp_path):
     yield deploy
     on_node(
         f"systemctl disable --now {NAME}; rm -rf /etc/{NAME} /etc/systemd/system/{NAME}.service /run/{NAME}.*; "
-        f"systemctl daemon-reload; userdel {NAME}; dpkg --purge hello"
+        f"systemctl daemon-reload; userdel {NAME}; apt-get -qy purge --autoremove nmap"
     )
 
 
 def test_the_life_of_a_unit(deploy):
     preview = deploy("--check")
-    assert "apt install hello" in preview and f"systemctl start {NAME}" in preview
-    assert on_node(f"ls -d /etc/{NAME} /run/{NAME}.* /usr/bin/hello; id {NAME}") == []
+    assert "apt install nmap" in preview and f"systemctl start {NAME}" in preview
+    assert on_node(f"ls -d /etc/{NAME} /run/{NAME}.* /usr/bin/nmap; id {NAME}") == []
     deploy()
-    assert events() == ["start"] and on_node(f"stat -c %U /etc/{NAME}/conf /usr/bin/hello") == [NAME, "root"]
+    assert events() == ["start"] and on_node(f"stat -c %U /etc/{NAME}/conf /usr/bin/nmap") == [NAME, "root"]
     assert "changed=0" in deploy() and events() == []
     deploy(setting="2")
     assert events() == ["reload"]

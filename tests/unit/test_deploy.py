@@ -224,6 +224,21 @@ def test_a_new_run_forgets_the_entries_but_not_the_restarts_that_are_due(tmp_pat
     assert record.read(tmp_path / "role.json") == record.Record(due={"restart a.service": 1})
 
 
+def test_the_reader_of_a_file_is_applied_with_its_writer_also_after_an_interrupted_run(root, monkeypatch):
+    monkeypatch.setattr(
+        units, "read", lambda names: dict.fromkeys(names, units.Status("loaded", "active", "enabled", False, {}))
+    )
+    records, inputs = root.parent / "records", {"role": "inputs", "reader": "inputs"}
+    deploy(root, {"path": "a", "content": ""})
+    unit = request_of(units=[{"name": "a.service", "reload_on": [f"{root}/a"]}])["units"][0]
+    record.write(records / "reader.json", record.Record(units={"a.service": unit}, completed="inputs"))
+    for _ in range(2):
+        drift.begin(records, "role")
+        assert drift.find(records, inputs, {})["reader"] == "a.service reads a file of role role"
+    complete(root)
+    assert drift.find(records, inputs, {"role": "forced"}) == {"role": "forced"}
+
+
 @pytest.mark.parametrize(
     "modified, reload_result, expected",
     [(150, "success", []), (150, "exit-code", ["reload"]), (250, "success", ["reload"])],

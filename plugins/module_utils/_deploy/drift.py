@@ -31,10 +31,7 @@ def find(directory: Path, inputs: Mapping[str, str], known: Mapping[str, str]) -
     }
     reasons.update(_drifted({role: recorded for role, recorded in records.items() if role not in reasons}))
     for writer in list(reasons):
-        written = [
-            *records[writer].files,
-            *(found[0] for all_found in records[writer].watch.values() for found in all_found or []),
-        ]
+        written = records[writer].written_paths()
         for role, recorded in records.items():
             for name, unit in recorded.units.items():
                 if role not in reasons and units.matches(written, unit['restart_on'] + unit['reload_on']):
@@ -45,7 +42,8 @@ def find(directory: Path, inputs: Mapping[str, str], known: Mapping[str, str]) -
 def begin(directory: Path, role: str) -> None:
     """Forget a role's entries before it is applied, because it may no longer have some of them."""
     path = directory / f'{role}.json'
-    record.write(path, record.Record(due=record.read(path).due))
+    recorded = record.read(path)
+    record.write(path, record.Record(former_paths=recorded.written_paths(), due=recorded.due))
 
 
 def complete(directory: Path, role: str, inputs: str) -> None:
@@ -53,6 +51,7 @@ def complete(directory: Path, role: str, inputs: str) -> None:
     path = directory / f'{role}.json'
     recorded = record.read(path)
     recorded.watch = {pattern: files.fingerprint(pattern) for pattern in recorded.watch}
+    recorded.former_paths = []
     recorded.completed = inputs
     record.write(path, recorded)
 

@@ -29,10 +29,17 @@ class Record:
     units: dict[str, dict[str, Any]] = dataclasses.field(default_factory=dict)
     # Pattern: its fingerprint when the role was complete.
     watch: dict[str, Any] = dataclasses.field(default_factory=dict)
+    # What the role had written before drift.begin removed its entries.
+    former_paths: list[str] = dataclasses.field(default_factory=list)
     # From units.due_after, and DAEMON_RELOAD.
     due: dict[str, float] = dataclasses.field(default_factory=dict)
     # The checksum of the inputs with which site.yml has completed the role. Any other change clears it.
     completed: str = ''
+
+    def written_paths(self) -> list[str]:
+        """The paths that the role is known to write."""
+        watched = (found[0] for all_found in self.watch.values() for found in all_found or [])
+        return sorted({*self.files, *watched, *self.former_paths})
 
     def add(self, request: Mapping[str, Any]) -> None:
         """Add the entries of one task."""
@@ -52,7 +59,7 @@ class Record:
 def read(path: Path) -> Record:
     """An empty record if the file is missing or damaged, so that the role is applied."""
     try:
-        data, empty = node_record.read(path), vars(Record())
+        data, empty = {'former_paths': [], **node_record.read(path)}, vars(Record())
     except (OSError, ValueError):
         return Record()
     valid = data.keys() == empty.keys() and all(isinstance(data[key], type(empty[key])) for key in empty)

@@ -1,4 +1,6 @@
 # Each role whose daemon serves a certificate installs a hook in that directory.
 - name: Reload certificates
-  ansible.builtin.command: run-parts --exit-on-error {{ __certificates_dir }}/reload.d
+  ansible.builtin.shell:
+    cmd: run-parts --exit-on-error "$PWD/reload.d" && rm -f reload-pending
+    chdir: "{{ __certificates_dir }}"
   changed_when: true

@@ -32,7 +32,18 @@
       - >-
         for name in {{ __certificates_generated | join(' ') }};
         do {{ __certificates_not_due }} {{ __certificates_dir | quote }}/$name.crt || exit 1; done
+      - test ! -e {{ __certificates_dir | quote }}/reload-pending
   register: __certificates_deployed
+
+- name: Look for an interrupted reload
+  ansible.builtin.stat:
+    path: "{{ __certificates_dir }}/reload-pending"
+  register: __certificates_pending
+  when: not __certificates_deployed.handlers
+
+- name: Request a reload
+  ansible.builtin.import_tasks: request_reload.yml
+  when: __certificates_deployed.handlers | length > 0 or __certificates_pending.stat.exists
 
 # No loop: over values that differ between hosts, it would run one host after the other.
 - name: Issue the certificates

@@ -27,16 +27,9 @@
           {{ 'Would renew' if ansible_check_mode else 'Renewing' }} on {{ inventory_hostname }}, which stays in service:
           {{ __certificates_due.values() | join(', ') }}.
 
-# If this run stops before the reload, the next one finds no certificate due, but this file.
-- name: Note that the daemons have to reload
-  ansible.builtin.copy:
-    content: ''
-    dest: "{{ __certificates_dir }}/reload-pending"
-    mode: '0644'
-  when: __certificates_due | length > 0 or 'reload-pending' in __certificates_files
-  changed_when: true
-  notify: Reload certificates
-  register: __certificates_pending
+- name: Finish an interrupted reload
+  ansible.builtin.import_tasks: request_reload.yml
+  when: "'reload-pending' in __certificates_files"
 
 - name: Renew the certificate of the node
   ansible.builtin.import_tasks: sign.yml
@@ -52,9 +45,3 @@
 
 - name: Reload the daemons now
   ansible.builtin.meta: flush_handlers
-
-- name: Note that the daemons have reloaded
-  ansible.builtin.file:
-    path: "{{ __certificates_dir }}/reload-pending"
-    state: absent
-  when: __certificates_pending is not skipped

@@ -1,4 +1,4 @@
-# Signs a certificate for an existing key, if necessary. Only the last task writes, so the others run in check mode too.
+# Signs a certificate for an existing key, if necessary. The tasks that write nothing run in check mode too.
 - name: Request the certificate of {{ __certificates_item.file }}
   community.crypto.openssl_csr_pipe:
     privatekey_path: "{{ __certificates_dir }}/{{ __certificates_key_file | default(__certificates_item.file ~ '.key') }}"
@@ -42,6 +42,10 @@
     # Without pipelining, Ansible writes a module's arguments, here the authority's key, to a temporary file.
     ansible_pipelining: true
     __certificates_content: "{{ __certificates_present.stdout | default('') }}"
+
+- name: Request a reload for {{ __certificates_item.file }}
+  ansible.builtin.import_tasks: request_reload.yml
+  when: __certificates_signed is changed
 
 - name: Install the certificate of {{ __certificates_item.file }}
   ansible.builtin.copy:
