@@ -40,7 +40,9 @@ def test_the_upgrade_plan_drains_no_node(job):
     assert job("upgrade", "--check")["artifact_data"]["upgrade_result"]["left"] == []
 
 
-def test_site_skips_all_roles(job):
+def test_site_skips_the_roles_that_a_run_from_the_command_line_has_applied(job):
+    # Earlier tests run roles alone and renew certificates, which rightly makes the next run apply those roles.
+    subprocess.run(["ansible-playbook", "playbooks/site.yml"], cwd=ROOT, stdin=subprocess.DEVNULL, check=True)
     stats = job("site", "--diff")
     assert "Roles to apply: none." in stats["output"] and stats["changed"] == {}
 
