@@ -43,7 +43,7 @@
     ansible_pipelining: true
     __certificates_content: "{{ __certificates_present.stdout | default('') }}"
 
-- name: Request a reload for {{ __certificates_item.file }}
+- name: Request a reload for {{ __certificates_item.file }} # noqa: no-handler (it must precede the change)
   ansible.builtin.import_tasks: request_reload.yml
   when: __certificates_signed is changed
 
