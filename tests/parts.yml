@@ -58,7 +58,7 @@ common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', t
 
 # What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
-           'plugins/*.py', 'node/bin/*', 'node/ha_mail*', playbooks/lab-up.yml, 'lab/internet/*.py', 'lab/tasks/*',
+           'plugins/*.py', 'node/bin/*', 'node/ha_mail/*', playbooks/lab-up.yml, 'lab/internet/*.py', 'lab/tasks/*',
            'lab/templates/*']
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
@@ -73,11 +73,11 @@ areas:
               'plugins/*/directory*', 'plugins/*/schema.py', 'plugins/*/passwords.py', 'plugins/*/dovecot_password*', playbooks/accounts.yml,
               'plugins/*/probe_accounts.py', 'plugins/*/spelling.py', 'plugins/*/imported_fields.py',
               'plugins/*/_directory/identity.py', 'plugins/*/_directory/reload.py']
-  replicator: ['node/ha_mail_replicator/*', node/bin/replicator, node/bin/migrate-mailboxes,
+  replicator: ['node/ha_mail/store/replicator/*', node/bin/replicator, node/bin/migrate-mailboxes, node/ha_mail/store/migration.py,
                'plugins/*/mail_copies.py', 'plugins/*/seat_pairs.py', 'tests/e2e/test_*_copies.py', 'plugins/*/*placement*',
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
-  mail_store: ['node/bin/mail-store-*', 'node/ha_mail_store_*',
+  mail_store: ['node/bin/mail-store-*', 'node/ha_mail/store/[_dlpsu]*', node/ha_mail/store/reserve.py,
                'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
           'playbooks/drill?site*', 'playbooks/tasks/drill-site-*',
@@ -93,17 +93,17 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
-  keepalived: ['node/bin/vrrp-*', 'node/ha_mail_vrrp_fence/*', 'plugins/*/vrrp*']
-  overlay: [node/bin/overlay,
+  keepalived: ['node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
+  overlay: [node/bin/overlay, node/ha_mail/cluster/overlay.py,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
-  floating_address: [node/bin/floating-address, 'node/ha_mail_floating_address/*',
+  floating_address: [node/bin/floating-address, 'node/ha_mail/cluster/floating_address.py',
                      tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
-  postgresql: ['node/bin/patroni-*', 'node/ha_mail_leader_fence/*', 'plugins/*/patroni*', 'plugins/*/differing_paths.*']
+  postgresql: ['node/bin/patroni-*', 'node/ha_mail/cluster/patroni_*',
+               'node/ha_mail/cluster/leader_fence/*', 'plugins/*/patroni*', 'plugins/*/differing_paths.*']
   dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
-            node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail_deleted_limit/*',
-            'node/ha_mail_dovecot_health/*', 'node/ha_mail_login_guard/*',
-            node/bin/junk-learning, 'node/ha_mail_junk_learning/*', node/bin/sieve-sendmail, 'node/ha_mail_sessions/*',
+            node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail/dovecot/*',
+            node/bin/junk-learning, 'node/ha_mail/spam/junk_learning/*', node/bin/sieve-sendmail,
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
   certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
   maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml,
@@ -111,38 +111,42 @@ areas:
   maintenance_exit: *maintenance
   upgrade: &child_playbooks ['playbooks/tasks/run-*', 'plugins/*/*_playbook.py', 'plugins/*/password_pipe.py']
   new_machine: *child_playbooks
-  backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail_backup/*', 'node/ha_mail_site_status/*']
-  archive: [node/bin/archive, 'node/ha_mail_archive/*', 'playbooks/*archive*', 'playbooks/legal?hold.yml',
-            'playbooks/show?audit?trail.yml', 'plugins/*/archive.py', node/ha_mail_journal/archive_spool.py]
-  importer: [node/bin/import-mail, 'node/ha_mail_import/*', 'playbooks/import*', 'plugins/*account_import*',
+  backup: ['plugins/*/probe_accounts.py', 'node/bin/backup*', 'node/ha_mail/backup/*', 'node/ha_mail/transfer/*',
+           node/ha_mail/sites/status_client.py]
+  archive: [node/bin/archive, 'node/ha_mail/archive/*', 'playbooks/*archive*', 'playbooks/legal?hold.yml',
+            'playbooks/show?audit?trail.yml', 'plugins/*/archive.py', node/ha_mail/postfix/journal/archive_spool.py]
+  importer: [node/bin/import-mail, 'node/ha_mail/importer/*', 'node/ha_mail/transfer/*',
+             'playbooks/import*', 'plugins/*account_import*',
              'plugins/*/import_logins.py', 'plugins/*/moving_in.py']
-  password_page: [node/bin/password-page, 'node/ha_mail_password_page/*', 'plugins/*/password_sources.py']
-  ldap: [node/bin/ldap-sync, 'node/ha_mail_ldap/*', 'playbooks/sync?ldap.yml', 'plugins/*/password_sources.py']
-  base: [node/bin/check-clock]
-  acme: [node/bin/acme, 'node/ha_mail_acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
-  clamav: [node/bin/check-clamav]
-  dns_check: [node/bin/check-dns, 'plugins/*/_dns/*', 'plugins/*/dns_*', 'playbooks/*[-_]dns.yml',
+  password_page: [node/bin/password-page, 'node/ha_mail/accounts/password_page/*', 'plugins/*/password_sources.py']
+  ldap: [node/bin/ldap-sync, 'node/ha_mail/accounts/ldap/*', 'playbooks/sync?ldap.yml', 'plugins/*/password_sources.py']
+  base: [node/bin/check-clock, node/ha_mail/cluster/check_clock.py]
+  acme: [node/bin/acme, 'node/ha_mail/internet/acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
+  clamav: [node/bin/check-clamav, node/ha_mail/spam/check_clamav.py]
+  dns_check: [node/bin/check-dns, node/ha_mail/internet/check_dns.py,
+              'plugins/*/_dns/*', 'plugins/*/dns_*', 'playbooks/*[-_]dns.yml',
               playbooks/group_vars/all/wiring/dns.yml]
-  mta_sts: ['node/ha_mail_tls_policy/*', 'node/bin/*tls-policy']
-  rspamd: [node/bin/check-rspamd, node/bin/sender-lookup, 'node/ha_mail_senders/*']
-  unbound: ['node/ha_mail_unbound/*', 'node/bin/*unbound*']
-  valkey: [node/bin/valkey-node, 'node/ha_mail_valkey/*']
-  site_agent: [node/bin/site, 'node/ha_mail_site/*', 'playbooks/*[-_]site.yml', 'playbooks/*[-_]sites.yml',
+  mta_sts: ['node/ha_mail/postfix/tls_policy/*', 'node/bin/*tls-policy']
+  rspamd: [node/bin/check-rspamd, node/ha_mail/spam/check_rspamd.py,
+           node/bin/sender-lookup, 'node/ha_mail/spam/senders/*']
+  unbound: ['node/ha_mail/internet/unbound/*', 'node/bin/*unbound*']
+  valkey: [node/bin/valkey-node, 'node/ha_mail/spam/valkey/*']
+  site_agent: [node/bin/site, 'node/ha_mail/sites/*', 'playbooks/*[-_]site.yml', 'playbooks/*[-_]sites.yml',
                playbooks/tasks/find-site-agent.yml, playbooks/group_vars/all/wiring/sites.yml, 'plugins/*/second_site.py']
   witness: ['plugins/*/witness*', playbooks/witness.yml, 'playbooks/tasks/*witness.yml']
-  node_agent: [node/bin/maintenance, 'node/ha_mail_agent/*']
+  node_agent: [node/bin/maintenance, 'node/ha_mail/cluster/agent.py']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
-  postfix: ['node/bin/*postfix*', 'node/ha_mail_repeats/*']
-  queue_journal: [node/bin/queue-journal, 'node/ha_mail_journal/*', 'plugins/*/probe_accounts.py']
-  node_monitor: [node/bin/node-monitor, 'node/ha_mail_health/*', 'node/ha_mail_remedies/*']
-  monitoring: [node/bin/cluster-verdict, 'node/ha_mail_verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
+  postfix: ['node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py]
+  queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py']
+  node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
+  monitoring: [node/bin/cluster-verdict, 'node/ha_mail/monitoring/verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
                playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,
                'plugins/*/runbooks_html.py']
-  prober: [node/bin/prober, 'node/ha_mail_prober/*', 'node/ha_mail_site_status/*', 'playbooks/*availability*',
+  prober: [node/bin/prober, 'node/ha_mail/monitoring/prober/*', node/ha_mail/sites/status_client.py, 'playbooks/*availability*',
            playbooks/tasks/warn-of-error-budget.yml, 'plugins/*/probe_accounts.py', 'plugins/*/times.py']
   incidents: ['plugins/*incident*', 'playbooks/*incident*', 'plugins/*/times.py']
   game_day: ['lab/game_day/*', tests/torture/lab.py]
-  node_programs: ['node/bin/*', 'node/ha_mail*', 'plugins/*node_programs*']
+  node_programs: ['node/bin/*', 'node/ha_mail/*', 'plugins/*node_programs*']
   # What a node records about the release and the configuration that it has.
   node_records: [playbooks/check-release.yml, 'plugins/*release.py', 'plugins/*/node_record.py',
                  'plugins/*/evaluated_variables.py',
@@ -520,7 +524,7 @@ parts:
   password-reset:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_password_reset.py
     covers: [directory, tests/e2e/test_password_reset.py, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
-             'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail_sessions/*']
+             'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail/dovecot/sessions/*']
     lab: cluster
   secrets-guard:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_secrets_guard.py
@@ -529,7 +533,7 @@ parts:
   lost-directory:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_lost_directory.py
     covers: [directory, mail_store, tests/e2e/test_lost_directory.py, node/ha_mail/directory_id.py,
-             node/ha_mail_backup/lost_directory.py]
+             node/ha_mail/backup/lost_directory.py]
     lab: cluster
   trace:
     run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_trace_message.py
@@ -611,7 +615,7 @@ parts:
   migrate-store:
     run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_migrate_store.py
     covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/mail_store/tasks/*',
-             'node/ha_mail_replicator/*', node/bin/migrate-mailboxes,
+             'node/ha_mail/store/replicator/*', node/bin/migrate-mailboxes, node/ha_mail/store/migration.py,
              tests/e2e/test_migrate_store.py, 'plugins/*/mail_mailbox_place.py']
     alters: true
     lab: shared
@@ -699,7 +703,7 @@ parts:
     lab: two-sites
   site-backups:
     run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_backups.py
-    covers: [node/ha_mail_backup/periods.py, tests/e2e/test_site_backups.py]
+    covers: [node/ha_mail/backup/periods.py, tests/e2e/test_site_backups.py]
     reads: [tests/e2e/two_sites.py]
     lab: two-sites
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}

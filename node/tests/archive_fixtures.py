@@ -2,8 +2,8 @@
 
 import pytest
 
-from ha_mail_archive import directory
-from ha_mail_journal import archive_spool
+from ha_mail.archive import directory
+from ha_mail.postfix.journal import archive_spool
 from node.tests.archive_site import Site
 
 

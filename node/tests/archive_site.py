@@ -10,13 +10,13 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ha_mail_archive import cli, creation, feed, records, second_copy, store
-from ha_mail_archive.settings import Settings
-from ha_mail_journal import answers, links
-from ha_mail_journal.kept import Kept
-from ha_mail_journal.peers import Copies, Peer
-from ha_mail_journal.settings import Member
-from ha_mail_journal.settings import Settings as JournalSettings
+from ha_mail.archive import cli, creation, feed, records, second_copy, store
+from ha_mail.archive.settings import Settings
+from ha_mail.postfix.journal import answers, links
+from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal.peers import Copies, Peer
+from ha_mail.postfix.journal.settings import Member
+from ha_mail.postfix.journal.settings import Settings as JournalSettings
 
 ACCOUNTS = {"a.test/anna": "anna@a.test", "a.test/ben": "ben@a.test", "b.test/cleo": "cleo@b.test"}
 NOON = 1_767_268_800  # 2026-01-01 12:00 UTC

@@ -14,8 +14,9 @@ from unittest import mock
 from backup_stand_in import Site
 
 from ha_mail import Problem
-from ha_mail_backup import archive, fetch, replicator, restore, run, store, transfer
-from ha_mail_backup.store import Folder, Message
+from ha_mail.backup import archive, fetch, restore, run
+from ha_mail.transfer import replicator, store, transfer
+from ha_mail.transfer.store import Folder, Message
 
 UIDVALIDITIES = itertools.count(1)
 

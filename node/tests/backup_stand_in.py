@@ -4,8 +4,9 @@ import collections
 import pathlib
 import subprocess
 
-from ha_mail_backup import archive, directory, doveadm, mailboxes, remotes, replicator, run, settings, store
-from ha_mail_backup.store import Folder
+from ha_mail.backup import archive, directory, remotes, run
+from ha_mail.transfer import doveadm, mailboxes, replicator, settings, store
+from ha_mail.transfer.store import Folder
 
 
 class Site:

@@ -4,6 +4,7 @@ import importlib.machinery
 import importlib.util
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import unittest.mock
@@ -11,6 +12,22 @@ import unittest.mock
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+ENTRY_IMPORT = re.compile(r"^from (ha_mail\.[\w.]+) import .*\n", re.MULTILINE)
+
+
+def module_of(path):
+    """The file with the code of a program: the module that its entry point imports, or else the file itself."""
+    imported = ENTRY_IMPORT.findall((ROOT / path).read_text(encoding="utf-8")) if "node/bin/" in str(path) else []
+    return ROOT / "node" / f"{imported[-1].replace('.', '/')}.py" if imported else ROOT / path
+
+
+def source_of(path):
+    """A program as one text, for tests that change its paths and then run it."""
+    text = (ROOT / path).read_text(encoding="utf-8")
+    if module_of(path) == ROOT / path:
+        return text
+    shebang, _, entry = text.partition("\n")
+    return f"{shebang}\n{module_of(path).read_text(encoding='utf-8')}\n{ENTRY_IMPORT.sub('', entry)}"
 
 
 @pytest.fixture(autouse=True)
@@ -22,12 +39,12 @@ def fixture_environment():
 
 @pytest.fixture(name="load", scope="session")
 def fixture_load():
-    """A function that gives a program without a suffix as a module; its path is that in the repository."""
+    """A function that gives a fresh copy of a module, or of a program's module, by its path in the repository."""
 
     def load(path):
         sys.dont_write_bytecode = True  # nothing of it among the files of roles
         name = pathlib.Path(path).stem.replace("-", "_")
-        loader = importlib.machinery.SourceFileLoader(name, str(ROOT / path))
+        loader = importlib.machinery.SourceFileLoader(name, str(module_of(path)))
         module = importlib.util.module_from_spec(importlib.util.spec_from_loader(name, loader))
         loader.exec_module(module)
         return module
@@ -55,7 +72,7 @@ class StandIns:
 
     def program(self, path, *changes):
         """A program of the repository, with changes (old, new) for what it finds on a node only; its path."""
-        text = (ROOT / path).read_text(encoding="utf-8")
+        text = source_of(path)
         for old, new in changes:
             assert old in text, old
             text = text.replace(old, str(new))

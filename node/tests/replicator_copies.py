@@ -6,11 +6,11 @@ import shutil
 import struct
 import time
 
-from ha_mail_replicator import index, index_writer, message, opening
-from ha_mail_replicator.mailbox import Mailbox
-from ha_mail_replicator.observe import Authority, observe
-from ha_mail_replicator.replica import Replica
-from ha_mail_replicator.sync import Host, Sync
+from ha_mail.store.replicator import index, index_writer, message, opening
+from ha_mail.store.replicator.mailbox import Mailbox
+from ha_mail.store.replicator.observe import Authority, observe
+from ha_mail.store.replicator.replica import Replica
+from ha_mail.store.replicator.sync import Host, Sync
 
 NAME = "example.org/anna"
 

@@ -5,10 +5,10 @@ import types
 from ha_mail import Problem, site
 from ha_mail.etcd import EtcdError, decode, encode
 from ha_mail.site import Mode
-from ha_mail_site import permission, switch
-from ha_mail_site.record import Joined, Phase, Record, Step
-from ha_mail_site.settings import Settings, Site
-from ha_mail_site.store import JOINED, RECORD, Store
+from ha_mail.sites import permission, switch
+from ha_mail.sites.record import Joined, Phase, Record, Step
+from ha_mail.sites.settings import Settings, Site
+from ha_mail.sites.store import JOINED, RECORD, Store
 
 SITES = {
     name: Site(name, nodes, nodes, {"seat01": f"10.0.{number}.201"}, [f"192.0.2.{number}"])

@@ -11,7 +11,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from ha_mail import Problem
-from ha_mail_acme import install, metrics, pem, renewal, schedule, settings, uacme
+from ha_mail.internet.acme import install, metrics, pem, renewal, schedule, settings, uacme
 
 NAME, NODE_NAME = "mail.example.test", "acme-one.mail.example.test"
 

@@ -9,7 +9,7 @@ import pytest
 from archive_site import mail, standard_input
 
 from ha_mail import Problem
-from ha_mail_archive import chain, creation, heads, nightly, records, store
+from ha_mail.archive import chain, creation, heads, nightly, records, store
 
 
 @pytest.fixture(autouse=True)

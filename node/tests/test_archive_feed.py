@@ -13,9 +13,9 @@ import pytest
 from archive_site import mail, queue_file, record
 
 from ha_mail import Problem
-from ha_mail_archive import chain, creation, feed, forward, index, records, service, store
-from ha_mail_journal import archive_spool, links, retention
-from ha_mail_journal.peers import Peer, Refused
+from ha_mail.archive import chain, creation, feed, forward, index, records, service, store
+from ha_mail.postfix.journal import archive_spool, links, retention
+from ha_mail.postfix.journal.peers import Peer, Refused
 
 
 def stored(archive):

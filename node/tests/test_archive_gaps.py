@@ -12,7 +12,7 @@ import pytest
 from archive_site import NOON, mail, queue_file
 
 from ha_mail import Problem
-from ha_mail_archive import chain, creation, feed, heads, holds, mailboxes, records, second_copy, store, verifier
+from ha_mail.archive import chain, creation, feed, heads, holds, mailboxes, records, second_copy, store, verifier
 
 ANNA = "anna@a.test"
 

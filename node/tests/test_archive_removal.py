@@ -7,8 +7,8 @@ import time
 import pytest
 from archive_site import NOON, mail
 
-from ha_mail_archive import chain, directory, feed, mailboxes, records, removal, store
-from ha_mail_backup.store import Message as StoredMessage
+from ha_mail.archive import chain, directory, feed, mailboxes, records, removal, store
+from ha_mail.transfer.store import Message as StoredMessage
 
 DAY = 86400
 

@@ -12,7 +12,7 @@ import time
 import pytest
 from archive_site import NOON, mail
 
-from ha_mail_archive import chain, cli, heads, query, text
+from ha_mail.archive import chain, cli, heads, query, text
 
 DAY = 86400
 

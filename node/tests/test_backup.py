@@ -7,7 +7,8 @@ import random
 
 import pytest
 
-from ha_mail_backup import directory, mailboxes, prove, report, words
+from ha_mail.backup import directory, prove, report, words
+from ha_mail.transfer import mailboxes
 
 NOW = datetime.datetime(2026, 3, 1, 12, tzinfo=datetime.UTC)
 

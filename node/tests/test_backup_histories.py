@@ -4,7 +4,8 @@ import pytest
 from backup_mailbox_stand_in import Account
 
 from ha_mail import Problem
-from ha_mail_backup import doveadm, history, mailboxes, restore, state, store
+from ha_mail.backup import history, restore, state
+from ha_mail.transfer import doveadm, mailboxes, store
 
 
 @pytest.fixture(name="account")

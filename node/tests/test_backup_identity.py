@@ -5,8 +5,8 @@ from unittest import mock
 
 import pytest
 
-from ha_mail_backup import identity, plan, replace
-from ha_mail_backup.store import Folder, Message, Store
+from ha_mail.transfer import identity, plan, replace
+from ha_mail.transfer.store import Folder, Message, Store
 
 ASIDE = f"{plan.ASIDE_PREFIX}{'0' * 12}/INBOX"
 ACCEPTED = b"Received: from a\n\tby m (Postfix) with ESMTP id Q1\nSubject: s\n\nbody\n"

@@ -4,8 +4,8 @@ import shutil
 
 import pytest
 
-from ha_mail_backup import archive, key_check
-from ha_mail_backup.settings import Place, Settings
+from ha_mail.backup import archive, key_check
+from ha_mail.transfer.settings import Place, Settings
 
 
 @pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")

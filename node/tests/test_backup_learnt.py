@@ -8,8 +8,8 @@ import pytest
 from backup_stand_in import Site
 
 from ha_mail import Problem
-from ha_mail_backup import learnt, report, state
-from ha_mail_valkey.client import encode
+from ha_mail.backup import learnt, report, state
+from ha_mail.spam.valkey.client import encode
 
 
 def test_without_valkey_the_backup_is_complete_and_a_day_of_that_is_reported(monkeypatch, tmp_path):

@@ -11,10 +11,10 @@ from unittest import mock
 
 import pytest
 
-import ha_mail_site_status
 from ha_mail import Problem
-from ha_mail_backup import archive, directory, history, periods, recovery, report, state, words
-from ha_mail_backup.settings import Settings
+from ha_mail.backup import archive, directory, history, periods, recovery, report, state, words
+from ha_mail.sites import status_client
+from ha_mail.transfer.settings import Settings
 
 SEGMENT, START, DAY = "000000020000000000000007", 1_900_000_000, 86400
 
@@ -49,7 +49,7 @@ class Host:
 @pytest.fixture(name="host")
 def fixture_host(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     host = Host(tmp_path)
-    monkeypatch.setattr(ha_mail_site_status, "ask", lambda *_: host.status)
+    monkeypatch.setattr(status_client, "ask", lambda *_: host.status)
     monkeypatch.setattr(time, "time", lambda: START + host.now)
     host.enter(0, 1)
     host.archive("first")
@@ -182,5 +182,5 @@ def test_backups_are_due_from_when_the_site_was_last_idle() -> None:
 def test_one_closed_node_does_not_speak_for_its_site(
     monkeypatch: pytest.MonkeyPatch, modes: list[str], expected: str | None
 ) -> None:
-    monkeypatch.setattr(ha_mail_site_status, "_fetch", lambda mode, _tls: {"mode": mode, "epoch": 1} if mode else None)
-    assert (ha_mail_site_status.ask(modes, "") or {}).get("mode") == expected
+    monkeypatch.setattr(status_client, "_fetch", lambda mode, _tls: {"mode": mode, "epoch": 1} if mode else None)
+    assert (status_client.ask(modes, "") or {}).get("mode") == expected

@@ -5,7 +5,8 @@ from backup_stand_in import Site, user
 
 from ansible_collections.mail.ha.plugins.module_utils._directory.probe_accounts import CANDIDATES, marked_hash
 from ha_mail import Problem
-from ha_mail_backup import accounts, archive, history, mailboxes, probes, prove, replicator, state
+from ha_mail.backup import accounts, archive, history, probes, prove, state
+from ha_mail.transfer import mailboxes, replicator
 
 PROBE, UNMARKED = "s1@probe.test", "{SSHA512}" + "A" * 108
 ANNA, TODAY = {"anna@a.test": UNMARKED}, {PROBE: marked_hash(PROBE, "new")}

@@ -7,8 +7,9 @@ from unittest import mock
 import pytest
 
 from ha_mail import Problem
-from ha_mail_backup import accounts, history, plan, transfer
-from ha_mail_backup.store import Folder, Message
+from ha_mail.backup import accounts, history
+from ha_mail.transfer import plan, transfer
+from ha_mail.transfer.store import Folder, Message
 
 DELETED, STAGED = "Deleted", f"{plan.STAGING_PREFIX}{'0' * 12}"
 

@@ -12,8 +12,9 @@ from backup_stand_in import Site, user
 
 from ha_mail import Problem
 from ha_mail import doveadm as calls
-from ha_mail_backup import archive, doveadm, fetch, history, manifest, prove, remotes, state, store
-from ha_mail_backup.store import Folder, Message
+from ha_mail.backup import archive, fetch, history, manifest, prove, remotes, state
+from ha_mail.transfer import doveadm, store
+from ha_mail.transfer.store import Folder, Message
 
 
 @pytest.fixture(name="site")

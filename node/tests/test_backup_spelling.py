@@ -1,6 +1,6 @@
 """A restore takes addresses as the inventory spells them."""
 
-from ha_mail_backup import words
+from ha_mail.backup import words
 
 
 def test_addresses_and_domains_are_respelt_as_in_the_directory():

@@ -8,9 +8,9 @@ import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_spare
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_input import read_cluster
-from ha_mail_verdict import changes, conflicts, service
-from ha_mail_verdict.collect import Observation
-from ha_mail_verdict.settings import Settings
+from ha_mail.monitoring.verdict import changes, conflicts, service
+from ha_mail.monitoring.verdict.collect import Observation
+from ha_mail.monitoring.verdict.settings import Settings
 
 FIXTURES = pathlib.Path(__file__).resolve().parents[2] / "tests/unit/plugins/module_utils/fixtures/cluster"
 GROUPS = {"lb": ["loadbalancers"], "mail": ["mailservers", "databases"], "ops": ["monitors", "backups"]}

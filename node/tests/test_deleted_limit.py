@@ -70,7 +70,7 @@ class Node:
 @pytest.fixture(name="program")
 def fixture_program(load, tmp_path, monkeypatch):
     monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))  # installed on nodes only
-    program = load("node/ha_mail_deleted_limit/service.py")
+    program = load("node/ha_mail/dovecot/deleted_limit.py")
     program.DISK_FULL, program.EVENTS = str(tmp_path / "disk-full"), str(tmp_path / "events")
     return program
 

@@ -8,9 +8,9 @@ import pytest
 from replicator_copies import Copy
 
 from ha_mail import delivery, duplicates
-from ha_mail_repeats import service
-from ha_mail_replicator import moving, quarantine
-from ha_mail_replicator.home import Home
+from ha_mail.postfix import repeats as service
+from ha_mail.store.replicator import moving, quarantine
+from ha_mail.store.replicator.home import Home
 
 DATE, SECONDS = "26 Nov 2026 07:09:25 +0000", 1795676965
 FORMS = (

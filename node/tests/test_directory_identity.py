@@ -12,14 +12,15 @@ import tempfile
 import types
 
 import pytest
+from program_fixtures import source_of
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import identity, reload, schema
 from ansible_collections.mail.ha.plugins.module_utils._store import directory_mark
 from ansible_collections.mail.ha.plugins.modules import mail_directory_identity
 from ha_mail import Problem, directory_id
-from ha_mail_backup import directory, history, lost_directory, recovery
-from ha_mail_backup.settings import Settings
-from ha_mail_replicator.service import Service
+from ha_mail.backup import directory, history, lost_directory, recovery
+from ha_mail.store.replicator.service import Service
+from ha_mail.transfer.settings import Settings
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MIGRATIONS = [path.read_text() for path in sorted(ROOT.glob("roles/directory/files/migrations/*.sql"))]
@@ -224,7 +225,7 @@ def test_the_replicator_does_not_start_on_a_foreign_disk(tmp_path, monkeypatch):
 
 def test_the_probe_fails_only_on_a_clear_mismatch(tmp_path):
     program = tmp_path / "probe"
-    program.write_text((ROOT / "node/bin/mail-store-probe").read_text().replace("/etc/ha-mail/", f"{tmp_path}/"))
+    program.write_text(source_of("node/bin/mail-store-probe").replace("/etc/ha-mail/", f"{tmp_path}/"))
     (tmp_path / "mail-store.conf").write_text(
         f"path={tmp_path}\ntypes=\ndeadline=60\nmark={program}\nuid={os.getuid()}\ngid={os.getgid()}\n"
     )

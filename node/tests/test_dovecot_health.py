@@ -10,7 +10,7 @@ MEMORY = 0.5  # seconds for which a success counts
 
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch, tmp_path):
-    module = load("node/ha_mail_dovecot_health/service.py")
+    module = load("node/ha_mail/dovecot/health.py")
     monkeypatch.setattr(module, "DEADLINE", 0.5)
     monkeypatch.setattr(module, "CHECK", str(tmp_path / "health-check"))
     monkeypatch.setattr(module, "AUTH", str(tmp_path / "auth-health"))

@@ -7,11 +7,11 @@ import types
 import pytest
 
 from ha_mail import Problem, site
-from ha_mail_journal import peers
-from ha_mail_journal import settings as journal_settings
-from ha_mail_replicator import election, far, forcing
-from ha_mail_replicator import settings as replicator_settings
-from ha_mail_replicator.election import Inputs, Role, Standing, State
+from ha_mail.postfix.journal import peers
+from ha_mail.postfix.journal import settings as journal_settings
+from ha_mail.store.replicator import election, far, forcing
+from ha_mail.store.replicator import settings as replicator_settings
+from ha_mail.store.replicator.election import Inputs, Role, Standing, State
 
 
 def write_state(path, mode, epoch=2, standby=True, valid_seconds=20):

@@ -9,7 +9,7 @@ SETTINGS = {"machine": "1", "voters": [], "retry_seconds": 10, "poll_seconds": 6
 
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch, tmp_path):
-    program = load("node/ha_mail_floating_address/service.py")
+    program = load("node/ha_mail/cluster/floating_address.py")
     monkeypatch.setattr(program, "STATE", tmp_path)
     program.hoster = {"holder": "2", "moves": 0, "master": True, "quorum": True}
 

@@ -14,15 +14,15 @@ import time
 import pytest
 
 from ha_mail import Problem
-from ha_mail_health import http_api, service
-from ha_mail_health.checks import Health
-from ha_mail_health.tls import Contexts
+from ha_mail.monitoring.health import http_api, service
+from ha_mail.monitoring.health.checks import Health
+from ha_mail.monitoring.health.tls import Contexts
 
 # The daemon with its files in the current directory, and a maintenance check that is too slow to see the drain.
 DAEMON = """
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import maintenance as check
 from ha_mail import maintenance
-from ha_mail_health import service
+from ha_mail.monitoring.health import service
 from unittest import mock
 maintenance.STATE_FILE, maintenance.read_state.__defaults__ = "state", ("state",)
 check.answer = lambda _: {"old": {"state": "ready", "vrrp_weight": 0}}

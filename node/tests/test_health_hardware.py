@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from ha_mail_health import hardware
+from ha_mail.monitoring.health import hardware
 
 MDSTAT = """\
 Personalities : [raid0] [raid1] [raid6] [raid5] [raid4]

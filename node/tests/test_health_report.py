@@ -5,9 +5,9 @@ import time
 
 from ansible_collections.mail.ha.plugins.module_utils._health import dovecot
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node, postfix_queue
-from ha_mail_health import filesystems, queue_check, service
-from ha_mail_health.checks import Health, compact
-from ha_mail_health.runner import Runner
+from ha_mail.monitoring.health import filesystems, queue_check, service
+from ha_mail.monitoring.health.checks import Health, compact
+from ha_mail.monitoring.health.runner import Runner
 
 
 def test_commands_give_the_result_of_check_health_until_they_are_stale(tmp_path):

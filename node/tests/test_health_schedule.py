@@ -5,8 +5,8 @@ import threading
 
 import pytest
 
-from ha_mail_health.runner import Runner
-from ha_mail_health.schedule import DEADLINE, Job, Schedule, is_good
+from ha_mail.monitoring.health.runner import Runner
+from ha_mail.monitoring.health.schedule import DEADLINE, Job, Schedule, is_good
 
 GOOD, BAD = {"problems": []}, {"problems": ["broken"]}
 

@@ -14,7 +14,7 @@ from unittest import mock
 import pytest
 
 from ha_mail import Problem
-from ha_mail_import import content, directory, settings, source, stage, steps
+from ha_mail.importer import content, directory, settings, source, stage, steps
 
 COUNT = 60
 TEXT = b"Subject: test\r\n\r\n" + b"some text\r\n" * 20

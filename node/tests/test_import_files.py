@@ -10,7 +10,7 @@ import random
 import pytest
 
 from ha_mail import Problem
-from ha_mail_import import files, names, settings, stage
+from ha_mail.importer import files, names, settings, stage
 
 TEXT = b"Subject: test\r\n\r\n" + b"".join(b"line %d\r\n" % number for number in range(500))
 SIZES = [f",S={len(TEXT)}", f",S={len(TEXT)},W={len(TEXT)}"]

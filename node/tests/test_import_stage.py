@@ -8,7 +8,7 @@ import random
 import pytest
 
 from ha_mail import Problem
-from ha_mail_import import names, source, stage
+from ha_mail.importer import names, source, stage
 
 SPECIAL = {"Sent": "Sent", "Trash": "Deleted"}
 

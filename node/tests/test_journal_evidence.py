@@ -10,9 +10,9 @@ from test_journal_replay import ANNA, BEN, NAME, OWNERS, fixture_site, message_f
 from test_queue_journal import fixture_nodes  # noqa: F401 - a fixture
 
 from ha_mail import Problem
-from ha_mail_journal import postfix_log, queue_file, tending
-from ha_mail_journal.kept import Kept
-from ha_mail_journal.peers import Away
+from ha_mail.postfix.journal import postfix_log, queue_file, tending
+from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal.peers import Away
 
 EVERYBODY = [ANNA, BEN, "x@c.test"]
 

@@ -18,7 +18,7 @@ from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: 
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
-from ha_mail_journal import (
+from ha_mail.postfix.journal import (
     departures,
     following,
     links,
@@ -32,14 +32,14 @@ from ha_mail_journal import (
     retention,
     tending,
 )
-from ha_mail_journal.directory import Directory, Mailbox, Target, Undeliverable
-from ha_mail_journal.following import Following
-from ha_mail_journal.kept import Kept
-from ha_mail_journal.peers import Copies, Peer
-from ha_mail_journal.queue_file import Message, Recipient
-from ha_mail_journal.replay_requests import Request
-from ha_mail_journal.storing import Storing
-from ha_mail_replicator import message as message_files
+from ha_mail.postfix.journal.directory import Directory, Mailbox, Target, Undeliverable
+from ha_mail.postfix.journal.following import Following
+from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal.peers import Copies, Peer
+from ha_mail.postfix.journal.queue_file import Message, Recipient
+from ha_mail.postfix.journal.replay_requests import Request
+from ha_mail.postfix.journal.storing import Storing
+from ha_mail.store.replicator import message as message_files
 
 ANNA, BEN, NAME = "anna@a.test", "ben@a.test", "4dAAAAAA"
 OWNERS = {ANNA: ("a.test/anna", "seat01"), BEN: ("a.test/ben", "seat01")}
@@ -157,8 +157,8 @@ def test_a_refill_leaves_out_only_old_mail_to_probe_accounts(site, monkeypatch, 
             return [(name, address, seat, True, True) for address, (name, seat) in OWNERS.items()]
         return []
 
-    monkeypatch.setattr("ha_mail_journal.directory._connect", mock.Mock())
-    monkeypatch.setattr("ha_mail_journal.directory._query", query)
+    monkeypatch.setattr("ha_mail.postfix.journal.directory._connect", mock.Mock())
+    monkeypatch.setattr("ha_mail.postfix.journal.directory._query", query)
     site.accept()
     site.path.write_bytes(message_file([ANNA, BEN, "x@c.test"]))
     site.path.unlink()

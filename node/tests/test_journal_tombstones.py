@@ -21,11 +21,11 @@ from test_journal_replay import (  # noqa: F401 - fixtures
 )
 from test_queue_journal import QUEUE, fixture_nodes  # noqa: F401 - a fixture
 
-from ha_mail_journal import exemptions, queue_file, refill
-from ha_mail_journal.directory import Directory
-from ha_mail_journal.kept import Kept
-from ha_mail_journal.replay_requests import Request
-from ha_mail_journal.settings import Member
+from ha_mail.postfix.journal import exemptions, queue_file, refill
+from ha_mail.postfix.journal.directory import Directory
+from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal.replay_requests import Request
+from ha_mail.postfix.journal.settings import Member
 
 
 def delivered(ours, seconds_ago, trailer=b""):

@@ -9,7 +9,7 @@ import types
 import pytest
 
 from ha_mail import Problem
-from ha_mail_junk_learning import controller, messages, moves, service, spool
+from ha_mail.spam.junk_learning import controller, messages, moves, service, spool
 
 FOLDERS = moves.Folders("Junk", "Recently deleted", ["Trash"])
 

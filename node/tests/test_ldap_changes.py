@@ -5,8 +5,8 @@ import random
 
 import pytest
 
-from ha_mail_ldap.changes import Comparison, Entry, Listing
-from ha_mail_ldap.settings import Settings
+from ha_mail.accounts.ldap.changes import Comparison, Entry, Listing
+from ha_mail.accounts.ldap.settings import Settings
 
 SETTINGS = Settings([], 636, "", "", "", "", "", "", "", "", "")
 LOCAL = {"password": "{X}local", "quota_bytes": 0, "seat": "seat01", "enabled": True, "mailbox": "a.test/local"}

@@ -10,11 +10,11 @@ import threading
 import pytest
 
 from ha_mail import Problem
+from ha_mail.cluster.leader_fence import probes, settings
+from ha_mail.cluster.leader_fence.cluster import Cluster
+from ha_mail.cluster.leader_fence.resignation import Resignation
+from ha_mail.cluster.leader_fence.voter import Voter
 from ha_mail.etcd import EtcdError, decode, encode
-from ha_mail_leader_fence import probes, settings
-from ha_mail_leader_fence.cluster import Cluster
-from ha_mail_leader_fence.resignation import Resignation
-from ha_mail_leader_fence.voter import Voter
 
 PREFIX = "/service/test/"
 MEMBERS = {name: settings.Member(name, f"192.0.2.{number}", name) for number, name in enumerate("abc", 1)}

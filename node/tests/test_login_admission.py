@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from ha_mail_login_guard import admission, service
+from ha_mail.dovecot.login_guard import admission, service
 
 LATE = admission.MAX_WAIT_SECONDS + 0.1
 

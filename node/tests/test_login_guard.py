@@ -11,7 +11,7 @@ OFFICE, HOME = "192.0.2.7", "198.51.100.1"
 
 @pytest.fixture(name="program", scope="module")
 def fixture_program(load):
-    return load("node/ha_mail_login_guard/service.py")
+    return load("node/ha_mail/dovecot/login_guard/service.py")
 
 
 def test_an_office_with_old_passwords_locks_nobody_out(program):

@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-PROGRAM = "node/ha_mail_store_disk/service.py"
+PROGRAM = "node/ha_mail/store/disk.py"
 # The two others. Tests that run at the same time must not take each other's connections for those of their own node.
 OTHERS = [f"127.0.{int(os.environ.get('PYTEST_XDIST_WORKER', 'gw0')[2:]) + 1}.{number}" for number in (2, 3)]
 # A late import could block on the hung disk, so it ends the daemon and fails the test.

@@ -11,6 +11,7 @@ import uuid
 
 import jinja2
 import pytest
+from program_fixtures import source_of
 
 ROLE = pathlib.Path(__file__).resolve().parents[2] / "roles/mail_store"
 STORE = pathlib.Path("/dev/shm")
@@ -40,7 +41,7 @@ class Service:
             environment.from_string((ROLE / "templates/mail-store.conf.j2").read_text(encoding="utf-8")).render(values),
             encoding="utf-8",
         )
-        text = (ROLE.parents[1] / "node/bin/mail-store-probe").read_text(encoding="utf-8")
+        text = source_of("node/bin/mail-store-probe")
         for old, new in (
             ("/.probe-", f"/{place}-"),
             (

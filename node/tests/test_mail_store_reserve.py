@@ -10,7 +10,7 @@ MB = 1 << 20
 
 @pytest.fixture(name="program")
 def fixture_program(load):
-    return load("node/ha_mail_store_reserve/service.py")
+    return load("node/ha_mail/store/reserve.py")
 
 
 @pytest.fixture(name="reserve")

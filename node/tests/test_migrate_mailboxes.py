@@ -12,9 +12,9 @@ import types
 import pytest
 
 from ha_mail import Problem
-from ha_mail_replicator import seats, settings, stores
-from ha_mail_replicator.directory import Place, Placement
-from ha_mail_replicator.sessions import Sessions
+from ha_mail.store.replicator import seats, settings, stores
+from ha_mail.store.replicator.directory import Place, Placement
+from ha_mail.store.replicator.sessions import Sessions
 
 ANNA = "example.org/anna"
 

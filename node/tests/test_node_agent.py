@@ -11,7 +11,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health import maintenance
 
 @pytest.fixture(name="program", scope="module")
 def _program(load):
-    return load("node/ha_mail_agent/service.py")
+    return load("node/ha_mail/cluster/agent.py")
 
 
 @pytest.fixture(name="agent")

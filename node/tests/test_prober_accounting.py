@@ -2,17 +2,16 @@
 
 import dataclasses
 import json
-import pathlib
 import random
-import runpy
 
 import pytest
 
 from ha_mail import Problem
-from ha_mail_prober import history, pauses, render, report, service, sites, timeline
-from ha_mail_prober.accounting import Tally, Target
-from ha_mail_prober.settings import Settings
-from ha_mail_prober.timeline import BAD, GOOD, UNKNOWN, Span
+from ha_mail.monitoring.prober import history, pauses, render, report, service, sites, timeline
+from ha_mail.monitoring.prober.accounting import Tally, Target
+from ha_mail.monitoring.prober.cli import inherit
+from ha_mail.monitoring.prober.settings import Settings
+from ha_mail.monitoring.prober.timeline import BAD, GOOD, UNKNOWN, Span
 
 SITE = Settings("ops1", "mail.test", ["127.0.0.1"], [{"protocol": "smtp"}], ["seat01"], "probe.test", "secret")
 
@@ -173,7 +172,6 @@ def test_a_pause_excuses_only_new_mailbox_failures_and_expires(tmp_path, monkeyp
 
 @pytest.mark.parametrize(("second_until", "outage"), [(200, [Span(200, 300, BAD)]), (300, [])])
 def test_a_returning_monitor_keeps_its_history_and_inherits_what_the_others_agree_on(tmp_path, second_until, outage):
-    inherit = runpy.run_path(str(pathlib.Path(__file__).parents[1] / "bin/prober"))["inherit"]
     own = {"smtp": [Span(0, 50, BAD)], "imap": [Span(0, 50, GOOD)]}
     history.replace(str(tmp_path), own)
     texts = {"a": json.dumps(["smtp", 200, 300, BAD, ""]), "b": json.dumps(["smtp", 100, second_until, GOOD, ""])}
@@ -187,7 +185,7 @@ def test_failures_count_only_at_the_site_that_clients_use(tmp_path, monkeypatch)
     now, answers = 0, {0: "a", 40: "b", 80: "a"}
     monkeypatch.setattr(service, "clock", lambda: now)
     monkeypatch.setattr(
-        sites.ha_mail_site_status, "ask", lambda *_: {"site": "a", "active": answers[now]} if now in answers else None
+        sites.status_client, "ask", lambda *_: {"site": "a", "active": answers[now]} if now in answers else None
     )
     config = dataclasses.replace(SITE, state=str(tmp_path), site_agents=["mail1:1"])
     daemon = service.Service(config)

@@ -14,8 +14,8 @@ import types
 
 import pytest
 
-from ha_mail_prober import history, service
-from ha_mail_prober.settings import Settings
+from ha_mail.monitoring.prober import history, service
+from ha_mail.monitoring.prober.settings import Settings
 
 
 class Session(socketserver.StreamRequestHandler):

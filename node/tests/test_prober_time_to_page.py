@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from ansible_collections.mail.ha.plugins.plugin_utils._monitoring import alertmanager, thresholds
-from ha_mail_prober import service
-from ha_mail_prober.settings import Settings
+from ha_mail.monitoring.prober import service
+from ha_mail.monitoring.prober.settings import Settings
 
 ROLES = pathlib.Path(__file__).resolve().parents[2] / "roles"
 # For the scrape itself, and the request to the receiver.

@@ -23,13 +23,13 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 from ha_mail import Problem
-from ha_mail_journal import answers, links, milter, queue_file, replay, storing, tending
-from ha_mail_journal.directory import Target
-from ha_mail_journal.following import Following
-from ha_mail_journal.kept import Full, Kept
-from ha_mail_journal.peers import Away, Copies, Peer, Refused
-from ha_mail_journal.queue_file import Message, Recipient, Torn
-from ha_mail_journal.settings import Member, Settings
+from ha_mail.postfix.journal import answers, links, milter, queue_file, replay, storing, tending
+from ha_mail.postfix.journal.directory import Target
+from ha_mail.postfix.journal.following import Following
+from ha_mail.postfix.journal.kept import Full, Kept
+from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
+from ha_mail.postfix.journal.queue_file import Message, Recipient, Torn
+from ha_mail.postfix.journal.settings import Member, Settings
 
 QUEUE = "mail2.0123456789abcdef"
 

@@ -7,8 +7,8 @@ import threading
 
 import pytest
 
-from ha_mail_remedies.probes import FAILING, HUNG, OK
-from ha_mail_remedies.service import Remedies
+from ha_mail.monitoring.remedies.probes import FAILING, HUNG, OK
+from ha_mail.monitoring.remedies.service import Remedies
 
 FIXTURES = pathlib.Path(__file__).parents[2] / "tests/unit/plugins/module_utils/fixtures"
 RECORDING = next(FIXTURES.glob("cluster*/healthy.json")).read_text()
@@ -129,7 +129,7 @@ class Cluster(dict):
 @pytest.fixture(name="cluster")
 def fixture_cluster(tmp_path, monkeypatch):
     monkeypatch.setattr("os.fsync", lambda _: None)
-    monkeypatch.setattr("ha_mail_remedies.service.ThreadPoolExecutor.map", staticmethod(map))
+    monkeypatch.setattr("ha_mail.monitoring.remedies.service.ThreadPoolExecutor.map", staticmethod(map))
     return Cluster(tmp_path)
 
 

@@ -12,8 +12,8 @@ import time
 
 import pytest
 
-from ha_mail_remedies import probes
-from ha_mail_remedies.machine import Machine
+from ha_mail.monitoring.remedies import probes
+from ha_mail.monitoring.remedies.machine import Machine
 
 SERVER = """
 import socket

@@ -19,7 +19,7 @@ ARRIVED = 1795676965
 
 @pytest.fixture(name="repeats", scope="module")
 def fixture_repeats(load):
-    return load("node/ha_mail_repeats/service.py")
+    return load("node/ha_mail/postfix/repeats.py")
 
 
 def record(kind, text):

@@ -7,8 +7,8 @@ import types
 
 import pytest
 
-from ha_mail_replicator import election, membership
-from ha_mail_replicator.election import BEHIND, FAULT, READY, SENDING, SERVING, Inputs, Role, State, View
+from ha_mail.store.replicator import election, membership
+from ha_mail.store.replicator.election import BEHIND, FAULT, READY, SENDING, SERVING, Inputs, Role, State, View
 
 HOLDERS, TICK = ("a", "b"), 0.1
 CONNECTED_SECONDS = membership.SILENCE_SECONDS + membership.HEARTBEAT_SECONDS

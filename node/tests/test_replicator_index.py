@@ -8,7 +8,7 @@ import shutil
 
 import pytest
 
-from ha_mail_replicator import index, index_writer
+from ha_mail.store.replicator import index, index_writer
 
 FIXTURE = pathlib.Path(__file__).parent / "fixtures/dovecot_index"
 FLAGS = {"\\Answered": 1, "\\Flagged": 2, "\\Deleted": 4, "\\Seen": 8, "\\Draft": 16, "\\Recent": 0}

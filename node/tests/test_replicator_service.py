@@ -17,11 +17,11 @@ import pytest
 from replicator_copies import NAME, Copy
 
 from ha_mail import Problem
-from ha_mail_replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
-from ha_mail_replicator.election import Role
-from ha_mail_replicator.link import CatchUp, Link
-from ha_mail_replicator.service import Service
-from ha_mail_replicator.settings import Settings
+from ha_mail.store.replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
+from ha_mail.store.replicator.election import Role
+from ha_mail.store.replicator.link import CatchUp, Link
+from ha_mail.store.replicator.service import Service
+from ha_mail.store.replicator.settings import Settings
 
 SEATS = {"s1": ["a", "b"], "s2": ["c", "b"]}
 

@@ -11,7 +11,7 @@ import time
 import pytest
 from test_replicator_sync import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
 
-from ha_mail_replicator import disk, index, index_writer, scrub
+from ha_mail.store.replicator import disk, index, index_writer, scrub
 
 
 def full_scrub(primary, other, expire=False):
@@ -191,7 +191,7 @@ def truncate_on_both(primary, replica, folder, uid):
 
 @pytest.mark.parametrize("case", ["control", "other folder, deleted", "same folder, deleted before a scrub", "sieve"])
 def test_a_restored_message_is_no_longer_reported_as_lost(pair, monkeypatch, case):
-    monkeypatch.setattr("ha_mail_replicator.set_aside.CLOCK_MARGIN_SECONDS", 0)  # in place of a day's wait
+    monkeypatch.setattr("ha_mail.store.replicator.set_aside.CLOCK_MARGIN_SECONDS", 0)  # in place of a day's wait
     primary, replica = pair
     if case == "sieve":
         primary.append("INBOX", "0" * 31 + "1", queue_id="4Q")

@@ -12,8 +12,8 @@ from unittest import mock
 import pytest
 from replicator_copies import NAME, Copy, message_file
 
-from ha_mail_replicator import disk, index, observe, peer_api, quarantine, sync
-from ha_mail_replicator.mailbox import sync_token
+from ha_mail.store.replicator import disk, index, observe, peer_api, quarantine, sync
+from ha_mail.store.replicator.mailbox import sync_token
 
 M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
 

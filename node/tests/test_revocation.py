@@ -11,7 +11,7 @@ import threading
 import pytest
 
 from ha_mail import Problem
-from ha_mail_sessions import replicas, revocation, submission
+from ha_mail.dovecot.sessions import replicas, revocation, submission
 
 ANNA, BEN = "anna@a.test", "ben@a.test"
 SMTPD = "import sys; open('/proc/self/comm', 'w').write('smtpd'); print(flush=True); sys.stdin.read()"

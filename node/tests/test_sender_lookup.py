@@ -5,8 +5,8 @@ import random
 
 import pytest
 
-from ha_mail_senders.directory import Directory
-from ha_mail_senders.service import MAX_LIMITED_ACCOUNTS, Lookups
+from ha_mail.spam.senders.directory import Directory
+from ha_mail.spam.senders.service import MAX_LIMITED_ACCOUNTS, Lookups
 
 DOMAINS = {"example.org", "shop.example.org", "xn--bcher-kva.example"}
 LOGINS = {"anna@example.org": ["anna@example.org"], "anna+team@example.org": ["ben@example.org"]}

@@ -12,8 +12,8 @@ from site_simulation import Killed, World
 from ha_mail import Problem
 from ha_mail.etcd import EtcdError
 from ha_mail.site import Mode
-from ha_mail_site import differences, dns, membership, switch
-from ha_mail_site.store import JOINED, RECORD
+from ha_mail.sites import differences, dns, membership, switch
+from ha_mail.sites.store import JOINED, RECORD
 
 
 @pytest.fixture(params=[False, True], ids=["manual", "witness"])

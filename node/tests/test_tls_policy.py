@@ -7,10 +7,10 @@ import socket
 
 import pytest
 
-from ha_mail_tls_policy import socketmap
-from ha_mail_tls_policy.cache import Cache
-from ha_mail_tls_policy.model import Answer, DnsError, Policy
-from ha_mail_tls_policy.table import NO_POLICY, Table, domain_of
+from ha_mail.postfix.tls_policy import socketmap
+from ha_mail.postfix.tls_policy.cache import Cache
+from ha_mail.postfix.tls_policy.model import Answer, DnsError, Policy
+from ha_mail.postfix.tls_policy.table import NO_POLICY, Table, domain_of
 
 TXT, MX = ("_mta-sts.a.test", "TXT"), ("a.test", "MX")
 TLSA1, TLSA2 = ("_25._tcp.mx1.a.test", "TLSA"), ("_25._tcp.mx2.a.test", "TLSA")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ha_mail_unbound import resolv_conf, watchdog
+from ha_mail.internet.unbound import resolv_conf, watchdog
 
 SITE = "search nodes.test\noptions rotate trust-ad\nnameserver 192.0.2.53\n"
 

@@ -6,8 +6,8 @@ from unittest import mock
 
 import pytest
 
-from ha_mail_valkey import agent, client, sentinel, settings
-from ha_mail_valkey.decisions import Action, Server, View, decide, is_candidate, newest
+from ha_mail.spam.valkey import agent, client, sentinel, settings
+from ha_mail.spam.valkey.decisions import Action, Server, View, decide, is_candidate, newest
 
 A, B, C, D = "192.0.2.1", "192.0.2.2", "2001:db8::3", "192.0.2.4"
 SITE = settings.Settings(A, {A: "a", B: "b", C: "c"}, [A, B, C], {"server": 1, "sentinel": 2}, 'a "b"\n', 3000)

@@ -18,7 +18,7 @@ time.sleep(60)
 
 @pytest.fixture(name="fence", scope="module")
 def fixture_fence(load):
-    return load("node/ha_mail_vrrp_fence/service.py")
+    return load("node/ha_mail/cluster/vrrp_fence.py")
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "::1"])

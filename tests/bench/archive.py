@@ -25,7 +25,7 @@ from unittest import mock
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "node"), str(ROOT / "collections"), str(ROOT / "node/tests")]
 
-from ha_mail_archive import chain, check, cli, feed, records, second_copy, store, text  # noqa: E402
+from ha_mail.archive import chain, check, cli, feed, records, second_copy, store, text  # noqa: E402
 
 ROUND = 10_000
 SEARCHES = {

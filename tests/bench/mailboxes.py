@@ -5,7 +5,7 @@
 CLONE = """
 import contextlib, json, os, shutil, sqlite3, sys, tempfile
 sys.path.insert(0, "/usr/local/lib/ha-mail")
-from ha_mail_replicator.mailbox import Mailbox
+from ha_mail.store.replicator.mailbox import Mailbox
 for peer, (template, *names) in json.load(sys.stdin):
     with tempfile.TemporaryDirectory() as work:
         home, catalog = f"/srv/mail/{template}", ".replication/catalog.sqlite"

@@ -91,7 +91,7 @@ def test_code_that_configures_the_node_changes_its_checksum(changed_by, name, te
 
 
 def test_a_node_module_outdates_only_the_roles_whose_programs_import_it(changed_by):
-    assert changed_by({"node/ha_mail_vrrp_fence/__init__.py": "A = 1", "node/ha_mail/duplicates.py": "A = 1"}) == {
+    assert changed_by({"node/ha_mail/cluster/vrrp_fence.py": "A = 1", "node/ha_mail/duplicates.py": "A = 1"}) == {
         "keepalived"
     }
 

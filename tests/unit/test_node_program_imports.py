@@ -12,8 +12,9 @@ from ansible_collections.mail.ha.plugins.module_utils._node_programs import proj
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CHECKS = f"{project.COLLECTION}plugins/module_utils/_health/checks/"
+HEALTH = "ha_mail/monitoring/health/"
 # Files that import by computed name, with the packages that count for them.
-DYNAMIC = {f"{CHECKS}__init__.py": (CHECKS,), "ha_mail_health/checks.py": (CHECKS, "ha_mail_health/")}
+DYNAMIC = {f"{CHECKS}__init__.py": (CHECKS,), f"{HEALTH}checks.py": (CHECKS, HEALTH)}
 STATEMENTS = {
     "import os, ha_mail.a as x, ha_mail.b": "a b",
     "from ha_mail.a import b": "a",

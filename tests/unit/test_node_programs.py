@@ -17,15 +17,18 @@ SHEBANG = f"#!{os.path.realpath(sys.executable)}"
 
 
 def version(number):
+    """Version 0 has the layout from before 1.0.0."""
+    replicator = "ha_mail/store/replicator" if number else "ha_mail_replicator"
     return {
         name: text.encode()
         for name, text in {
             "bin/daemon": f"{SHEBANG} -SE\nimport sys\nprint({number > 0:d}, flush=True)\nsys.stdin.read()\n"
-            "from ha_mail_replicator import VALUE\nprint(VALUE)\n",
+            f"from {replicator.replace('/', '.')} import VALUE\nprint(VALUE)\n",
             "bin/check": f'{SHEBANG} -IS\n"""usage"""\nprint(__name__, __doc__)\n',
             "ha_mail/__init__.py": f"VALUE = {number}\n",
             f"ha_mail/only_in_{number}.py": "",
-            "ha_mail_replicator/__init__.py": "from ha_mail import VALUE\n",
+            "ha_mail_replicator/__init__.py": "",
+            f"{replicator}/__init__.py": "from ha_mail import VALUE\n",
         }.items()
     }
 
@@ -206,22 +209,40 @@ def test_the_real_project_installs_and_runs(tmp_path):
     assert not any("tests/" in name for name in files)
     install(tmp_path, files, [path.name for path in (NODE / "bin").iterdir() if path.is_file()])
     assert run(sys.executable, "-SE", tmp_path / "maintenance", "--help")[:2] == ["usage:", "maintenance"]
-    files["ha_mail_journal/milter.py"] += b"\n"
+    files["ha_mail/postfix/journal/milter.py"] += b"\n"
     assert install(tmp_path, files, [], check_mode=True)["updated"] == ["queue-journal"]
 
 
-@pytest.mark.parametrize("package", ["ha_mail_health", "ha_mail_verdict", "ha_mail_remedies", "ha_mail_prober"])
+@pytest.mark.parametrize("package", ["health", "verdict", "remedies", "prober"])
 def test_daemons_import_the_health_checks_without_ansible(tmp_path, package):
     install(tmp_path, project.read(NODE), [])
     script = f"""
 import sys
 sys.path.insert(0, sys.argv[1])
 sys.modules["ansible"] = None
-import {package}.service
+import ha_mail.monitoring.{package}.service
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
 print(*known())
 """
     assert {"patroni", "certificates", "firewall"} <= set(run(sys.executable, "-IBc", script, tmp_path / "current"))
+
+
+def test_every_former_module_imports_on_a_node_as_its_successor(tmp_path):
+    former = (NODE / "tests/fixtures/former_modules.txt").read_text().split()
+    install(tmp_path, project.read(NODE), ["backup"])
+    script = """
+import importlib, sys, unittest.mock
+sys.path.insert(0, sys.argv[1])
+for library in "psycopg2 psycopg2.extras psycopg2.errors ldap ldap.controls ldap.filter ldap.dn imapclient".split():
+    sys.modules[library] = unittest.mock.MagicMock()
+for name in sys.argv[2:]:
+    module = importlib.import_module(name)
+    assert module is sys.modules[module.__name__] and module.__spec__.name == module.__name__, name
+    print(module.__name__.partition(".")[0])
+"""
+    assert len(former) > 200
+    assert run(sys.executable, "-IBc", script, tmp_path / "current", *former) == ["ha_mail"] * len(former)
+    assert run(sys.executable, "-IBc", script, tmp_path, "ha_mail_backup.store") == ["ha_mail"]
 
 
 def test_a_changed_health_check_restarts_only_the_daemons_that_run_it(tmp_path):

@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 
 STATES = ('ready', 'drain', 'maint')
-# The numbers for keepalived are the program's own (node/ha_mail_agent/service.py); check mode has to know them beforehand.
+# The numbers for keepalived are the program's own (node/ha_mail/cluster/agent.py); check mode has to know them beforehand.
 WEIGHTS = {'ready': 0, 'drain': -250, 'maint': -250}
 
 

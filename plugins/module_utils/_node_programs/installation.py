@@ -17,6 +17,12 @@ from ansible_collections.mail.ha.plugins.module_utils._node_programs import laun
 
 # Before 1.0.0 these were directories beside the programs. Links keep their paths valid.
 LINKED_PACKAGES = ('ha_mail', 'ha_mail_backup', 'ha_mail_journal', 'ha_mail_replicator')
+# Where their modules are now. A program that uses them replaces the old directory with the link.
+SUCCESSORS = {
+    'ha_mail_backup': 'ha_mail/backup/',
+    'ha_mail_journal': 'ha_mail/postfix/journal/',
+    'ha_mail_replicator': 'ha_mail/store/replicator/',
+}
 # Programs from before 1.0.0 take no lock, but import all of our modules while they start.
 LEGACY_START_SECONDS = 5
 
@@ -86,7 +92,8 @@ def plan(root: Path, requested: list[str], old: project.Files, new: project.File
     }
     # A rollback to such a release has written its modules through the links, into the current version.
     pin = linked & _imported_packages(present[name] for name in legacy) if old and old != new else set()
-    used = {'ha_mail'} | {path.partition('/')[0] for files in code.values() for path in files}
+    paths = {path for files in code.values() for path in files}
+    used = {'ha_mail'} | {name for name, place in SUCCESSORS.items() if any(path.startswith(place) for path in paths)}
     link = [name for name in LINKED_PACKAGES if name in used - kept - (linked - pin)]
     return Plan(old != new or not intact, write, invalidate, sorted(managed - available), link, sorted(pin))
 

@@ -21,6 +21,9 @@ Files = dict[str, bytes]
 
 SOURCE_PATH = re.compile(r'bin/[a-z0-9-]+|ha_mail\w*(/\w+)+\.py')
 IMPORT = re.compile(rb'^ *(?:from|import) (ha_mail\w*)', re.MULTILINE)
+MOVED = 'ha_mail/moved.py'
+FORMER_PACKAGE = re.compile(rb'^    "(ha_mail_\w+)', re.MULTILINE)
+FORWARDER = b'from ha_mail import moved\n\nmoved.forward(__name__)\n'
 # The health checks and the verdict also run in daemons. Their modules are installed under their usual import path.
 COLLECTION = 'ansible_collections/mail/ha/'
 # Unused here; earlier releases offered these names.
@@ -47,8 +50,12 @@ def content_of(entry: os.DirEntry[str]) -> bytes:
 
 
 def read(source: Path) -> Files:
-    """Read the programs, the packages and what they import from the collection; no tests, bytecode or backups."""
+    """Read the programs, the package and what it imports from the collection; no tests, bytecode or backups.
+
+    Adds a forwarding package for each former top-level name.
+    """
     files = {name: content_of(entry) for name, entry in walk(source) if SOURCE_PATH.fullmatch(name)}
+    files |= {f'{name.decode()}/__init__.py': FORWARDER for name in FORMER_PACKAGE.findall(files.get(MOVED, b''))}
     shared = {
         name: entry
         for directory in source.resolve().parent.glob('plugins/*_utils')

@@ -1,6 +1,6 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What role replicator says of the two copies of each mailbox. Pure functions over its state (ha_mail_replicator.status.collect)."""
+"""What role replicator says of the two copies of each mailbox. Pure functions over its state (ha_mail.store.replicator.status.collect)."""
 
 from __future__ import annotations
 

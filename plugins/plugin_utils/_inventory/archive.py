@@ -20,7 +20,7 @@ Values = Mapping[str, Any]
 
 NAME = 'mail_archive'
 LEAST_SPOOL_MB = 1
-# As in ha_mail_archive/removal.py.
+# As in ha_mail/archive/removal.py.
 _PERIOD = re.compile(r'[1-9][0-9]{0,4} *(d|days?|y|years?)', re.IGNORECASE)
 _LOCATION = re.compile(r'(?:\w[\w.-]*@)?(\[[0-9a-fA-F:]+\]|\w[\w.-]*):(?!//|:)[\w./-]+|/[\w./-]+', re.ASCII)
 _KEY = re.compile(r'(ssh|ecdsa|sk)-[\w@.-]+ [A-Za-z0-9+/=]{60,}( .*)?')

@@ -1,6 +1,6 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The answers are those of node/ha_mail_agent/service.py on a node."""
+"""The answers are those of node/ha_mail/cluster/agent.py on a node."""
 
 from __future__ import annotations
 

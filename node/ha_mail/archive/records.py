@@ -1,0 +1,107 @@
+"""A record is a gzip file: one line of JSON, followed by the message if it has one."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import dataclasses
+import gzip
+import hashlib
+import io
+import json
+import pathlib
+import secrets
+import zlib
+from collections.abc import Mapping
+from typing import Any
+
+from ha_mail import files
+from ha_mail.archive import chain, text
+from ha_mail.archive.chain import Damaged
+
+MESSAGE = "message"
+PIECE_BYTES = 1 << 20
+Data = dict[str, Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Prepared:
+    """A record that is ready to be appended; the costly steps need no lock."""
+
+    type: str
+    key: str
+    data: Data
+    compressed: bytes
+    content_hash: str
+    size: int
+    extract: text.Extract | None
+
+    @property
+    def memory_bytes(self) -> int:
+        """Roughly, for the limit of a batch."""
+        return len(self.compressed) + (2 * len(self.extract.words) if self.extract else 0) + self.size // 10
+
+
+def prepare(kind: str, data: Data, message: bytes = b"", key: str = "") -> Prepared:
+    """The salt keeps the hashes of a removed record from confirming a guess."""
+    data = {**data, "salt": secrets.token_hex(12)}
+    line = json.dumps(data).encode() + b"\n"
+    extract = text.extract(message) if kind == MESSAGE else None
+    # In pieces, so that a large message is not copied.
+    content_hash, compressed = hashlib.sha256(line), io.BytesIO()
+    content_hash.update(message)
+    with gzip.GzipFile(fileobj=compressed, mode="wb", compresslevel=6, mtime=0) as file:
+        file.write(line)
+        for start in range(0, len(message), PIECE_BYTES):
+            file.write(message[start : start + PIECE_BYTES])
+    return Prepared(kind, key, data, compressed.getvalue(), content_hash.hexdigest(), len(message), extract)
+
+
+def path_of(number: int) -> str:
+    """Below the root."""
+    return f"records/{chain.segment_of(number)}/{number:010}.gz"
+
+
+def write(root: pathlib.Path, compressed: Mapping[int, bytes]) -> None:
+    """Write files durably. Concurrent syncs share their disk flushes."""
+    paths = [root / path_of(number) for number in compressed]
+    folders = {path.parent for path in paths}
+    for folder in folders:
+        folder.mkdir(exist_ok=True)
+    for path, content in zip(paths, compressed.values(), strict=True):
+        path.write_bytes(content)
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(files.sync, map(str, [*paths, *folders, root / "records"])))
+
+
+def verified(root: pathlib.Path, number: int, file_hash: str) -> bytes:
+    """The compressed file.
+
+    :raises Damaged: it is missing or changed
+    """
+    path = root / path_of(number)
+    try:
+        compressed = path.read_bytes()
+    except FileNotFoundError:
+        raise Damaged(f"{path} is missing.") from None
+    except OSError as error:
+        raise Damaged(f"{path} cannot be read: {error.strerror}.") from None
+    if chain.digest(compressed) != file_hash:
+        raise Damaged(f"{path} was changed: its hash differs from entry {number} of the chain.")
+    return compressed
+
+
+def read(root: pathlib.Path, number: int, file_hash: str) -> tuple[bytes, bytes]:
+    """The line of JSON with its line feed, and the message.
+
+    :raises Damaged: as :func:`verified`
+    """
+    try:
+        line, newline, message = gzip.decompress(verified(root, number, file_hash)).partition(b"\n")
+    except (OSError, EOFError, zlib.error) as error:
+        raise Damaged(f"{root / path_of(number)} cannot be decompressed: {error}.") from None
+    return line + newline, message
+
+
+def data_of(root: pathlib.Path, entry: chain.Entry) -> Data:
+    """The JSON of a record."""
+    return dict(json.loads(read(root, entry.number, entry.file)[0]))

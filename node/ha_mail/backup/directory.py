@@ -1,0 +1,383 @@
+"""The directory: whole copies of its database, and the log in between, from which it comes back as it was at any moment.
+
+Only PostgreSQL's own tools are used, and all of them fetch: no database has a key or a way to what is kept here.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import threading
+import time
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from ansible_collections.mail.ha.plugins.module_utils._directory import identity
+from ha_mail import Problem, commands
+from ha_mail.backup import periods, state
+from ha_mail.backup.periods import STAMP
+from ha_mail.transfer.settings import Settings
+
+TOOLS = "/usr/lib/postgresql/17/bin"
+DAY = datetime.timedelta(days=1)
+TIMEOUT_SECONDS = 3600
+# What a server that replays has to have as large as the one that wrote the log.
+AS_LARGE = {
+    "max_connections": "max_connections",
+    "max_worker_processes": "max_worker_processes",
+    "max_wal_senders": "max_wal_senders",
+    "max_prepared_xacts": "max_prepared_transactions",
+    "max_locks_per_xact": "max_locks_per_transaction",
+}
+# Of pg_receivewal: the log that it wants next is nowhere any more.
+TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer")
+
+
+def place(settings: Settings) -> pathlib.Path:
+    """Where it is kept."""
+    return pathlib.Path(settings.present, "directory")
+
+
+def copies(kept: pathlib.Path) -> list[tuple[datetime.datetime, pathlib.Path]]:
+    """Whole copies in a folder as place() is one, with the time at which each was complete, the oldest first."""
+    found = kept.glob("base/*Z")
+    return sorted((datetime.datetime.strptime(path.name, STAMP).replace(tzinfo=datetime.UTC), path) for path in found)
+
+
+def torn(settings: Settings) -> bool:
+    """Whether the log fits no copy, for something of it was lost, or these are other databases."""
+    return (place(settings) / "torn").exists()
+
+
+def refresh(settings: Settings) -> None:
+    """Make a whole copy each day, and forget what is older than wanted. Needs the lock "directory".
+
+    :raises Problem: no database gives one, or this site is not active
+    """
+    epoch = periods.enter(settings, place(settings))
+    there, now = copies(place(settings)), datetime.datetime.now(datetime.UTC)
+    if not there or now - there[-1][0] > DAY or torn(settings):
+        if there:
+            # Databases that have lost the directory must not replace the copy that restores it.
+            commands.output("psql", "-XAtd", "service=directory", "-c", "SELECT FROM mail.active_domains LIMIT 0")
+        half = place(settings) / "base/half"
+        shutil.rmtree(half, ignore_errors=True)
+        half.parent.mkdir(parents=True, exist_ok=True)
+        # From a replica, if one answers.
+        commands.output(
+            "pg_basebackup",
+            "--dbname=service=copy",
+            f"--pgdata={half}",
+            "--checkpoint=fast",
+            "--wal-method=stream",
+            "--no-sync",
+            seconds=TIMEOUT_SECONDS,
+        )
+        commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=TIMEOUT_SECONDS)
+        if periods.active_epoch(settings) != epoch:
+            raise Problem("The active site changed while the directory was copied. The next backup copies it again.")
+        half.rename(half.parent / datetime.datetime.now(datetime.UTC).strftime(STAMP))
+        if torn(settings):
+            # What was before can only come back from the archive.
+            for path in [*(path for _when, path in there), *place(settings).glob("wal-until-*")]:
+                shutil.rmtree(path)
+            (place(settings) / "torn").unlink()
+    periods.note_copy(settings, place(settings), copies(place(settings))[0][0])
+    periods.thin(settings, place(settings))
+    old = [path for when, path in copies(place(settings)) if now - when > settings.directory_days * DAY]
+    # The newest of them is where the first wanted moment begins.
+    for path in old[:-1]:
+        shutil.rmtree(path)
+    _thin_log(settings)
+
+
+def _first(copy: pathlib.Path) -> str:
+    """The file of the log with which a whole copy begins."""
+    found = re.search(r"\(file ([0-9A-F]{24})\)", (copy / "backup_label").read_text(encoding="utf-8"))
+    return found[1] if found else ""
+
+
+def missing(names: Iterable[str], first: str) -> list[str]:
+    """Files that a log should have between the first wanted and the last.
+
+    :param names: as PostgreSQL gives them: timeline, and the number of the piece in two parts. A timeline that ended leaves half a piece, which the next
+        one has whole.
+    """
+
+    def number(name: str) -> int:
+        return int(name[8:16], 16) * 256 + int(name[16:24], 16)
+
+    there = {number(name): name[:8] for name in sorted(names) if re.match(r"[0-9A-F]{24}(\.partial)?$", name)}
+    if not there or not first:
+        return [first] if first else []
+    gaps = [piece for piece in range(number(first), max(there)) if piece not in there]
+    return [f"{first[:8]}{piece // 256:08X}{piece % 256:08X}" for piece in gaps]
+
+
+def gaps(kept: pathlib.Path) -> list[str]:
+    """Files of the log that are missing, so that some moments cannot come back."""
+    oldest = min(kept.glob("base/*Z"), default=None)
+    if not oldest:
+        return []
+    # A whole copy brings what was written while it was made.
+    return missing(
+        (path.name for folder in (kept / "wal", oldest / "pg_wal") for path in folder.glob("*")), _first(oldest)
+    )
+
+
+def _thin_log(settings: Settings) -> None:
+    """Remove what is older than the oldest copy."""
+    there = copies(place(settings))
+    if there and _first(there[0][1]) and (place(settings) / "wal").is_dir():
+        commands.output(f"{TOOLS}/pg_archivecleanup", str(place(settings) / "wal"), _first(there[0][1]))
+
+
+def _wait_until_active(settings: Settings) -> int:
+    """Return the epoch."""
+    # A site that always was a single one must not wait for a base backup, which holds the lock.
+    if not settings.site_agents and not (place(settings) / periods.RECORD).exists():
+        return periods.SINGLE_SITE
+    reported = ""
+    while True:
+        try:
+            with state.lock(settings, "directory"):
+                return periods.enter(settings, place(settings))
+        except Problem as problem:
+            if str(problem) != reported:
+                print(reported := str(problem), flush=True)
+        time.sleep(periods.POLL_SECONDS)
+
+
+def _watch_site(settings: Settings, epoch: int, receiver: subprocess.Popen[str]) -> None:
+    """End the receiver with its period. A new period gets its first whole copy now, and not with the next backup."""
+    while True:
+        time.sleep(periods.POLL_SECONDS)
+        if receiver.poll() is not None:
+            return
+        try:
+            with state.lock(settings, "directory"):
+                if periods.enter(settings, place(settings)) != epoch:
+                    break
+                if not copies(place(settings)):
+                    refresh(settings)
+        except periods.Idle:
+            break
+        except (Problem, OSError) as problem:  # the connection cannot change its history, so it may stay
+            print(problem, flush=True)
+    receiver.terminate()
+
+
+def receive(settings: Settings) -> None:
+    """Write down the log as the databases write it, for as long as they give it.
+
+    :raises Problem: they do not, or something is missing in between
+    """
+    epoch = _wait_until_active(settings)
+    log = place(settings) / "wal"
+    log.mkdir(parents=True, exist_ok=True)
+    _know(settings)
+    command = [
+        "pg_receivewal",
+        "--dbname=service=log",
+        f"--directory={log}",
+        f"--slot={settings.slot}",
+        "--no-loop",
+        "--status-interval=2",
+    ]
+    with subprocess.Popen(
+        command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace"
+    ) as receiver:
+        assert receiver.stderr
+        if settings.site_agents:
+            threading.Thread(target=_watch_site, args=(settings, epoch, receiver), daemon=True).start()
+        said = ""
+        for line in receiver.stderr:
+            print(line, end="", flush=True)
+            said = (said + line)[-2000:]
+    if TORN.search(said):
+        _begin_anew(settings)
+        raise Problem(
+            "The databases do not have the log any more that comes next here. It goes on from now, and the next backup makes a whole copy."
+        )
+    raise Problem(
+        f"The log of the directory ended: {said.strip().splitlines()[-1] if said else 'the database ended the connection'}"
+    )
+
+
+def _begin_anew(settings: Settings) -> None:
+    """What comes from now on fits no copy that is there, so the next run makes a new one."""
+    log = place(settings) / "wal"
+    log.rename(log.parent / f"wal-until-{datetime.datetime.now(datetime.UTC).strftime(STAMP)}")
+    log.mkdir()
+    (place(settings) / "torn").touch()
+
+
+def leader_system() -> str:
+    """PostgreSQL's identifier of the databases, also if they have no directory."""
+    return commands.output("psql", "-XAtd", "service=log replication=true", "-c", "IDENTIFY_SYSTEM").partition("|")[0]
+
+
+def _know(settings: Settings) -> None:
+    """See whether these are the databases of before, or others that were founded since.
+
+    :raises Problem: none of them leads
+    """
+    now, known = leader_system(), place(settings) / "system"
+    before = known.read_text(encoding="utf-8").split() if known.exists() else []
+    if before[:1] != [now]:
+        if before:
+            _begin_anew(settings)
+        known.write_text(f"{now} {datetime.datetime.now(datetime.UTC).strftime(STAMP)}\n", encoding="utf-8")
+
+
+@contextlib.contextmanager
+def as_of(settings: Settings, kept: pathlib.Path, when: datetime.datetime | None) -> Iterator[str]:
+    """Start a database of our own with what the directory held at a moment, on no port; give what psql connects with.
+
+    :param kept: a folder as place() has it, perhaps from the archive
+    :param when: None for the last moment that is there
+    :raises Problem: nothing is kept of that moment, or it is damaged
+    """
+    kept = periods.folder_of(kept, when)
+    there = copies(kept)
+    fitting = [path for complete, path in there if when is None or complete <= when]
+    if not fitting:
+        if not there or when is None:
+            raise Problem("Found no copy of the directory, expected one; start playbooks/backup.yml.")
+        raise Problem(
+            f"Found no copy of the directory that is older than {when:%Y-%m-%d %H:%M} UTC; the first moment is {there[0][0]:%Y-%m-%d %H:%M}."
+        )
+    with tempfile.TemporaryDirectory(prefix="directory-", dir=settings.work) as work:
+        data = pathlib.Path(work, "data")
+        try:
+            try:
+                _start(data, fitting[-1], kept, when)
+            except _NothingLater:
+                # All that was ever written is of before that moment.
+                _start(data, fitting[-1], kept, None)
+            yield f"host={work} user=postgres dbname=mail"
+        finally:
+            commands.run(f"{TOOLS}/pg_ctl", "--silent", "--mode=immediate", f"--pgdata={data}", "stop")
+
+
+class _NothingLater(Exception):
+    """The log ends before the wanted moment."""
+
+
+def _start(data: pathlib.Path, copy: pathlib.Path, kept: pathlib.Path, when: datetime.datetime | None) -> None:
+    """Start a whole copy, and replay the log up to a moment.
+
+    :raises Problem: it is damaged
+    """
+    shutil.rmtree(data, ignore_errors=True)
+    shutil.copytree(copy, data)
+    data.chmod(0o700)
+    _configure(data, kept, when)
+    log = data.parent / "log"
+    log.write_text("", encoding="utf-8")
+    started = commands.run(
+        f"{TOOLS}/pg_ctl",
+        "--silent",
+        "--wait",
+        f"--timeout={TIMEOUT_SECONDS}",
+        f"--pgdata={data}",
+        f"--log={log}",
+        "start",
+        seconds=TIMEOUT_SECONDS + 60,
+    )
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not started.returncode and time.monotonic() < deadline:
+        answer = commands.run(
+            "psql", "-XAtd", f"host={data.parent} user=postgres dbname=postgres", "-c", "SELECT pg_is_in_recovery()"
+        )
+        if answer.stdout.strip() == "f":
+            return
+        if answer.returncode and not (data / "postmaster.pid").exists():
+            break
+        time.sleep(0.2)
+    said = log.read_text(encoding="utf-8", errors="replace")
+    if "recovery ended before configured recovery target was reached" in said:
+        raise _NothingLater
+    reasons = re.findall(r"(?:FATAL|PANIC|ERROR): +(.*)", said)
+    raise Problem(
+        f"The copy of the directory does not start: {reasons[-1] if reasons else started.stderr.strip() or 'its log has no end'}"
+    )
+
+
+def _configure(data: pathlib.Path, kept: pathlib.Path, when: datetime.datetime | None) -> None:
+    """Settings of our own in the place of Patroni's."""
+    control = dict(re.findall(r"(?m)^(\w+) setting: +(\d+)", commands.output(f"{TOOLS}/pg_controldata", str(data))))
+    # Until the next whole copy, the log that fits the present ones is the first that was set aside.
+    log = min(kept.glob("wal-until-*"), default=kept / "wal") if (kept / "torn").exists() else kept / "wal"
+    settings = {
+        "listen_addresses": "",
+        "unix_socket_directories": str(data.parent),
+        "hba_file": f"{data}/pg_hba.conf",
+        "ident_file": f"{data}/pg_ident.conf",
+        "archive_mode": "off",
+        "ssl": "off",
+        "fsync": "off",
+        "shared_buffers": "64MB",
+        "log_min_messages": "warning",
+        "restore_command": f'cp "{log}/%f" "%p" || cp "{log}/%f.partial" "%p"',
+        "recovery_target_action": "promote",
+        **{name: control[old] for old, name in AS_LARGE.items() if old in control},
+    }
+    if when:
+        settings["recovery_target_time"] = f"{when:%Y-%m-%d %H:%M:%S}+00"
+    lines = [f"{name} = '{value}'\n" for name, value in settings.items()]
+    (data / "postgresql.conf").write_text("".join(lines), encoding="utf-8")
+    (data / "postgresql.auto.conf").write_text("", encoding="utf-8")
+    (data / "pg_hba.conf").write_text("local all all trust\n", encoding="utf-8")
+    (data / "pg_ident.conf").write_text("", encoding="utf-8")
+    (data / "standby.signal").unlink(missing_ok=True)
+    (data / "recovery.signal").touch()
+
+
+def quoted(text: str) -> str:
+    """A text in SQL."""
+    return "'" + text.replace("'", "''") + "'"
+
+
+def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, Any]:
+    """What accounts.yml takes, to have accounts and domains again as they are in a database; all of them if none is named.
+
+    An account comes with the aliases that lead to it. ``mailboxes`` has the id of each one's mailbox, ``system`` the identifier of the database.
+    """
+
+    def among(names: list[str]) -> str:
+        return f"({', '.join(quoted(name) for name in ['', *names])})"
+
+    every = "true" if not addresses and not domains else "false"
+    values = {"EVERY": every, "ADDRESSES": among(addresses), "DOMAINS": among(domains), "IDENTITY": identity.QUERY}
+    text = re.sub("|".join(values), lambda word: values[word[0]], LISTS)
+    found: dict[str, Any] = json.loads(commands.output("psql", "-XAtd", dsn, "-c", text, seconds=TIMEOUT_SECONDS))
+    found["mailboxes"] = {account["address"]: account.pop("mailbox") for account in found["mail_accounts"]}
+    return found
+
+
+LISTS = """
+WITH a AS (SELECT * FROM mail.accounts WHERE EVERY OR address IN ADDRESSES OR domain IN DOMAINS),
+     l AS (SELECT * FROM mail.aliases WHERE EVERY OR address IN ADDRESSES OR domain IN DOMAINS
+                                         OR address IN (SELECT alias FROM mail.alias_destinations WHERE destination IN ADDRESSES))
+SELECT json_build_object(
+    'system', (SELECT system_identifier::text FROM pg_control_system()),
+    'identity', (IDENTITY),
+    'mail_domains', (SELECT coalesce(json_agg(json_build_object('name', name, 'catch_all', coalesce(catch_all, ''), 'enabled', enabled) ORDER BY name), '[]')
+                     FROM mail.domains WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
+    'mail_accounts', (SELECT coalesce(json_agg(json_build_object(
+        'address', address, 'password_hash', password, 'quota', quota_bytes::text, 'seat', seat, 'enabled', enabled, 'keep', keep, 'mailbox', mailbox,
+        'password_sources', json_build_object('administrator_password', to_jsonb(a) -> 'administrator_password',
+                                              'imported_password', to_jsonb(a) -> 'imported_password'),
+        'forward', ARRAY(SELECT destination FROM mail.account_forwards WHERE account = address ORDER BY 1),
+        'send_as', ARRAY(SELECT sender FROM mail.account_senders WHERE account = address ORDER BY 1)) ORDER BY address), '[]') FROM a),
+    'mail_aliases', (SELECT coalesce(json_agg(json_build_object(
+        'address', address, 'enabled', enabled,
+        'destinations', ARRAY(SELECT destination FROM mail.alias_destinations WHERE alias = address ORDER BY 1)) ORDER BY address), '[]') FROM l))
+"""

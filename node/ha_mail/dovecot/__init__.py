@@ -1,0 +1,1 @@
+"""What Dovecot calls or consults, and the care of its sessions and mailboxes."""

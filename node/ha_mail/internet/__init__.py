@@ -1,0 +1,1 @@
+"""Public certificates and DNS."""

@@ -1,0 +1,1 @@
+"""Health checks, remedies, the cluster's verdict, and the availability prober."""

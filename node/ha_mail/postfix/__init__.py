@@ -1,0 +1,1 @@
+"""What Postfix consults: the queue journal, the table of repeats, and TLS policies."""

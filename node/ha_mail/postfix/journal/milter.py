@@ -1,0 +1,73 @@
+"""Postfix asks here at the end of each message (its milter protocol, version 6), and tells the sender what it is answered.
+
+Only that one question is wanted. The message itself is read where it lies, in the queue.
+"""
+
+from __future__ import annotations
+
+import re
+import socket
+import socketserver
+import struct
+
+from ha_mail.postfix.journal.peers import Copies
+
+# Version, what may be changed (nothing), which steps are left out: connect, HELO, MAIL, RCPT, body, headers, their end, unknown commands, DATA.
+OPTIONS = struct.Struct(">III")
+VERSION, LEFT_OUT = 6, 0x37F
+# A message of Postfix: the macros of a client and of a step.
+LONGEST = 1_000_000
+ID = re.compile(rb"[0-9A-Za-z]{5,40}")
+ACCEPTED = b"c"
+NO_COPY = b"y451 4.3.0 No second copy of this message can be stored now, try again in a minute\0"
+
+
+def queue_id(macros: bytes) -> str:
+    """The one that Postfix gives at the end of a message (a letter for the step, then names and values); nothing if there is none."""
+    words = macros[1:].split(b"\0")
+    found = dict(zip(words[::2], words[1::2], strict=False)).get(b"i", b"")
+    return found.decode() if ID.fullmatch(found) else ""
+
+
+class Conversation(socketserver.StreamRequestHandler):
+    """One smtpd or pickup, and all messages that it receives."""
+
+    server: Server
+
+    def _say(self, words: bytes) -> None:
+        self.wfile.write(len(words).to_bytes(4) + words)
+
+    def handle(self) -> None:
+        """Until it leaves."""
+        name = ""
+        while len(head := self.rfile.read(4)) == 4:
+            length = int.from_bytes(head)
+            if not 0 < length <= LONGEST:
+                return
+            said = self.rfile.read(length)
+            command, data = said[:1], said[1:]
+            if command == b"O":
+                _version, _actions, steps = OPTIONS.unpack_from(data)
+                self._say(b"O" + OPTIONS.pack(VERSION, 0, steps & LEFT_OUT))
+            elif command == b"D":
+                name = queue_id(data) or name
+            elif command == b"E":
+                self._say(ACCEPTED if name and self.server.copies.accept(name) else NO_COPY)
+                name = ""
+            elif command == b"Q":
+                return
+
+
+class Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
+    """On the socket that systemd keeps open, so that nobody is refused while this program starts anew."""
+
+    daemon_threads = True
+
+    def __init__(self, descriptor: int, copies: Copies) -> None:
+        self.copies = copies
+        super().__init__("", Conversation, bind_and_activate=False)
+        self.socket.close()
+        self.socket = socket.socket(fileno=descriptor)
+
+    def handle_error(self, request: object, client_address: object) -> None:
+        """A smtpd that dies in the middle is no news here."""

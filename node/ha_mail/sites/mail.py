@@ -1,0 +1,128 @@
+"""The daemon's work on a mail server: it follows the seats to the active site, and replays after a promotion."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import time
+import urllib.request
+from typing import Any
+
+from ha_mail import Problem, commands, files, log
+from ha_mail.site import Mode
+from ha_mail.sites.permission import Permission, read_text
+from ha_mail.sites.settings import Settings
+
+SERVICE_FILE = "/etc/ha-mail/pg_service.conf"
+JOURNAL = "/usr/local/lib/ha-mail/queue-journal"
+# Dovecot may ask a replica that gets the new seats a moment later, and would cache the old ones again.
+FLUSH_AFTER_SECONDS = (0, 1, 3, 10)
+REPLAY_TIMEOUT_SECONDS = 3600
+# Dovecot reconnects to a database after 1, 5 and 25 s, and meanwhile lets lookups wait for up to a minute.
+LONG_OUTAGE_SECONDS = 4
+
+
+def _attempt(*command: str) -> None:
+    """For a daemon that may be stopped, and then needs nothing."""
+    with contextlib.suppress(Problem):
+        commands.run(*command, seconds=10)
+
+
+class Mail:
+    """`step` and `replay` are for a thread each; others call `report`."""
+
+    def __init__(self, settings: Settings, permission: Permission) -> None:
+        self._settings, self._permission = settings, permission
+        self._connection: Any = None
+        self._seats_at: str | None = None  # the site whose seats the directory has; empty without any mailbox
+        self._unreadable_since: float | None = None
+        self._flushes_due: list[float] = []
+        self._queue_flush_due = False
+        self._replayed_file = f"{settings.state_dir}/replayed"
+        self._replayed_epoch = int(read_text(self._replayed_file) or 0)
+
+    def _read_seats(self) -> str:
+        try:
+            import psycopg2  # noqa: PLC0415 - slow to import, and the commands do not need it
+
+            if not self._connection:
+                os.environ.setdefault("PGSERVICEFILE", SERVICE_FILE)
+                self._connection = psycopg2.connect(
+                    "service=mail-any tcp_user_timeout=3000 application_name=ha-mail-site"
+                )
+                self._connection.autocommit = True
+            with self._connection.cursor() as cursor:
+                cursor.execute(
+                    "SELECT seat_address::inet = ANY (%s::inet[]) FROM mail.mailbox_seats LIMIT 1",
+                    (list(self._settings.other.seats.values()),),
+                )
+                rows = cursor.fetchall()
+        except Exception as error:
+            if self._connection:
+                self._connection.close()
+            self._connection, self._unreadable_since = None, self._unreadable_since or time.monotonic()
+            raise Problem(f"the directory: {' '.join(str(error).split())}") from None
+        return "" if not rows else self._settings.other.name if rows[0][0] else self._settings.own.name
+
+    def step(self) -> None:
+        """Make Dovecot and Postfix forget the seats of the site that was active before."""
+        seats_at, previous = self._read_seats(), self._seats_at
+        if self._unreadable_since and time.monotonic() - self._unreadable_since > LONG_OUTAGE_SECONDS:
+            # Dovecot starts new workers, which connect at once.
+            _attempt("pkill", "--uid", "dovecot", "--full", "^dovecot/auth (-w|worker)")
+        self._unreadable_since = None
+        if seats_at != previous:
+            self._flushes_due = [time.monotonic() + seconds for seconds in FLUSH_AFTER_SECONDS]
+        if self._flushes_due and self._flushes_due[0] <= time.monotonic():
+            self._flushes_due.pop(0)
+            _attempt("doveadm", "auth", "cache", "flush")
+        self._seats_at = seats_at
+        if previous and seats_at != previous:
+            self._queue_flush_due = True
+            # Connections to a site that has lost its power would only time out.
+            _attempt("systemctl", "try-restart", "--no-block", "ha-mail-site-tunnel.service")
+            for address in self._settings.other.seats.values() if seats_at == self._settings.own.name else ():
+                _attempt("doveadm", "kick", "-h", address, "*")
+        elif self._queue_flush_due and len(self._flushes_due) <= 1:
+            self._queue_flush_due = False
+            _attempt("postqueue", "-f")
+
+    def _must_replay(self) -> bool:
+        record = self._permission.record
+        return bool(
+            record
+            and record.site == self._settings.own.name
+            and not (record.planned or record.standby)
+            and self._replayed_epoch < record.epoch
+        )
+
+    def replay(self) -> None:
+        """Deliver the queues of the site that was lost, once in an epoch."""
+        state = self._permission.state
+        if state.mode is Mode.ACTIVE and self._must_replay() and self._seats_at in (self._settings.own.name, ""):
+            for line in commands.output(JOURNAL, "replay-site", seconds=REPLAY_TIMEOUT_SECONDS).splitlines():
+                log.info(line.removeprefix("<5>"))
+            files.replace(self._replayed_file, str(state.epoch), durable=True)
+            self._replayed_epoch = state.epoch
+
+    def report(self) -> dict[str, Any]:
+        """The replicator's state at this moment, as far as it answers."""
+        report: dict[str, Any] = {"seats_at": self._seats_at, "replayed": not self._must_replay()}
+        with contextlib.suppress(OSError):
+            report["journal_answered_at"] = os.stat(self._settings.journal_answered).st_mtime
+        with contextlib.suppress(OSError, ValueError, KeyError):
+            with urllib.request.urlopen(
+                f"http://127.0.0.1:{self._settings.ports['replicator']}/", timeout=2
+            ) as response:
+                status = json.load(response)
+            seats = {
+                name: {
+                    "serving": seat["serving"],
+                    "filled": seat["copy"] != "new",
+                    "complete_until": seat["complete_until"],
+                }
+                for name, seat in status["seats"].items()
+            }
+            report |= {"seats": seats, **{key: status[key] for key in ("flushed", "far", "counters")}}
+        return report

@@ -1,0 +1,125 @@
+"""The steps of a rejoin on one node. Each can be repeated, and those that destroy anything check the record first."""
+
+from __future__ import annotations
+
+import glob
+import os
+import shutil
+import threading
+from collections.abc import Callable
+from typing import Any
+
+from ha_mail import Problem, commands
+from ha_mail.mailboxes import NAME
+from ha_mail.sites import database, differences
+from ha_mail.sites.permission import Permission
+from ha_mail.sites.record import Joined, Step
+from ha_mail.sites.settings import Settings
+from ha_mail.sites.store import Store
+from ha_mail.store.replicator import disk
+
+SERVICE_TIMEOUT_SECONDS, DUMP_TIMEOUT_SECONDS = 150, 600
+
+
+def _systemctl(*arguments: str) -> None:
+    commands.output("systemctl", *arguments, seconds=SERVICE_TIMEOUT_SECONDS)
+
+
+class Steps:
+    """For the threads of the API."""
+
+    def __init__(self, settings: Settings, permission: Permission, local: Store) -> None:
+        self._settings, self._permission, self._local, self._lock = settings, permission, local, threading.Lock()
+
+    def operations(self) -> dict[str, Callable[..., Any]]:
+        """By their names in the API."""
+
+        def guarded(step: Callable[..., Any]) -> Callable[..., Any]:
+            def call(epoch: int, **arguments: Any) -> Any:
+                with self._lock:
+                    record = self._permission.record
+                    if not record or record.epoch != epoch or record.site == self._settings.own.name:
+                        raise Problem(f"found the record {record}, expected epoch {epoch} of the other site.")
+                    return step(epoch, **arguments)
+
+            return call
+
+        steps = (
+            self.save,
+            self.set_aside,
+            self.compare_queue,
+            self.stop_database,
+            self.discard_database,
+            self.start_database,
+        )
+        return {"directory": self.directory, **{step.__name__: guarded(step) for step in steps}}
+
+    def directory(self) -> dict[str, Any]:
+        """On the active site: its directory now, and at its promotion."""
+        return {"active": database.read_directory(self._settings), "base": database.read_base(self._settings)}
+
+    def save(
+        self, epoch: int, active: differences.Directory, base: differences.Directory | None, check: bool
+    ) -> dict[str, Any]:
+        """On the former leader: dump its directory, and list what only it has."""
+        former = database.read_directory(self._settings)
+        changes = differences.describe(base or active, former, active)
+        path = f"{self._settings.state_dir}/before-epoch-{epoch}"
+        if not check:
+            os.makedirs(path, 0o700, exist_ok=True)
+            port, dump = str(self._settings.ports["postgresql"]), f"{path}/directory.dump"
+            commands.output(
+                *("pg_dump", "-h", "/run/postgresql", "-p", port, "-U", "postgres", "-Fc", "-f", f"{dump}.new", "mail"),
+                seconds=DUMP_TIMEOUT_SECONDS,
+            )
+            os.replace(f"{dump}.new", dump)
+            with open(f"{path}/changes.txt", "w", encoding="utf-8") as file:
+                file.writelines(f"{line}\n" for line in changes)
+            for written in (file.name, path, self._settings.state_dir):
+                disk.sync(written)
+        return {"changes": changes, "mailboxes": differences.own_mailboxes(base or active, former), "path": path}
+
+    def set_aside(self, epoch: int, mailboxes: list[str]) -> list[str]:
+        """Move mailboxes out of the store, where nothing expires them. Returns their new paths."""
+        root, moved = self._settings.mail_path, []
+        target = f"{root}/.replication/before-epoch-{epoch}"
+        for name in filter(NAME.fullmatch, mailboxes):
+            path = f"{target}/{name.replace('/', ':')}"
+            if os.path.isdir(f"{root}/{name}") and not os.path.exists(path):
+                os.makedirs(target, 0o700, exist_ok=True)
+                os.rename(f"{root}/{name}", path)
+                disk.sync(target)
+            moved += [path] if os.path.exists(path) else []
+        return moved
+
+    def compare_queue(self, _epoch: int) -> None:
+        """Before Postfix starts, the queue journal removes what the other site has replayed."""
+        _systemctl("try-restart", "postfix.service")
+
+    def _require_copying(self, epoch: int) -> None:
+        if (joined := self._local.read().joined) != Joined(epoch, Step.COPYING):
+            raise Problem(f"found {joined}, expected a rejoin that copies the database in epoch {epoch}.")
+
+    def stop_database(self, _epoch: int) -> None:
+        """Stop Patroni, and with it PostgreSQL."""
+        _systemctl("stop", "patroni.service")
+
+    def discard_database(self, epoch: int) -> None:
+        """Rename the data directory. That of an earlier epoch is deleted; its dump stays."""
+        self._require_copying(epoch)
+        self.stop_database(epoch)
+        data = self._settings.data_dir
+        if not commands.run("pgrep", "--uid", "postgres", "--pidfile", f"{data}/postmaster.pid").returncode:
+            raise Problem("PostgreSQL still runs without Patroni, expected it to stop. End Patroni's pause.")
+        kept = f"{data}.before-epoch-{epoch}"
+        if os.path.isdir(kept):
+            shutil.rmtree(data, ignore_errors=True)  # a copy of the active site, from an interrupted rejoin
+        if os.path.isdir(data):
+            os.rename(data, kept)
+        disk.sync(os.path.dirname(data))
+        for earlier in set(glob.glob(f"{glob.escape(data)}.before-epoch-*")) - {kept}:
+            shutil.rmtree(earlier)
+
+    def start_database(self, _epoch: int) -> None:
+        """Patroni copies the database from the other site, or from the neighbour that did."""
+        _systemctl("start", "patroni.service")

@@ -1,0 +1,1 @@
+"""The services around rspamd: sender lookups, learning, and Valkey."""

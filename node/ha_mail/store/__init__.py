@@ -1,0 +1,1 @@
+"""The mail store: its replicator, and the checks of its disk."""

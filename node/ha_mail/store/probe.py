@@ -1,0 +1,231 @@
+"""mail-store-probe [--mounted] [--wait SECONDS] | --serve: can mail be stored on this node right now?
+
+Exit code 0 and "ok", or 1 and the reason, always within the deadline. The plain call writes, syncs, reads and removes a
+small file of its own; --mounted only looks whether the store is mounted; --wait repeats until it is so. --serve answers
+PING with PONG or the reason on a socket from systemd, for those who ask every second: a process that stays costs a
+fraction of one that starts. What it answers was always found after it was asked.
+
+A process that waits for a dead file system cannot be killed. So a child does the work, the parent only waits for its
+word, and a lock that the child inherits keeps a second child from being started while the first still hangs.
+A plain call imports C modules only, and so starts in half the time.
+
+What is the store, and how long it may take, says CONFIGURATION: lines of the form name=value, which the shell reads too.
+"""
+
+import errno
+import fcntl
+import posix
+import select
+import sys
+import time
+
+CONFIGURATION = '/etc/ha-mail/mail-store.conf'
+DIRECTORY_ID = '/etc/ha-mail/directory-id'
+HUNG = '/run/mail-store-disk-hung'  # written by mail-store-disk
+
+
+def settings() -> dict[str, str]:
+    """What CONFIGURATION says."""
+    with open(CONFIGURATION, encoding='utf-8') as file:
+        pairs = [line.rstrip('\n').partition('=') for line in file if not line.startswith('#')]
+    return {name: value.strip("'") for name, _, value in pairs}
+
+
+SETTINGS = settings()
+PATH = SETTINGS['path']
+TYPES = SETTINGS['types'].split()
+DEADLINE = float(SETTINGS['deadline'])
+MARK = SETTINGS.get('mark')
+# While mailboxes move to this node's own disk (migrate-store.yml), it has to work too.
+NEXT = SETTINGS.get('next')
+
+
+def mount_problem() -> str | None:
+    """Read from the kernel's table, because a stat of a dead file system would hang."""
+    if MARK:
+        return None  # the child looks for it
+    found = None
+    with open('/proc/self/mountinfo', encoding='utf-8', errors='surrogateescape') as table:
+        for line in table:
+            left, _, right = line.partition(' - ')
+            if left.split(' ')[4] == PATH:
+                found = right.split(' ')[0]  # the last one covers those before it
+    if found is None:
+        return f'{PATH} is not a mount point: the mail store is not mounted'
+    if TYPES and found not in TYPES:
+        return f'{PATH} is mounted with type {found}, expected one of: {", ".join(TYPES)}'
+    return None
+
+
+def disk_problem() -> str | None:
+    """Why this node gives its seats up although it can write, to the other copies: most of what is on a disk that hangs is not mail."""
+    try:
+        with open(HUNG, encoding='utf-8') as file:
+            return file.read().strip()
+    except FileNotFoundError:
+        return None
+
+
+def write_problem() -> str | None:
+    """Runs in the child."""
+    try:
+        if posix.geteuid() == 0:
+            posix.setgroups([])
+            posix.setgid(int(SETTINGS['gid']))
+            posix.setuid(int(SETTINGS['uid']))
+        posix.umask(0o077)
+        return write(PATH, MARK) or (write(NEXT, f'{NEXT}/.copy') if NEXT else None)
+    except OSError as error:
+        return str(error)
+
+
+def identity(path: str) -> str:
+    """As ha_mail.directory_id reads it, whose import would take too long. Only a clear mismatch may stop a node."""
+    try:
+        with open(path, 'rb') as file:
+            text = file.read(64).strip()
+    except OSError:
+        return ''
+    return text.decode() if [part.isdigit() and len(part) for part in text.split(b'-')] == [8, 6, 6] else ''
+
+
+def write(path: str, mark: str | None) -> str | None:
+    """Write to one store."""
+    if (wanted := identity(DIRECTORY_ID)) and (found := identity(f'{path}/.directory')) not in ('', wanted):
+        return (
+            f'{path} has the mailboxes of directory {found}, expected {wanted}. Mount the right disk, or an empty '
+            'one, and run mail.ha.site'
+        )
+    # In the root, so that no directory has to be made. Three new nodes once made one for all at the same moment, one of them not yet connected to
+    # every copy: two directories of one name, which GlusterFS does not heal by itself, and in which nobody could write.
+    name = f'{path}/.probe-{posix.uname().nodename}'
+    text = b'%d %d\n' % (time.time_ns(), posix.getpid())
+    try:
+        if mark:
+            try:
+                posix.stat(mark)
+            except (FileNotFoundError, PermissionError):
+                return f'{mark} is not there: is the disk of the mailboxes mounted? Where it is a new one, run site.yml with --tags mail_store'
+        handle = posix.open(name, posix.O_RDWR | posix.O_CREAT | posix.O_TRUNC | posix.O_NOFOLLOW, 0o600)
+        posix.write(handle, text)
+        posix.fsync(handle)
+        posix.close(handle)
+        handle = posix.open(name, posix.O_RDONLY | posix.O_NOFOLLOW)
+        same = posix.read(handle, 100) == text
+        posix.close(handle)
+        posix.unlink(name)
+        return None if same else f'{name} gave back other bytes than were written'
+    except OSError as error:
+        # At once, before keepalived hears of it: mail-store-reserve would come up to a second later.
+        if error.errno == errno.ENOSPC and mark and release_reserve(path):
+            return write(path, mark)
+        return str(error)
+
+
+def release_reserve(path: str) -> bool:
+    """Remove one stage of the reserve that mail-store-reserve keeps; False if there is none."""
+    import shutil  # noqa: PLC0415 - not above: it would take longer than the rest of a plain call
+
+    try:
+        stage = f'{path}/.reserve/{max(posix.listdir(f"{path}/.reserve"))}'
+    except (OSError, ValueError):
+        return False
+    shutil.rmtree(stage, ignore_errors=True)
+    return not posix.access(stage, posix.F_OK)
+
+
+def probe(started: float) -> str | None:
+    """The reason why the store cannot be written to, or None."""
+    lock = posix.open(sys.argv[0], posix.O_RDONLY)
+    try:
+        return locked_probe(started, lock)
+    finally:
+        posix.close(lock)
+
+
+def locked_probe(started: float, lock: int) -> str | None:
+    """The same, once the lock is ours."""
+    while True:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            break
+        except BlockingIOError:
+            if time.monotonic() - started >= DEADLINE:
+                return f'an earlier probe still hangs in {PATH}'
+            time.sleep(0.02)
+    ear, mouth = posix.pipe()
+    child = posix.fork()
+    if child == 0:
+        # Whoever called may wait for the end of our output; a hanging child must not hold it open.
+        nothing = posix.open('/dev/null', posix.O_RDWR)
+        for stream in (0, 1, 2):
+            posix.dup2(nothing, stream)
+        problem = write_problem()
+        posix.write(mouth, ('!' + problem if problem else '+').encode(errors='replace')[:400])
+        posix._exit(0)
+    posix.close(mouth)
+    try:
+        if not select.select([ear], [], [], max(0.0, started + DEADLINE - time.monotonic()))[0]:
+            posix.kill(child, 9)  # SIGKILL
+            return f'no answer from {PATH} within {DEADLINE:g} s'
+        word = posix.read(ear, 400).decode(errors='replace')
+    finally:
+        posix.close(ear)
+    posix.waitpid(child, 0)
+    return None if word == '+' else word[1:] or 'the probe died without a word'
+
+
+def serve() -> None:
+    """Answer all who have asked, by one probe at a time."""
+    import socket  # noqa: PLC0415 - not above: it would take longer than the rest of a plain call
+
+    door = socket.socket(fileno=3)
+    door.setblocking(False)
+    while True:
+        select.select([door], [], [])
+        callers = []
+        while True:
+            try:
+                callers.append(door.accept()[0])
+            except OSError:
+                break
+        for caller in callers:
+            try:
+                caller.settimeout(0.2)
+                caller.recv(100)  # what was not read would take the answer with it
+            except OSError:
+                pass
+        # Once more after the probe, which may have waited for the disk.
+        answer = (mount_problem() or disk_problem() or probe(time.monotonic()) or disk_problem() or 'PONG').encode(
+            errors='replace'
+        ) + b'\n'
+        try:
+            while posix.waitpid(-1, posix.WNOHANG)[0]:
+                pass  # one that hung has come back
+        except ChildProcessError:
+            pass
+        for caller in callers:
+            try:
+                caller.send(answer)
+            except OSError:
+                continue  # it has left
+            finally:
+                caller.close()
+
+
+def main(arguments: list[str]) -> None:
+    """Print the verdict and end with its exit code."""
+    if arguments == ['--serve']:
+        serve()
+    only_mounted = '--mounted' in arguments
+    until = time.monotonic() + (float(arguments[arguments.index('--wait') + 1]) if '--wait' in arguments else 0)
+    while True:
+        started = time.monotonic()
+        problem = mount_problem()
+        if not problem and (MARK or not only_mounted):
+            problem = disk_problem() or probe(started)
+        if not problem or time.monotonic() >= until:
+            break
+        time.sleep(0.2)
+    print(problem or f'ok, {time.monotonic() - started:.3f} s', flush=True)
+    posix._exit(1 if problem else 0)

@@ -1,0 +1,234 @@
+"""What the replicator knows about one copy of a mailbox: an SQLite database in its home.
+
+Rows are derived from Dovecot's files, so a lost catalog costs time, and tombstones that the other copies still have.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import sqlite3
+import time
+from collections.abc import Iterable, Iterator
+from typing import Any, NamedTuple
+
+from ha_mail.store.replicator import disk
+from ha_mail.store.replicator.index import Position
+
+FORMAT = 1
+SCHEMA = f"""
+BEGIN;
+CREATE TABLE messages (folder TEXT, uid INTEGER, guid TEXT, id TEXT, checksum INTEGER, serial INTEGER,
+                       PRIMARY KEY (folder, uid)) WITHOUT ROWID;
+CREATE INDEX messages_by_guid ON messages (guid);
+CREATE INDEX messages_by_id ON messages (id);
+CREATE INDEX messages_by_serial ON messages (serial);
+CREATE TABLE tombstones (id TEXT PRIMARY KEY, at INTEGER, serial INTEGER) WITHOUT ROWID;
+CREATE INDEX tombstones_by_serial ON tombstones (serial);
+CREATE TABLE registers (key TEXT PRIMARY KEY, value TEXT, at REAL, serial INTEGER) WITHOUT ROWID;
+CREATE TABLE settings (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
+PRAGMA user_version = {FORMAT};
+COMMIT;
+"""
+COLUMNS = "folder, uid, guid, id, checksum"
+# Marks the id of a message that was stored again on purpose after its deletion, as a restore does.
+RESTORED = "restored:"
+# The setting with the ids of salvaged messages, and the GUIDs of new folders, while a sync writes their files.
+ARRIVING = "arriving"
+
+
+class Row(NamedTuple):
+    """One message in one folder."""
+
+    folder: str  # GUID
+    uid: int
+    guid: str
+    id: str  # its key, its delivery id, or the id that it had before it was salvaged
+    checksum: int | None
+
+    @property
+    def key(self) -> str:
+        """Names this file on every copy."""
+        return f"{self.folder}.{self.uid}.{self.guid}"
+
+
+class Folder(NamedTuple):
+    """A folder, as far as the rows reflect it."""
+
+    name: str
+    uidvalidity: int
+    position: Position
+    stamp: str
+
+
+class Register(NamedTuple):
+    """A value of which the newest wins between copies: a folder's name, a subscription, a small file's hash."""
+
+    value: Any  # None: deleted
+    at: float
+
+
+class Catalog:
+    """Used by one thread at a time. Every change gets a serial number, by which a sync finds what is new."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        try:
+            self._connect()
+        except sqlite3.DatabaseError as error:
+            if not is_corruption(error):
+                raise
+            self.discard()
+            self._connect()
+        self.inode = os.stat(path).st_ino
+
+    def _connect(self) -> None:
+        self.database = sqlite3.connect(self.path, check_same_thread=False, isolation_level=None, cached_statements=32)
+        self.database.executescript(
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = 64;"
+            "PRAGMA wal_autocheckpoint = 256; PRAGMA journal_size_limit = 1048576;"
+        )
+        version = self.database.execute("PRAGMA user_version").fetchone()[0]
+        if not version:
+            self.database.executescript(SCHEMA)
+        elif version != FORMAT:
+            raise sqlite3.OperationalError(f"{self.path}: found format {version}, expected {FORMAT}; upgrade this node")
+        self.serial: int = self.get("serial", 0)
+
+    def close(self) -> None:
+        """Release the files."""
+        self.database.close()
+
+    def discard(self) -> None:
+        """Set a damaged catalog aside."""
+        self.close()
+        os.replace(self.path, f"{self.path}.damaged")
+        for suffix in ("-wal", "-shm"):
+            disk.remove(self.path + suffix)
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[None]:
+        """All changes inside happen together."""
+        self.database.execute("BEGIN IMMEDIATE")
+        try:
+            self.serial += 1
+            self.set("serial", self.serial)
+            yield
+            self.database.execute("COMMIT")
+        except BaseException:
+            if self.database.in_transaction:
+                self.database.execute("ROLLBACK")
+            raise
+
+    def flush(self) -> None:
+        """Make all transactions so far survive a power cut."""
+        disk.sync(f"{self.path}-wal")
+
+    def get(self, key: str, default: Any = None) -> Any:
+        """A value that belongs to this copy alone."""
+        found = self.database.execute("SELECT value FROM settings WHERE key = ?", (key,)).fetchone()
+        return json.loads(found[0]) if found else default
+
+    def set(self, key: str, value: Any) -> None:
+        """Store such a value."""
+        self.database.execute("INSERT OR REPLACE INTO settings VALUES (?, ?)", (key, json.dumps(value)))
+
+    def has_peers(self) -> bool:
+        """Whether any copy could be updated by a delta."""
+        return self.database.execute("SELECT 1 FROM settings WHERE key LIKE 'peer %'").fetchone() is not None
+
+    def forget_peers(self) -> None:
+        """Make the next sync with every copy compare everything."""
+        self.database.execute("DELETE FROM settings WHERE key LIKE 'peer %'")
+        self.set("generation", self.serial)
+
+    def folders(self) -> dict[str, Folder]:
+        """By GUID."""
+        return {
+            guid: Folder(name, uidvalidity, Position(*position), stamp)
+            for guid, (name, uidvalidity, position, stamp) in self.get("folders", {}).items()
+        }
+
+    def rows(self, condition: str, *values: object) -> list[Row]:
+        """Messages that meet a condition, which is always a literal of ours."""
+        return [Row(*row) for row in self.database.execute(f"SELECT {COLUMNS} FROM messages WHERE {condition}", values)]
+
+    def row(self, folder: str, uid: int) -> Row | None:
+        """One message."""
+        return next(iter(self.rows("folder = ? AND uid = ?", folder, uid)), None)
+
+    def uids(self, folder: str) -> frozenset[int]:
+        """The UIDs in a folder."""
+        return frozenset(
+            uid for (uid,) in self.database.execute("SELECT uid FROM messages WHERE folder = ?", (folder,))
+        )
+
+    def add(self, rows: Iterable[Row]) -> None:
+        """Add or replace messages."""
+        self.database.executemany(
+            "INSERT OR REPLACE INTO messages VALUES (?, ?, ?, ?, ?, ?)", ((*row, self.serial) for row in rows)
+        )
+
+    def drop(self, rows: Iterable[Row]) -> None:
+        """Forget messages, without a statement about why they are gone."""
+        self.database.executemany("DELETE FROM messages WHERE folder = ? AND uid = ?", (row[:2] for row in rows))
+
+    def bury(self, rows: list[Row]) -> None:
+        """Record that a user or an administrator deleted these messages."""
+        self.drop(rows)
+        now = int(time.time())
+        self.add_tombstones({name: now for row in rows for name in (row.key, row.id)})
+
+    def add_tombstones(self, tombstones: dict[str, int]) -> None:
+        """Store ``{id or key: time}``."""
+        self.database.executemany(
+            "INSERT OR REPLACE INTO tombstones VALUES (?, ?, ?)",
+            ((name, at, self.serial) for name, at in tombstones.items()),
+        )
+
+    def tombstones(self, after_serial: int = -1) -> dict[str, int]:
+        """``{id or key: time}``."""
+        return dict(self.database.execute("SELECT id, at FROM tombstones WHERE serial > ?", (after_serial,)))
+
+    def has_tombstone(self, name: str) -> bool:
+        """Whether there is one for an id or a key."""
+        return self.database.execute("SELECT 1 FROM tombstones WHERE id = ?", (name,)).fetchone() is not None
+
+    def is_deleted(self, row: Row) -> bool:
+        """Whether a tombstone covers a message."""
+        return self.has_tombstone(row.id) or (not row.id.startswith(RESTORED) and self.has_tombstone(row.key))
+
+    def deleted_rows(self) -> list[Row]:
+        """Messages that are present although a tombstone covers them."""
+        return self.rows(
+            "id IN (SELECT id FROM tombstones) OR (id NOT LIKE ? AND "
+            "folder || '.' || uid || '.' || guid IN (SELECT id FROM tombstones))",
+            f"{RESTORED}%",
+        )
+
+    def registers(self, after_serial: int = -1) -> dict[str, Register]:
+        """By key. Keys are stored as JSON, because file names need not be valid UTF-8."""
+        found = self.database.execute("SELECT key, value, at FROM registers WHERE serial > ?", (after_serial,))
+        return {json.loads(key): Register(json.loads(value), at) for key, value, at in found}
+
+    def set_registers(self, registers: dict[str, Register]) -> None:
+        """Store registers."""
+        self.database.executemany(
+            "INSERT OR REPLACE INTO registers VALUES (?, ?, ?, ?)",
+            ((json.dumps(key), json.dumps(value), at, self.serial) for key, (value, at) in registers.items()),
+        )
+
+    def drop_registers(self, keys: Iterable[str]) -> None:
+        """Forget registers, so that those of another copy win."""
+        self.database.executemany("DELETE FROM registers WHERE key = ?", ((json.dumps(key),) for key in keys))
+
+    def purge(self, before: float) -> None:
+        """Forget old deletions."""
+        self.database.execute("DELETE FROM tombstones WHERE at < ?", (before,))
+        self.database.execute("DELETE FROM registers WHERE value = 'null' AND at < ?", (before,))
+
+
+def is_corruption(error: sqlite3.Error) -> bool:
+    """Whether the database file is damaged, as opposed to a full or failing disk."""
+    return getattr(error, "sqlite_errorcode", 0) & 0xFF in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB)

@@ -1,0 +1,109 @@
+"""HTTP on the loopback interface: requests of the hook in Dovecot, the status, and the metrics.
+
+POST /open, /changed, /committed    with the body "SECRET SEAT MAILBOX"; /committed waits for the replica
+GET /, /metrics
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hmac
+import json
+import socket
+import socketserver
+from typing import TYPE_CHECKING, BinaryIO
+
+from ha_mail import Problem, log
+from ha_mail.mailboxes import NAME
+from ha_mail.store.replicator import status, wire
+
+if TYPE_CHECKING:
+    from ha_mail.store.replicator.service import Service
+
+MAX_LINE_BYTES, MAX_HEADERS = 1024, 50
+IDLE_SECONDS = 30
+# The address arrives before the promotion, and a handover with few sessions may take two seconds.
+PROMOTION_WAIT_SECONDS = 3.0
+
+Response = tuple[int, str]
+
+
+def _read_request(stream: BinaryIO) -> tuple[str, str, bytes] | None:
+    """http.server would cost as much CPU time as the sync."""
+    start, length = stream.readline(MAX_LINE_BYTES).split(), 0
+    for _header in range(MAX_HEADERS):
+        name, _, value = stream.readline(MAX_LINE_BYTES).partition(b":")
+        if not name.strip():
+            break
+        if name.lower() == b"content-length":
+            length = int(value)
+    if len(start) != 3 or not 0 <= length <= MAX_LINE_BYTES:
+        return None
+    return start[0].decode(), start[1].decode(), stream.read(length)
+
+
+def _post(service: Service, path: str, body: bytes) -> Response:
+    fields = body.decode(errors="replace").split()
+    if len(fields) != 3 or not hmac.compare_digest(fields[0].encode(), service.secret.encode()):
+        return 403, "expected a request of Dovecot's hook"
+    _secret, seat, mailbox = fields
+    if seat not in service.seats.states or not NAME.fullmatch(mailbox):
+        return 503, f"found the seat {seat} and the mailbox {mailbox}, expected ones of this site"
+    try:
+        if path != "/open":
+            service.changed(mailbox, seat, wait=path == "/committed")
+        elif service.seats.wait_until_serving(seat, PROMOTION_WAIT_SECONDS):
+            service.open(mailbox, seat)
+        else:
+            return 503, f"{seat} is not served here: {service.seats.states[seat].refused or 'this node is a replica'}"
+    except wire.Unavailable as error:
+        return 503, str(error)
+    except Exception as error:  # one bad mailbox must not stop the others
+        log.error(f"{mailbox}: {path[1:]} failed: {type(error).__name__}: {error}")
+        return 503, f"{type(error).__name__}: {error}"
+    return 200, ""
+
+
+def _get(service: Service, path: str) -> Response:
+    if path == "/":
+        return 200, json.dumps(status.collect(service))
+    if path == "/metrics":
+        return 200, status.metrics(status.collect(service))
+    return 404, "there are / and /metrics\n"
+
+
+def server(service: Service) -> socketserver.TCPServer:
+    """A server that is ready to run.
+
+    :raises Problem: the port is taken, which also keeps a second service from starting
+    """
+
+    class Handler(socketserver.StreamRequestHandler):
+        timeout = IDLE_SECONDS
+        disable_nagle_algorithm = True
+
+        def handle(self) -> None:
+            with contextlib.suppress(OSError, ValueError):
+                while request := _read_request(self.rfile):  # type: ignore[arg-type]
+                    method, path, body = request
+                    code, text = _post(service, path, body) if method == "POST" else _get(service, path)
+                    kind = "application/json" if path == "/" else "text/plain; version=0.0.4"
+                    content = text.encode(errors="replace")
+                    self.wfile.write(
+                        f"HTTP/1.1 {code} {'OK' if code == 200 else 'Error'}\r\nContent-Type: {kind}\r\n"
+                        f"Content-Length: {len(content)}\r\n\r\n".encode()
+                        + content
+                    )
+
+    class Server(socketserver.ThreadingTCPServer):
+        allow_reuse_address = daemon_threads = True
+        request_queue_size = socket.SOMAXCONN
+
+    port = service.settings.port
+    try:
+        return Server(("127.0.0.1", port), Handler)
+    except OSError as error:
+        raise Problem(
+            f"port {port}: {error.strerror}, expected it to be free. Does the service run already? "
+            '"replicator status" tells.'
+        ) from None

@@ -1,0 +1,328 @@
+"""Reads the index of a Dovecot folder: dovecot.index (format 7) and its transaction logs (format 1).
+
+The layouts are those of src/lib-index/mail-index.h and mail-transaction-log.h in Dovecot, unchanged since 2.0.
+Readers take no lock, as in Dovecot: the index file is replaced atomically and the log only grows.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import struct
+import zlib
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ha_mail.store.replicator import disk
+
+INDEX, LOG, OLD_LOG, CACHE = "dovecot.index", "dovecot.index.log", "dovecot.index.log.2", "dovecot.index.cache"
+
+# Record types. Those of expunges include a pattern that guards against corruption.
+EXPUNGE, EXPUNGE_GUID = 0xCD91, 0xED90
+APPEND, FLAG_UPDATE, HEADER_UPDATE, EXT_INTRO, EXT_HEADER_UPDATE = 0x2, 0x4, 0x20, 0x40, 0x100
+KEYWORD_UPDATE, KEYWORD_RESET, MODSEQ_UPDATE = 0x400, 0x800, 0x8000
+INDEX_DELETED, INDEX_UNDELETED, BOUNDARY = 0x20000, 0x40000, 0x80000
+TYPE_MASK, EXTERNAL = 0x0FFFFFFF, 0x10000000
+
+LOG_HEADER = struct.Struct("<BBHIIII")
+UIDVALIDITY_OFFSET, NEXT_UID_OFFSET = 24, 28
+SYSTEM_FLAGS, DELETED_FLAG = 0x1F, 0x04
+NEW_EXTENSION = 0xFFFFFFFF
+SDBOX_EXTENSION, KEYWORDS_EXTENSION = b"dbox-hdr", b"keywords"
+
+
+class Unreadable(Exception):
+    """The index is damaged, incomplete, or was replaced while it was read."""
+
+
+class UnknownFormat(Exception):
+    """The index was written by a Dovecot with another format, and must not be touched."""
+
+
+class Position(NamedTuple):
+    """The end of a complete transaction in a log."""
+
+    sequence: int
+    offset: int
+    checksum: int  # of the log up to here: it tells this log from that of another folder or another history
+
+
+class SnapshotPosition(NamedTuple):
+    """The place in a log up to which an index file is current."""
+
+    index_id: int
+    sequence: int
+    offset: int
+
+
+class LogHeader(NamedTuple):
+    """The start of a log file."""
+
+    size: int
+    index_id: int
+    sequence: int
+    previous_sequence: int  # 0 if this log starts from an empty folder
+
+
+@dataclasses.dataclass
+class Index:
+    """The state of a folder."""
+
+    guid: str = ""
+    uidvalidity: int = 0
+    next_uid: int = 1
+    flags: dict[int, int] = dataclasses.field(default_factory=dict)  # by UID, for every message
+    keywords: dict[str, set[int]] = dataclasses.field(default_factory=dict)
+    expunged: set[int] = dataclasses.field(default_factory=set)  # UIDs with an expunge record in the logs
+    marked_deleted: bool = False
+    position: Position = Position(0, 0, 0)  # noqa: RUF009 - immutable
+    extensions: list[bytes] = dataclasses.field(default_factory=list)
+
+    def keywords_of(self, uid: int) -> list[str]:
+        """The keywords of one message."""
+        return sorted(name for name, uids in self.keywords.items() if uid in uids)
+
+
+def log_header(log: bytes) -> LogHeader:
+    """Parse the start of a log."""
+    if len(log) < LOG_HEADER.size:
+        raise Unreadable("the log has no header")
+    major, _minor, size, index_id, sequence, previous_sequence, _offset = LOG_HEADER.unpack_from(log)
+    if major == 2 and index_id:
+        raise UnknownFormat("found a transaction log of format 2, expected 1")
+    if major != 1 or not index_id or not LOG_HEADER.size <= size <= len(log):
+        raise Unreadable("the header of the log is damaged")
+    return LogHeader(size, index_id, sequence, previous_sequence)
+
+
+def _record_size(log: bytes, offset: int) -> int:
+    """The size is stored in units of 4 bytes, 7 bits a byte; the high bits mark it as completely written."""
+    word = int.from_bytes(log[offset : offset + 4], "big")
+    if word & 0x80808080 != 0x80808080:
+        return 0
+    return 4 * (word & 0x7F | word >> 1 & 0x3F80 | word >> 2 & 0x1FC000 | word >> 3 & 0xFE00000)
+
+
+def records(log: bytes, offset: int) -> Iterator[tuple[int, bytes, int]]:
+    """``(type, body, end offset)`` of the records of complete transactions."""
+    pending, transaction_end = [], offset
+    while (size := _record_size(log, offset)) >= 8 and offset + size <= len(log):
+        kind = int.from_bytes(log[offset + 4 : offset + 8], "little") & TYPE_MASK
+        body = log[offset + 8 : offset + size]
+        if kind == BOUNDARY:
+            transaction_end = offset + int.from_bytes(body[:4], "little")
+        offset += size
+        pending.append((kind, body, offset))
+        if offset >= transaction_end:
+            yield from pending
+            pending = []
+
+
+def _in_range(present: dict[int, int], first: int, last: int) -> list[int]:
+    if last - first < len(present):
+        return [uid for uid in range(first, last + 1) if uid in present]
+    return [uid for uid in present if first <= uid <= last]
+
+
+def _expunged(kind: int, body: bytes, next_uid: int) -> list[int]:
+    """A request counts like a finished expunge: it is committed, and Dovecot's next sync carries it out."""
+    if kind == EXPUNGE_GUID:
+        return [uid for uid, _guid in struct.iter_unpack("<I16s", body)]
+    if kind == EXPUNGE:
+        return [
+            uid
+            for first, last in struct.iter_unpack("<II", body)
+            for uid in range(first, min(last, next_uid, first + 1_000_000) + 1)
+        ]
+    return []
+
+
+def _updates(body: bytes) -> Iterator[tuple[int, bytes]]:
+    offset = 0
+    while offset < len(body):
+        start, size = struct.unpack_from("<HH", body, offset)
+        yield start, body[offset + 4 : offset + 4 + size]
+        offset += 4 + size + -size % 4
+
+
+def _update_header(index: Index, body: bytes) -> None:
+    for start, data in _updates(body):
+        if start <= UIDVALIDITY_OFFSET <= start + len(data) - 4:
+            index.uidvalidity = struct.unpack_from("<I", data, UIDVALIDITY_OFFSET - start)[0]
+        if start <= NEXT_UID_OFFSET <= start + len(data) - 4:
+            index.next_uid = max(index.next_uid, struct.unpack_from("<I", data, NEXT_UID_OFFSET - start)[0])
+
+
+def _update_keywords(index: Index, body: bytes) -> None:
+    remove, size = struct.unpack_from("<BxH", body)
+    if KEYWORDS_EXTENSION not in index.extensions:
+        index.extensions.append(KEYWORDS_EXTENSION)
+    holders = index.keywords.setdefault(body[4 : 4 + size].decode("latin-1"), set())
+    for first, last in struct.iter_unpack("<II", body[4 + size + -size % 4 :]):
+        (holders.difference_update if remove else holders.update)(_in_range(index.flags, first, last))
+
+
+def _introduce(index: Index, body: bytes) -> bytes:
+    number, size = struct.unpack_from("<I14xH", body)
+    if number != NEW_EXTENSION:
+        return index.extensions[number] if number < len(index.extensions) else b""
+    name = body[20 : 20 + size]
+    if name not in index.extensions:
+        index.extensions.append(name)
+    return name
+
+
+def _update_flags(index: Index, kind: int, body: bytes) -> None:
+    if kind == FLAG_UPDATE:
+        for first, last, added, removed in struct.iter_unpack("<IIBB2x", body):
+            for uid in _in_range(index.flags, first, last):
+                index.flags[uid] = (index.flags[uid] & ~removed | added) & SYSTEM_FLAGS
+    elif kind == KEYWORD_UPDATE:
+        _update_keywords(index, body)
+    elif kind == KEYWORD_RESET:
+        for first, last in struct.iter_unpack("<II", body):
+            for holders in index.keywords.values():
+                holders.difference_update(_in_range(index.flags, first, last))
+
+
+def replay(index: Index, log: bytes, offset: int, expunges_only_until: int = 0) -> int:
+    """Apply the complete transactions from an offset on, and return where they end."""
+    extension = b""
+    try:
+        for kind, body, offset in records(log, offset):  # noqa: B020, PLR1704 - the last end is the result
+            for uid in _expunged(kind, body, index.next_uid):
+                index.expunged.add(uid)
+                index.flags.pop(uid, None)
+            if offset <= expunges_only_until:
+                continue
+            if kind == APPEND:
+                for uid, flags in struct.iter_unpack("<IB3x", body):
+                    index.flags[uid] = flags & SYSTEM_FLAGS
+                    index.next_uid = max(index.next_uid, uid + 1)
+            elif kind == HEADER_UPDATE:
+                _update_header(index, body)
+            elif kind == EXT_INTRO:
+                extension = _introduce(index, body)
+            elif kind == EXT_HEADER_UPDATE and extension == SDBOX_EXTENSION:
+                index.guid = next((data[4:20].hex() for start, data in _updates(body) if not start), index.guid)
+            elif kind in (INDEX_DELETED, INDEX_UNDELETED):
+                index.marked_deleted = kind == INDEX_DELETED
+            else:
+                _update_flags(index, kind, body)
+    except struct.error as error:
+        raise Unreadable(f"a record of the log is damaged: {error}") from error
+    return offset
+
+
+def snapshot_position(content: bytes) -> SnapshotPosition:
+    """Read it from the header of an index file."""
+    if len(content) < 72:
+        raise Unreadable("the index file has no header")
+    if content[0] == 8:
+        raise UnknownFormat("found an index of format 8, expected 7")
+    if content[0] != 7:
+        raise Unreadable("the header of the index file is damaged")
+    return SnapshotPosition(*struct.unpack_from("<I40xI4xI", content, 16))
+
+
+def _snapshot(content: bytes) -> Index:
+    base_size, header_size, record_size = struct.unpack_from("<HII", content, 2)
+    uidvalidity, next_uid, count = struct.unpack_from("<III", content, UIDVALIDITY_OFFSET)
+    if record_size < 5 or header_size + count * record_size > len(content):
+        raise Unreadable("the index file is truncated")
+    table = content[header_size : header_size + count * record_size]
+    index = Index(uidvalidity=uidvalidity, next_uid=next_uid)
+    index.flags = {uid: flags & SYSTEM_FLAGS for uid, flags in struct.iter_unpack(f"<IB{record_size - 5}x", table)}
+    if len(index.flags) != count or 0 in index.flags or max(index.flags, default=0) >= next_uid:
+        raise Unreadable("the records of the index file are damaged")
+    offset = base_size + -base_size % 8
+    while offset < header_size:
+        size, field_offset, field_size, name_size = struct.unpack_from("<I4xHH2xH", content, offset)
+        name = content[offset + 16 : offset + 16 + name_size]
+        offset += 16 + name_size + -name_size % 8
+        data = content[offset : offset + size]
+        offset += size + -size % 8
+        index.extensions.append(name)
+        if name == SDBOX_EXTENSION:
+            index.guid = data[4:20].hex()
+        elif name == KEYWORDS_EXTENSION and data:
+            known = int.from_bytes(data[:4], "little")
+            for number in range(min(known, 8 * field_size)):
+                start = 4 + 8 * known + struct.unpack_from("<I", data, 8 + 8 * number)[0]
+                column = table[field_offset + number // 8 :: record_size]
+                index.keywords[data[start:].partition(b"\0")[0].decode("latin-1")] = {
+                    uid for uid, bits in zip(index.flags, column, strict=True) if bits >> number % 8 & 1
+                }
+    return index
+
+
+def read(directory: str) -> Index:
+    """Read the current state of a folder."""
+    content = disk.read(f"{directory}/{INDEX}")
+    log = disk.read(f"{directory}/{LOG}") or b""
+    old_log = disk.read(f"{directory}/{OLD_LOG}") or b""
+    header = log_header(log)
+    logs = [(header, log)]
+    try:
+        old_header = log_header(old_log)
+        if (old_header.index_id, old_header.sequence) == (header.index_id, header.sequence - 1):
+            logs.insert(0, (old_header, old_log))
+    except Unreadable:
+        pass  # it is needed only if the index file is older than the log, which is checked below
+    start = snapshot_position(content) if content else SnapshotPosition(header.index_id, 0, 0)
+    if start.index_id != header.index_id or start.sequence > header.sequence:
+        raise Unreadable("the index file belongs to another log")
+    index, complete, end = Index(), False, 0
+    for header, log in logs:
+        covered = len(log)
+        if content and header.sequence == start.sequence:
+            if start.offset > len(log):
+                raise Unreadable("the log is shorter than the index file says")
+            try:
+                index = dataclasses.replace(_snapshot(content), expunged=index.expunged)
+            except (struct.error, ValueError) as error:
+                raise Unreadable(f"the index file is damaged: {error}") from error
+            # Requests after the tail offset are in the log only.
+            tail = max(header.size, min(start.offset, struct.unpack_from("<I", content, 64)[0]))
+            index.expunged.update(_expunges(log[:tail], header.size, index.next_uid) - index.flags.keys())
+            complete, end = True, replay(index, log, tail, start.offset)
+            continue
+        if header.sequence > start.sequence and not header.previous_sequence:
+            index, complete = Index(expunged=index.expunged), True
+        end = replay(index, log, header.size, 0 if complete else covered)
+    if not complete or not index.uidvalidity or not index.guid.strip("0"):
+        raise Unreadable("the index is incomplete")
+    index.expunged -= index.flags.keys()
+    index.position = Position(header.sequence, end, zlib.crc32(log[:end]))
+    return index
+
+
+def _expunges(log: bytes, offset: int, next_uid: int) -> set[int]:
+    try:
+        return {uid for kind, body, _end in records(log, offset) for uid in _expunged(kind, body, next_uid)}
+    except struct.error:
+        return set()
+
+
+def read_log(directory: str, position: Position) -> bytes | None:
+    """The whole log, if it continues from a position; otherwise None."""
+    log = disk.read(f"{directory}/{LOG}") or b""
+    return log if continues(log, position) else None
+
+
+def continues(log: bytes, position: Position) -> bool:
+    """Whether a log starts with exactly what another one had at a position."""
+    return 0 < position.offset <= len(log) and zlib.crc32(memoryview(log)[: position.offset]) == position.checksum
+
+
+def read_changes(directory: str, position: Position) -> Index | None:
+    """Only the messages that were added and expunged after a position; None if the whole index has to be read."""
+    log = read_log(directory, position)
+    if log is None:
+        return None
+    changes = Index(next_uid=2**32)
+    try:
+        end = replay(changes, log, position.offset)
+    except Unreadable:
+        return None
+    changes.position = Position(position.sequence, end, zlib.crc32(log[position.offset : end], position.checksum))
+    return changes

@@ -1,0 +1,180 @@
+"""Heartbeats between the mail servers: each tells the others its state for every seat, and relays theirs."""
+
+from __future__ import annotations
+
+import dataclasses
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from ha_mail import sockets
+from ha_mail.store.replicator import wire
+from ha_mail.store.replicator.election import Role, State
+from ha_mail.store.replicator.settings import Settings
+
+HEARTBEAT_SECONDS, HEARTBEAT_TIMEOUT_SECONDS = 0.3, 2.0
+# Shorter than VRRP's takeover: when the address arrives, it is already known whether the other holder is silent.
+SILENCE_SECONDS = 1.0
+WITNESS_TIMEOUT_SECONDS = 0.3
+SHARED_FIELDS = ("role", "epoch", "own", "filled", "complete_until", "floor", "successor", "eligible", "master_since")
+NEVER = float("-inf")
+
+Report = dict[str, Any]  # instance, number, seats {seat: SHARED_FIELDS}, copies {seat: {node: [instance, time]}}, ...
+
+
+def encode(state: State) -> list[Any]:
+    """A state for a report."""
+    return [getattr(state, field) for field in SHARED_FIELDS]
+
+
+def _decode(values: list[Any]) -> State:
+    fields = dict(zip(SHARED_FIELDS, values, strict=False))
+    return State(**{**fields, "role": Role(fields["role"]), "epoch": tuple(fields["epoch"])})
+
+
+@dataclasses.dataclass
+class Member:
+    """Another mail server. Times are on the monotonic clock."""
+
+    name: str
+    client: wire.Client
+    far: bool = False  # at the other site
+    report: Report = dataclasses.field(default_factory=dict)
+    states: dict[str, State] = dataclasses.field(default_factory=dict)
+    heard_at: float = NEVER  # on any path
+    asked_at: float = NEVER
+    answered_at: float = NEVER  # directly, to a request of ours
+    wake: threading.Event = dataclasses.field(default_factory=threading.Event)
+
+    def is_direct(self, now: float, seconds: float = SILENCE_SECONDS) -> bool:
+        """Whether it has answered us lately."""
+        return now - self.answered_at < seconds
+
+
+class Membership:
+    """Who answers, and what they say."""
+
+    def __init__(
+        self,
+        settings: Settings,
+        on_report: Callable[[Member], None],
+        is_linked: Callable[[Report], bool] = lambda _report: False,
+    ) -> None:
+        """:param is_linked: whether the seats in the report of a far node count"""
+        self.settings, self._on_report, self._is_linked = settings, on_report, is_linked
+        self.members = {
+            name: Member(name, wire.Client(f"{settings.tunnels}/{name}", settings.node), name in settings.far)
+            for name in settings.members + settings.far
+        }
+        self._near = [member for member in self.members.values() if not member.far]
+        self.report: Report = {}
+        self._lock = threading.Lock()
+        # Silence counts from here: what was not heard while this process was not running says nothing about others.
+        self.awake_since = time.monotonic()
+        self._witnessed_at = NEVER
+        self._disconnected_at: float | None = None
+        self._reconnecting_until = NEVER
+
+    def publish(self, report: Report, urgent: bool) -> None:
+        """Set what the others hear from now on."""
+        self.report = report
+        for member in self.members.values() if urgent else ():
+            member.wake.set()
+
+    def _record(self, member: Member, report: Report, heard_at: float, asked_at: float) -> None:
+        with self._lock:
+            same_process = member.report.get("instance") == report["instance"]
+            if report["number"] >= member.report["number"] if same_process else heard_at >= member.heard_at:
+                if member.far and not self._is_linked(report):
+                    member.states = {}
+                elif report["seats"] != member.report.get("seats") or not member.states:
+                    member.states = {seat: _decode(values) for seat, values in report["seats"].items()}
+                member.report = report
+            member.heard_at, member.asked_at = max(member.heard_at, heard_at), max(member.asked_at, asked_at)
+
+    def answer(self, sender: str, arguments: dict[str, Any]) -> dict[str, Any]:
+        """Answer a heartbeat, as a witness too for the nodes that the sender cannot reach."""
+        now = time.monotonic()
+        if sender in self.members:
+            self._record(self.members[sender], arguments["report"], now, NEVER)
+            self._on_report(self.members[sender])
+        relayed = {
+            name: [member.report, now - member.asked_at]
+            for name in arguments["relay"]
+            if (member := self.members.get(name)) and member.is_direct(now)
+        }
+        return {"report": self.report, "relayed": relayed}
+
+    def beat(self, member: Member, stopping: threading.Event) -> None:
+        """Exchange reports with one node, until the service stops."""
+        client = wire.Client(member.client.path, self.settings.node)
+        while not stopping.is_set():
+            member.wake.clear()
+            asked_at = time.monotonic()
+            relay = [
+                other.name
+                for other in ([] if member.far else self._near)
+                if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)
+            ]
+            try:
+                answer = client.call(
+                    "heartbeat", {"report": self.report, "relay": relay}, timeout=HEARTBEAT_TIMEOUT_SECONDS
+                )[0]
+            except (wire.Unavailable, wire.Failed):
+                if not member.is_direct(time.monotonic(), 2 * HEARTBEAT_TIMEOUT_SECONDS):
+                    member.client.abort()
+            else:
+                member.answered_at = time.monotonic()
+                self._record(member, answer["report"], member.answered_at, asked_at)
+                for name, (report, age) in answer["relayed"].items():
+                    self._record(self.members[name], report, asked_at - age, asked_at - age)
+                self._on_report(member)
+            member.wake.wait(HEARTBEAT_SECONDS)
+
+    def ask_witnesses(self, stopping: threading.Event) -> None:
+        """While no mail server answers, find out whether any other node does."""
+        witnesses = list(self.settings.witnesses)
+        while witnesses and not stopping.wait(0.15):
+            asked_at = time.monotonic()
+            if any(member.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS) for member in self._near):
+                continue
+            if sockets.answers(witnesses[0], WITNESS_TIMEOUT_SECONDS):
+                self._witnessed_at = asked_at
+            else:
+                witnesses.append(witnesses.pop(0))
+
+    def witnessed_at(self) -> float:
+        """When this node asked the latest question that another node answered."""
+        return max([self._witnessed_at, *(member.asked_at for member in self._near)])
+
+    def is_connected(self, now: float) -> bool:
+        """Whether any other node has answered lately, and since this process last was frozen."""
+        last = self.witnessed_at()
+        alone = not self.settings.witnesses and not self._near
+        connected = alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
+        if not connected and self._disconnected_at is None:
+            self._disconnected_at = now
+        elif connected and self._disconnected_at is not None:
+            # After a partition a witness may answer long before the next heartbeat reaches the node that took over.
+            retry_seconds = min(now - self._disconnected_at, HEARTBEAT_TIMEOUT_SECONDS + HEARTBEAT_SECONDS)
+            # A late answer is no partition. On a slow link every answer is late, and no node would ever be silent.
+            if last >= self._disconnected_at:
+                self._reconnecting_until = now + retry_seconds
+            self._disconnected_at = None
+        return connected
+
+    def heard(self, now: float) -> dict[str, Member]:
+        """The nodes of which there is a recent report."""
+        return {name: member for name, member in self.members.items() if now - member.heard_at < SILENCE_SECONDS}
+
+    def silent(self, now: float) -> frozenset[str]:
+        """The nodes of which nothing was heard, although this one was listening."""
+        listening_since = max(self.awake_since, self._reconnecting_until)
+        # This node may have been cut off since the last answer. Once that is known, only force promotes it.
+        listening_until = self.witnessed_at() if self._disconnected_at is None else now
+        return frozenset(
+            name
+            for name, member in self.members.items()
+            if listening_until - max(member.heard_at, listening_since) >= SILENCE_SECONDS
+        )

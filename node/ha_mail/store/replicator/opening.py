@@ -1,0 +1,155 @@
+"""Prepares a mailbox for its first session on a new primary."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable, Container
+from typing import Any
+
+from ha_mail import log
+from ha_mail.store.replicator import disk, index, index_writer, quarantine
+from ha_mail.store.replicator.catalog import ARRIVING, Register
+from ha_mail.store.replicator.home import MOVING_PREFIX
+from ha_mail.store.replicator.mailbox import Mailbox
+from ha_mail.store.replicator.observe import FOLDER, UIDVALIDITY, Authority, authority_of, observe
+from ha_mail.store.replicator.salvage import UID_GAP, Editor, set_uidvalidity_counter
+
+FLOOR = "floor"
+# After an unplanned promotion UIDNEXT rises by UID_GAP, which covers a burst that was not replicated, and by the
+# time since the last such rise, so that two nodes that start from the same state do not land on the same UID.
+UIDS_PER_SECOND = 4
+UIDVALIDITY_GAP = 1000
+# Some clients treat UIDs as signed. Past this value the folder gets a new UIDVALIDITY instead of a gap.
+HIGHEST_FLOOR = 2**31 - 50_000_000
+
+# Returns {"uidvalidity", "next_uid", "messages": {UID: [flags, keywords]}} of a folder from another copy, or None.
+AskReplica = Callable[[str], dict[str, Any] | None]
+
+
+def set_strays_aside(mailbox: Mailbox, authority: Authority) -> None:
+    """Move files that no index lists to the quarantine: a crash left them between the file and its log record."""
+    home = mailbox.home
+    for guid, folder in mailbox.catalog.folders().items():
+        if folder.name in mailbox.unreadable or home.uids(folder.name) <= mailbox.catalog.uids(guid):
+            continue
+        with index_writer.locked(home.folder(folder.name)) as locked:
+            strays = home.uids(folder.name) - locked.index.flags.keys()
+            expunged = set() if authority is Authority.REPLICA else locked.index.expunged
+            quarantine.keep(mailbox, locked.index.guid, folder.name, strays - expunged)
+            for uid in strays:
+                disk.remove(home.message(folder.name, uid))
+
+
+def remove_unfinished_folders(mailbox: Mailbox) -> None:
+    """Remove what an interrupted CREATE or sync left: folders with neither an index nor a message. Needs no session."""
+    known = {folder.name for folder in mailbox.catalog.folders().values()} | mailbox.unreadable.keys()
+    for name in mailbox.listing.folders.keys() - known:
+        mailbox.home.remove_folder(name)
+
+
+def set_unknown_folders_aside(mailbox: Mailbox, names: Container[str]) -> None:
+    """Move the messages of those of these folders that have no identity to the quarantine. Needs no session."""
+    for name, guid in list(mailbox.unreadable.items()):
+        if not guid and name in names:
+            uids = mailbox.home.uids(name)
+            quarantine.keep(mailbox, "", name, uids)
+            for uid in uids:
+                disk.remove(mailbox.home.message(name, uid))
+            mailbox.home.remove_folder(name)
+            del mailbox.unreadable[name]
+
+
+def _rebuild(mailbox: Mailbox, name: str, guid: str, ask_replica: AskReplica) -> None:
+    """Write a new index for the files of a folder. Dovecot would do that too, but lose the flags and the GUID."""
+    home, uids = mailbox.home, sorted(mailbox.home.uids(name))
+    theirs = (ask_replica(guid) if guid else None) or {}
+    log.warning(
+        f"{mailbox.name}: the index of {name!r} is damaged and is rebuilt, "
+        f"{'with the flags of the replica' if theirs else 'without flags'}"
+    )
+    messages = [(uid, *theirs.get("messages", {}).get(str(uid), (0, []))) for uid in uids]
+    next_uid = max(theirs.get("next_uid", 0), max(uids, default=0)) + UID_GAP
+    uidvalidity = theirs.get("uidvalidity") or set_uidvalidity_counter(mailbox)
+    records = index_writer.append(messages) + index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
+    content = index_writer.new_log(guid or os.urandom(16).hex(), uidvalidity, records)
+    index_writer.install(home.folder(name), {index.LOG: content})
+
+
+def repair(editor: Editor, ask_replica: AskReplica) -> None:
+    """Make every folder readable, and return what this copy has in its own quarantine."""
+    mailbox = editor.mailbox
+    if mailbox.unreadable:
+        editor.exclude_sessions()
+        for name, guid in mailbox.unreadable.items():
+            _rebuild(mailbox, name, guid, ask_replica)
+        observe(mailbox, Authority.PRIMARY, full=True)
+    set_strays_aside(mailbox, Authority.PRIMARY)
+    kept = quarantine.readable_entries(mailbox)
+    for entry in kept:
+        row = mailbox.catalog.row(entry.folder, entry.uid)
+        if (entry.folder, entry.uid) in mailbox.missing and row and row.guid == entry.guid:
+            editor.restore_file(entry.folder, entry.uid, quarantine.path_of(mailbox.home, entry.batch, entry.uid))
+    editor.salvage(kept, lambda entry: quarantine.path_of(mailbox.home, entry.batch, entry.uid))
+    editor.apply_tombstones()
+
+
+def _raise_floor(mailbox: Mailbox, elapsed_seconds: int) -> None:
+    highest = mailbox.catalog.registers().get(UIDVALIDITY, Register(0, 0)).value
+    set_uidvalidity_counter(mailbox, max(int(time.time()), highest + elapsed_seconds) + UIDVALIDITY_GAP)
+    for folder in mailbox.catalog.folders().values():
+        if folder.name in mailbox.unreadable:
+            continue
+        directory = mailbox.home.folder(folder.name)
+        with index_writer.locked(directory) as locked:
+            next_uid = locked.index.next_uid + UID_GAP + UIDS_PER_SECOND * elapsed_seconds
+            records = (
+                index_writer.set_next_uid(next_uid)
+                if next_uid < HIGHEST_FLOOR
+                else index_writer.set_uidvalidity(set_uidvalidity_counter(mailbox))
+            )
+            undelete = index_writer.undelete() if locked.index.marked_deleted else b""
+            locked.commit(records + index_writer.raise_modseq() + undelete)
+            # Dovecot does not sync its cache, so a power cut may have torn it.
+            disk.remove(f"{directory}/{index.CACHE}")
+
+
+def _finish_renames(mailbox: Mailbox) -> None:
+    registers, folders = mailbox.catalog.registers(), mailbox.catalog.folders()
+    for guid, folder in folders.items():
+        name = registers.get(FOLDER + guid, Register(None, 0)).value
+        if folder.name.startswith(MOVING_PREFIX) and name and not os.path.isdir(mailbox.home.folder(name)):
+            mailbox.home.rename_folder(folder.name, name)
+
+
+def open_mailbox(mailbox: Mailbox, floor: str, ask_replica: AskReplica) -> None:
+    """Needs the lock, and that the mailbox has no session.
+
+    :param floor: names the last unplanned promotion. After a handover it is unchanged, and little has to be done
+    """
+    catalog = mailbox.catalog
+    previous = catalog.registers().get(FLOOR)
+    if previous and previous.value == floor and mailbox.served:
+        return
+    authority = authority_of(mailbox)
+    unplanned = not previous or previous.value != floor
+    observe(mailbox, authority, full=unplanned)
+    if unplanned:
+        mailbox.home.drop_list_index()
+        remove_unfinished_folders(mailbox)
+        set_strays_aside(mailbox, authority)
+        _raise_floor(mailbox, max(0, int(time.time() - previous.at)) if previous else 0)
+        _finish_renames(mailbox)
+        # A folder that an interrupted sync was creating has no index yet. Its messages are salvaged like any others.
+        set_unknown_folders_aside(mailbox, mailbox.catalog.get(ARRIVING, {}).get("folders", {}))
+        observe(mailbox, Authority.PRIMARY)
+        repair(Editor(mailbox, lambda: None), ask_replica)
+    else:
+        set_uidvalidity_counter(mailbox)
+    with catalog.transaction():
+        catalog.set(ARRIVING, {})
+        if unplanned:
+            catalog.set_registers({FLOOR: Register(floor, time.time())})
+            mailbox.forget_peers()
+    catalog.flush()
+    mailbox.set_served(True)

@@ -1,0 +1,344 @@
+"""The receiving side of a sync. Each public method answers one request of the primary."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import hashlib
+import os
+import re
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from ha_mail.store.replicator import disk, index, index_writer, opening, quarantine, scrub
+from ha_mail.store.replicator.catalog import ARRIVING, Folder, Register, Row
+from ha_mail.store.replicator.home import MOVING_PREFIX
+from ha_mail.store.replicator.incoming import CHUNK_BYTES, Incoming, name_of
+from ha_mail.store.replicator.index import Position
+from ha_mail.store.replicator.mailbox import Mailbox
+from ha_mail.store.replicator.observe import authority_of, observe
+
+Arguments = dict[str, Any]
+Reply = tuple[Any, list[bytes]]
+DELIVERY_ID = re.compile(r"d:\S+")
+OPERATIONS = ("describe", "rows", "tombstones", "kept", "fetch", "flags", "count", "stage", "apply", "verify", "purge")
+
+
+def digest_of(values: Iterable[object]) -> str:
+    """For comparing two collections without sending them."""
+    digest = hashlib.blake2b(digest_size=12)
+    for value in values:
+        digest.update(repr(value).encode())
+    return digest.hexdigest()
+
+
+def rows_digest(mailbox: Mailbox, folder: str) -> str:
+    """Of the messages of a folder."""
+    query = "SELECT uid, guid, id, checksum FROM messages WHERE folder = ? ORDER BY uid"
+    return digest_of(mailbox.catalog.database.execute(query, (folder,)))
+
+
+def tombstones_digest(mailbox: Mailbox) -> str:
+    """Of all tombstones."""
+    return digest_of(mailbox.catalog.database.execute("SELECT id FROM tombstones ORDER BY id"))
+
+
+class Replica:
+    """A copy of a mailbox that receives from one primary."""
+
+    def __init__(self, mailbox: Mailbox, sender: str, authorize: Callable[[], None]) -> None:
+        """:param authorize: raises unless the sender is the primary"""
+        self.mailbox, self.home, self.sender, self.authorize = mailbox, mailbox.home, sender, authorize
+        self.incoming = Incoming(mailbox.home, sender)
+
+    def handle(self, operation: str, arguments: Arguments, contents: list[bytes]) -> Reply:
+        """A promotion opens the mailbox under the same lock, so no sync of the former primary outlives it."""
+        if operation not in OPERATIONS:
+            raise ValueError(f"found the operation {operation!r}, expected one of {', '.join(OPERATIONS)}")
+        with self.mailbox.locked():
+            self.authorize()
+            reply: Reply = getattr(self, operation)(arguments, contents)
+            return reply
+
+    def _names(self) -> dict[str, str]:
+        return {guid: folder.name for guid, folder in self.mailbox.catalog.folders().items()}
+
+    def describe(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """Look at every folder, and summarize this copy."""
+        mailbox, catalog = self.mailbox, self.mailbox.catalog
+        authority = authority_of(mailbox)
+        observe(mailbox, authority, full=True)
+        opening.remove_unfinished_folders(mailbox)
+        opening.set_strays_aside(mailbox, authority)
+        opening.set_unknown_folders_aside(mailbox, list(mailbox.unreadable))
+        for name, guid in mailbox.unreadable.items():
+            present, known = self.home.uids(name), catalog.uids(guid)
+            mailbox.missing |= {(guid, uid) for uid in known - present}
+            quarantine.keep(mailbox, guid, name, present - known)
+            for uid in present - known:
+                disk.remove(self.home.message(name, uid))
+        if mailbox.missing:
+            with catalog.transaction():
+                catalog.drop(Row(folder, uid, "", "", None) for folder, uid in mailbox.missing)
+                mailbox.forget_peers()
+        listing = self.home.scan()
+        files = {name: content for name in listing.files if (content := self.home.read_file(name)) is not None}
+        return {
+            "digest": listing.digest(),
+            "registers": catalog.registers(),
+            "tombstones": tombstones_digest(mailbox),
+            "files": list(files),
+            "kept": bool(disk.names(f"{self.home.state}/kept")),
+            "folders": {
+                guid: {
+                    "position": folder.position,
+                    "next_uid": mailbox.next_uids.get(guid, 0),
+                    "rows": rows_digest(mailbox, guid),
+                }
+                for guid, folder in catalog.folders().items()
+            },
+        }, list(files.values())
+
+    def rows(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """The messages of a folder."""
+        return self.mailbox.catalog.rows("folder = ?", arguments["folder"]), []
+
+    def tombstones(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """All tombstones."""
+        return self.mailbox.catalog.tombstones(), []
+
+    def kept(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """Link the messages that the primary lacks into the quarantine, and list all that it holds."""
+        names = self._names()
+        for folder, uids in arguments["add"].items():
+            quarantine.keep(self.mailbox, folder, names[folder], uids)
+        return quarantine.readable_entries(self.mailbox), []
+
+    def fetch(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """A piece of a message file, and whether it is the last one."""
+        path = (
+            quarantine.path_of(self.home, arguments["batch"], arguments["uid"])
+            if "batch" in arguments
+            else self.home.message(self._names()[arguments["folder"]], int(arguments["uid"]))
+        )
+        try:
+            with open(path, "rb") as file:
+                file.seek(arguments["offset"])
+                content = file.read(CHUNK_BYTES)
+                return not file.read(1), [content]
+        except OSError as error:
+            if error.errno == errno.EIO:  # a bad sector, which must not count as the failure of the whole disk
+                raise FileNotFoundError(errno.ENOENT, "it cannot be read", path) from error
+            raise
+
+    def flags(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """What the primary needs to rebuild a damaged index."""
+        with contextlib.suppress(KeyError, index.Unreadable):
+            state = index.read(self.home.folder(self._names()[arguments["folder"]]))
+            if state.guid == arguments["folder"]:
+                messages = {uid: (flags, state.keywords_of(uid)) for uid, flags in state.flags.items()}
+                return {"uidvalidity": state.uidvalidity, "next_uid": state.next_uid, "messages": messages}, []
+        return None, []
+
+    def count(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """How many messages have both an entry in an index and a file."""
+        names = self._names().values()
+        return sum(len(index.read(self.home.folder(name)).flags.keys() & self.home.uids(name)) for name in names), []
+
+    def stage(self, arguments: Arguments, contents: list[bytes]) -> Reply:
+        """Receive message files for a later apply."""
+        self.incoming.store(arguments["pieces"], contents)
+        return None, []
+
+    def verify(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """Read the next message files."""
+        return scrub.verify(self.mailbox, arguments["after"], fill_checksums=False), []
+
+    def purge(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
+        """Forget old deletions."""
+        scrub.purge(self.mailbox, arguments["before"])
+        return None, []
+
+    def apply(self, arguments: Arguments, contents: list[bytes]) -> Reply:
+        """Become equal to the primary. New messages are durable before anything is removed."""
+        mailbox, catalog = self.mailbox, self.mailbox.catalog
+        last = catalog.get(f"peer {self.sender}", {})
+        expected = arguments.get("digest") or (last.get("digest") if last.get("token") == arguments["base"] else None)
+        if expected != self.home.scan().digest():
+            return {"stale": True}, []
+        parts = dict(zip(map(tuple, arguments["parts"]), contents, strict=True))
+        inline = {name: content for (kind, name, _file), content in parts.items() if kind == "message"}
+        if inline:
+            self.incoming.store([(name, 0, True) for name in inline], list(inline.values()))
+
+        names, wanted = self._names(), arguments["folders"]
+        added = [Row(*row) for row in arguments["add"]]
+        damaged = set(map(tuple, arguments["damaged"]))
+        present = {row[:2]: catalog.row(row.folder, row.uid) for row in added}
+        new = [row for row in added if row[:2] in damaged or not (old := present[row[:2]]) or old.guid != row.guid]
+        needed = {
+            name_of(row): row[:2] for row in new if not self.incoming.has(row) and not self._link_twin(row, names)
+        }
+        if needed:
+            return {"need": list(needed.values())}, []
+
+        if mailbox.served:
+            # A handover ends sessions that wait between recording an expunge and removing its file.
+            opening.set_strays_aside(mailbox, authority_of(mailbox))
+        dropped = self._dropped(arguments, present, new, names)
+        self._quarantine(dropped, arguments["tombstones"], names)
+        self._announce(added, {guid: folder["name"] for guid, folder in wanted.items() if guid not in names})
+        self._arrange_folders(names, {guid: folder["name"] for guid, folder in wanted.items()})
+        self._link_messages(new, names, damaged)
+        for guid, folder in wanted.items():
+            self._write_index(
+                self.home.folder(names[guid]),
+                folder,
+                {file: parts["index", guid, file] for file in folder.get("files", [])},
+            )
+        for name in arguments["files"]:
+            self.home.write_file(name, parts.get(("file", name, "")))
+        self.home.drop_list_index()
+        with catalog.transaction():
+            catalog.set(ARRIVING, {})
+            catalog.drop(dropped)
+            catalog.add(added)
+            catalog.add_tombstones(arguments["tombstones"])
+            if arguments.get("digest"):
+                catalog.drop_registers(catalog.registers())
+            catalog.set_registers({key: Register(*value) for key, value in arguments["registers"].items()})
+            mailbox.forget_peers()
+        if arguments["tombstones"]:
+            catalog.flush()
+        for row in dropped:
+            if row[:2] not in present:
+                self._discard(self.home.message(names[row.folder], row.uid), arguments["preserve"])
+        for guid in names.keys() - wanted.keys():
+            self.home.remove_folder(names[guid])
+        self.incoming.clear()
+        self._finish(wanted, arguments["token"])
+        return {"kept": quarantine.release(mailbox)}, []
+
+    def _discard(self, path: str, preserve: bool) -> None:
+        """If the primary has lost a file, the source of a MOVE here may be the last good copy of it."""
+        with contextlib.suppress(FileNotFoundError):
+            if preserve:
+                os.rename(path, self.home.removed_path(f"deleted.{os.path.basename(path)}"))
+            else:
+                os.unlink(path)
+
+    def _announce(self, added: list[Row], new_folders: dict[str, str]) -> None:
+        """Store what the files alone would not tell if this apply were interrupted."""
+        catalog = self.mailbox.catalog
+        ids = {row.key: row.id for row in added if row.id != row.key and not DELIVERY_ID.fullmatch(row.id)}
+        self.mailbox.set_served(False)
+        if ids or new_folders:
+            with catalog.transaction():
+                catalog.set(ARRIVING, {"ids": ids, "folders": {name: guid for guid, name in new_folders.items()}})
+            catalog.flush()
+
+    def _link_twin(self, row: Row, names: dict[str, str]) -> bool:
+        twins = self.mailbox.catalog.rows("guid = ? AND +checksum = ? LIMIT 3", row.guid, row.checksum)
+        return any(
+            self.incoming.link(self.home.message(names[twin.folder], twin.uid), row)
+            for twin in twins
+            if twin.folder in names
+        )
+
+    def _dropped(
+        self, arguments: Arguments, present: dict[Any, Row | None], new: list[Row], names: dict[str, str]
+    ) -> list[Row]:
+        """The messages here that the primary does not have."""
+        catalog = self.mailbox.catalog
+        rows = [old for row in new if (old := present[row[:2]]) and old.guid != row.guid]
+        for folder, uid, guid in arguments["drop"]:
+            old = catalog.row(folder, uid)
+            if old and old.guid == guid and (folder, uid) not in present:
+                rows.append(old)
+        for guid in names.keys() - arguments["folders"].keys():
+            rows += catalog.rows("folder = ?", guid)
+        return [row for row in set(rows) if row.folder in names]
+
+    def _quarantine(self, dropped: list[Row], tombstones: dict[str, int], names: dict[str, str]) -> None:
+        unexplained: dict[str, list[int]] = {}
+        for row in dropped:
+            if row.id not in tombstones and not self.mailbox.catalog.is_deleted(row):
+                unexplained.setdefault(row.folder, []).append(row.uid)
+        for folder, uids in unexplained.items():
+            quarantine.keep(self.mailbox, folder, names[folder], uids)
+
+    def _arrange_folders(self, names: dict[str, str], wanted: dict[str, str]) -> None:
+        """Rename and create folders, and update ``names``. Folders that are to go only make room."""
+        targets = set(wanted.values())
+        for guid, name in list(names.items()):
+            if wanted.get(guid) != name and name in targets:
+                names[guid] = MOVING_PREFIX + os.urandom(6).hex()
+                self.home.rename_folder(name, names[guid])
+        for guid, name in wanted.items():
+            if names.get(guid) == name:
+                continue
+            if os.path.isdir(self.home.folder(name)):
+                self.home.remove_folder(name)  # what an interrupted creation left; it refuses if there is mail
+            if guid in names:
+                self.home.rename_folder(names[guid], name)
+            else:
+                disk.make_directory(self.home.folder(name))
+            names[guid] = name
+
+    def _link_messages(self, rows: list[Row], names: dict[str, str], damaged: set[Any]) -> None:
+        for row in rows:
+            path = self.home.message(names[row.folder], row.uid)
+            if os.path.lexists(path):
+                is_known = self.mailbox.catalog.row(row.folder, row.uid) is not None
+                if not is_known or row[:2] in damaged:
+                    os.link(path, self.home.removed_path(quarantine.label_of_replaced(path, row.uid, is_known)))
+                os.unlink(path)
+            os.link(self.incoming.path(name_of(row)), path)
+        for folder in {row.folder for row in rows}:
+            disk.sync(self.home.folder(names[folder]))
+
+    def _write_index(self, directory: str, folder: dict[str, Any], files: dict[str, bytes]) -> None:
+        if not files:
+            return
+        if "start" not in folder:
+            index_writer.install(directory, files)
+            return
+        # The index refers to offsets in the primary's cache, which stays there.
+        disk.remove(f"{directory}/{index.CACHE}")
+        with open(f"{directory}/{index.LOG}", "r+b") as file:
+            file.truncate(folder["start"])
+            file.seek(folder["start"])
+            file.write(files[index.LOG])
+            file.flush()
+            os.fdatasync(file.fileno())
+
+    def _finish(self, wanted: dict[str, dict[str, Any]], token: str) -> None:
+        mailbox, catalog, listing = self.mailbox, self.mailbox.catalog, self.home.scan()
+        folders = {
+            guid: Folder(one["name"], one["uidvalidity"], Position(*one["position"]), listing.folders[one["name"]])
+            for guid, one in wanted.items()
+        }
+        with catalog.transaction():
+            catalog.set("folders", folders)
+            catalog.set("files", listing.files)
+            catalog.set(
+                f"peer {self.sender}",
+                {
+                    "token": token,
+                    "digest": listing.digest(),
+                    "serial": catalog.serial,
+                    "folders": {guid: (folder.name, folder.position) for guid, folder in folders.items()},
+                },
+            )
+        mailbox.missing, mailbox.unreadable = set(), {}
+        mailbox.mark_synced(self.sender, token, listing.digest())
+
+
+def lacking(mailbox: Mailbox, entries: list[quarantine.Kept]) -> int:
+    """How many of another copy's messages this one has neither in a readable file nor as a tombstone."""
+    with mailbox.locked():
+        names = {guid: folder.name for guid, folder in mailbox.catalog.folders().items()}
+        return sum(
+            not mailbox.catalog.is_deleted(entry.row) and not quarantine.is_present(mailbox, entry, names)
+            for entry in entries
+        )

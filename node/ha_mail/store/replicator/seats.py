@@ -1,0 +1,323 @@
+"""Runs the election for every seat, and carries out its results: gates, sessions, VRRP weights, replay requests.
+
+The loop never touches the mail disk, so a node whose disk hangs still gives up its seats.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import threading
+import time
+from typing import TYPE_CHECKING
+
+from ha_mail import files, log, systemd
+from ha_mail.store.replicator import election, membership, sessions
+from ha_mail.store.replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, Standing, State, View
+from ha_mail.store.replicator.seat_store import SeatStore
+
+if TYPE_CHECKING:
+    from ha_mail.store.replicator.service import Service
+
+TICK_SECONDS, IDLE_TICK_SECONDS, SAVE_SECONDS = 0.05, 0.3, 30
+# keepalived and its checks need time after a boot, during which the node must not count as unhealthy.
+STARTUP_SECONDS = 30
+FORCE_SECONDS = 30
+# While this file of role mail_store exists deliveries are deferred, so a replica with space should take over.
+DISK_FULL, DISK_FULL_WEIGHT = "/run/ha-mail-disk-full", -100
+
+
+def read_vrrp(directory: str, seat: str) -> tuple[str, float]:
+    """keepalived's state for a seat, and since when it is MASTER or else 0 (vrrp-notify of role keepalived)."""
+    try:
+        state, _priority, since = files.read_word(f"{directory}/{seat}").split()
+        return state, float(since) if state == "MASTER" else 0.0
+    except (OSError, ValueError):
+        return "", 0.0
+
+
+def _changed_ns(directory: str) -> int:
+    try:
+        return os.stat(directory).st_mtime_ns
+    except FileNotFoundError:
+        return 0
+
+
+def set_weight(directory: str, seat: str, weight: int) -> None:
+    """Write keepalived's track file."""
+    if files.read_word(f"{directory}/{seat}") != str(weight):
+        files.replace(f"{directory}/{seat}", f"{weight}\n")
+
+
+class Seats:
+    """``states`` is replaced as a whole, so other threads read it without a lock."""
+
+    def __init__(self, service: Service, mark: str) -> None:
+        self.service, self.settings = service, service.settings
+        self.store = SeatStore(self.settings, mark)
+        self.states = {seat: self._resume(seat, state) for seat, state in self.store.load().items()}
+        self.changed, self.wake, self._save_now = threading.Condition(), threading.Event(), threading.Event()
+        self.draining: set[str] = set()  # seats that may still have sessions although their gate is closed
+        self.forced_until: dict[str, float] = {}
+        # Promoted for a restore, which asks for the replay when the mailboxes are back.
+        self.awaiting_restore: set[str] = set()
+        self.connected = True
+        self._admitting = {seat for seat, state in self.states.items() if self._admits(state)}
+        self._stored: dict[str, State] = {}
+        self._report_number, self._shape = 0, object()
+        self._vrrp: dict[str, tuple[str, float]] = {}
+        self._booted_at = membership.NEVER
+        with contextlib.suppress(FileNotFoundError):
+            self._booted_at = time.monotonic() - (time.time() - os.stat(f"{self.settings.run}/booted").st_mtime)
+
+    def _admits(self, state: State) -> bool:
+        """During a switch of sites a primary sends its last changes, and has no sessions."""
+        return state.role in SERVING and self.service.site.is_open
+
+    def _resume(self, seat: str, state: State) -> State:
+        """A restart of this service alone ends no session and moves no address."""
+        with contextlib.suppress(ValueError):
+            state = dataclasses.replace(state, weight=int(files.read_word(f"{self.settings.copies}/{seat}")))
+        gate = self.service.sessions.gate(seat)
+        if gate and state.own and state.filled and gate[1] == read_vrrp(self.settings.vrrp, seat)[1]:
+            return dataclasses.replace(
+                state,
+                role=Role.SUSPECT,
+                term=gate[0],
+                master_since=gate[1],
+                intact=True,
+                role_since=time.monotonic(),
+                complete_until=time.time(),
+            )
+        return state
+
+    def inputs(self, seat: str, now: float) -> Inputs:
+        """What this node knows about a seat."""
+        settings, nodes, links = self.settings, self.service.membership, self.service.links
+        holders, (vrrp, master_since) = tuple(settings.seats[seat]), self._vrrp.get(seat, ("", 0.0))
+        views, site = {}, self.service.site
+        for name, member in nodes.heard(now).items():
+            if (state := member.states.get(seat)) and (not member.far or site.standing is Standing.FOLLOWING):
+                instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
+                direct = member.is_direct(now)
+                views[name] = View(
+                    state,
+                    direct,
+                    member.asked_at,
+                    direct and instance == self.service.instance,
+                    complete_until if instance == self.service.instance else 0,
+                )
+        sending = self.states[seat].role in SENDING
+        in_sync = frozenset(name for name, link in links.items() if sending and link.is_in_sync(seat))
+        closed = self.states[seat].role is Role.CLOSING and seat not in self.draining
+        return Inputs(
+            node=settings.node,
+            holders=holders,
+            now=now,
+            wall=time.time(),
+            views=views,
+            silent=nodes.silent(now) & set(holders),
+            master_since=master_since,
+            healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
+            connected=self.connected,
+            witnessed_at=nodes.witnessed_at(),
+            booting=now - self._booted_at < settings.boot_wait_seconds,
+            keeper=settings.node in settings.keepers(seat),
+            stored_epoch=self._stored.get(seat, State()).epoch,
+            in_sync=in_sync,
+            flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
+            synced_at=max((links[name].synced_at(seat) for name in holders if name in links), default=membership.NEVER),
+            incomplete=closed and any(links[name].has_bad_mailbox(seat) for name in in_sync & set(holders)),
+            forced=now < self.forced_until.get(seat, 0) and site.standing is Standing.LEADING,
+            standing=site.standing,
+            site_epoch=site.epoch,
+        )
+
+    def start(self) -> None:
+        """Close what an earlier process left open, and publish the first report."""
+        for seat in self.states.keys() - self._admitting:
+            self._close_gate(seat)
+        self._publish()
+
+    def run(self) -> None:
+        """Until the service stops."""
+        last, ticked, announced, vrrp_changed_ns = time.monotonic(), 0.0, 0.0, 0
+        while not self.service.stopping.is_set():
+            woken = self.wake.is_set()
+            self.wake.clear()
+            now = time.monotonic()
+            if now - last > membership.SILENCE_SECONDS:
+                log.warning(f"this process did not run for {now - last:.1f} s")
+                self.service.membership.awake_since = now
+            last = now
+            vrrp_before, vrrp_changed_ns = vrrp_changed_ns, _changed_ns(self.settings.vrrp)
+            # File times are coarse, so a recent one may hide a further change.
+            moving = vrrp_before != vrrp_changed_ns or time.time_ns() - vrrp_changed_ns < 200_000_000
+            if woken or moving or now - ticked >= IDLE_TICK_SECONDS or not self.is_steady():
+                ticked = now
+                self._tick(now)
+            if now - announced >= 1:
+                announced = now
+                self.service.sessions.announce(
+                    self.settings.port, self.service.secret, self.settings.sync_timeout_seconds
+                )
+                systemd.notify("READY=1\nWATCHDOG=1")
+            self.wake.wait(TICK_SECONDS)
+
+    def is_steady(self) -> bool:
+        """Whether no election or handover is under way here."""
+        elects = self.service.site.standing is Standing.LEADING
+        return all(
+            state.role is Role.PRIMARY or (state.role is Role.REPLICA and not (elects and state.master_since))
+            for state in self.states.values()
+        )
+
+    def _tick(self, now: float) -> None:
+        self.service.site.refresh()
+        self.connected = self.service.membership.is_connected(now)
+        self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.states}
+        before = self.states
+        after = {seat: election.step(state, self.inputs(seat, now)) for seat, state in before.items()}
+        for seat, state in after.items():
+            if seat in self._admitting and not self._admits(state):
+                self.draining.add(seat)
+        self.states = after
+        for seat, state in after.items():
+            self._carry_out(seat, before[seat], state)
+        for link in self.service.links.values():
+            link.update(now)
+        self._publish()
+
+    def _carry_out(self, seat: str, old: State, new: State) -> None:
+        if seat in self._admitting and not self._admits(new):
+            self._admitting.discard(seat)
+            self._close_gate(seat)
+        elif self._admits(new) and seat not in self._admitting:
+            self._admitting.add(seat)
+            self.service.sessions.set_gate(seat, (new.term, new.master_since))
+            self.forced_until.pop(seat, None)
+        unplanned = new.floor != old.floor or old.role is Role.SUSPECT
+        if (
+            new.own
+            and new.epoch != old.epoch
+            and unplanned
+            and old.epoch != NO_EPOCH
+            and seat not in self.awaiting_restore
+        ):
+            self.service.replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
+        if (new.epoch, new.filled) != (old.epoch, old.filled):
+            self._save_now.set()
+        tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
+        if tracked and (new.weight != old.weight or not self._report_number % 5):
+            full = new.weight == election.READY and os.path.exists(DISK_FULL)
+            set_weight(self.settings.copies, seat, DISK_FULL_WEIGHT if full else new.weight)
+        if new.refused and new.refused != old.refused:
+            log.warning(f"{seat} is not served here: {new.refused}")
+        if new.role is not old.role:
+            if new.role is Role.PRIMARY and old.role is Role.STARTING:
+                how = "an unplanned promotion" if new.floor == new.term else "a handover"
+                log.notice(f"{seat}: primary after {how}, epoch {new.epoch[0]}")
+            elif new.role not in (Role.PROMOTING, Role.STARTING):
+                log.notice(f"{seat}: {new.role}" + (f", handed over to {new.successor}" if new.successor else ""))
+            self.wake.set()
+            with self.changed:
+                self.changed.notify_all()
+
+    def _close_gate(self, seat: str) -> None:
+        self.draining.add(seat)
+        self.service.sessions.set_gate(seat, None)
+        running = [session for session in self.service.sessions.running() if session.seat == seat]
+
+        def drain() -> None:
+            while not sessions.end(running, 10):
+                log.warning(f"{seat}: sessions do not end; does the mail disk hang?")
+            for session in running:
+                self.service.enqueue(session.mailbox, seat)
+            self.draining.discard(seat)
+            self.wake.set()
+
+        self.service.spawn(drain)
+
+    def _publish(self) -> None:
+        service, self._report_number = self.service, self._report_number + 1
+        copies = {
+            seat: {name: copy for name, link in service.links.items() if (copy := link.confirmation(seat))}
+            for seat, state in self.states.items()
+            if state.role in SENDING
+        }
+        shape = (
+            [
+                (state.role, state.epoch, state.filled, state.master_since, list(copies.get(seat, ())))
+                for seat, state in self.states.items()
+            ],
+            service.replays.digest,
+        )
+        urgent, self._shape = shape != self._shape, shape
+        service.membership.publish(
+            {
+                "instance": service.instance,
+                "number": self._report_number,
+                "replays": service.replays.digest,
+                "seats": {seat: membership.encode(state) for seat, state in self.states.items()},
+                "copies": copies,
+                **service.site.report(),
+            },
+            urgent,
+        )
+
+    def save(self) -> None:
+        """Store the state when it changes, and stop the service if the mail disk is another one."""
+        saved_at, failing = membership.NEVER, False
+        while True:
+            requested = self._save_now.wait(1) or failing
+            self._save_now.clear()
+            if self.service.stopping.is_set():
+                return
+            try:
+                if files.read_word(self.settings.mark) != self.store.mark:
+                    log.error(f"{self.settings.mark} has changed, so the mail disk is another one; restarting")
+                    for seat in self.states:
+                        self.service.sessions.set_gate(seat, None)
+                    self.service.stopping.set()  # systemd starts it again
+                    return
+                if requested or time.monotonic() - saved_at > SAVE_SECONDS:
+                    states = self.states
+                    self.store.save(states)
+                    self._stored, saved_at = states, time.monotonic()
+                    self.wake.set()
+                    if requested:
+                        self.store.save_epochs(states)
+                failing = False
+            except OSError as error:
+                if not failing:
+                    log.error(f"the state of the seats cannot be stored: {error}")
+                failing = True
+
+    def wait_until_serving(self, seat: str, timeout_seconds: float) -> bool:
+        """For a session that arrives with the address, a moment before the promotion."""
+        with self.changed:
+            return self.changed.wait_for(lambda: self._admits(self.states[seat]), timeout_seconds)
+
+    def is_flushed(self, seat: str) -> bool:
+        """Whether this primary has no session, and the other site has every change."""
+        links = [link for link in self.service.targets(seat) if link.member.far]
+        return (
+            self.states[seat].role is Role.PRIMARY
+            and seat not in self._admitting | self.draining
+            and bool(links)
+            and all(link.is_in_sync(seat) and link.is_idle(seat) and not link.has_bad_mailbox(seat) for link in links)
+        )
+
+    def primary_of(self, seat: str) -> str:
+        """The node that is primary, as far as this one knows."""
+        if self.states[seat].role is Role.PRIMARY:
+            return self.settings.node
+        return next(
+            (
+                name
+                for name, member in self.service.membership.heard(time.monotonic()).items()
+                if member.states.get(seat, State()).role is Role.PRIMARY
+            ),
+            "",
+        )

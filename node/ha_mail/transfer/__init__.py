@@ -1,0 +1,1 @@
+"""Reads and writes mailboxes from another host, for backups, the archive and imports."""

@@ -1,1 +1,0 @@
-"""The maintenance switch, and the agent that reports it to load balancers."""

@@ -1,1 +1,0 @@
-"""Limits the size of the folder of recently deleted mail."""

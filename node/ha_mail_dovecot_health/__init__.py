@@ -1,1 +1,0 @@
-"""The health service of Dovecot."""

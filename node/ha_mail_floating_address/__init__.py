@@ -1,1 +1,0 @@
-"""Routes a hosting provider's floating addresses to the VRRP master."""

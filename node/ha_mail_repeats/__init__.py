@@ -1,1 +1,0 @@
-"""Tells Postfix which deliveries may be repeats."""

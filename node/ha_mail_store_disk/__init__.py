@@ -1,1 +1,0 @@
-"""Stops this node's GlusterFS brick while its disk hangs."""

@@ -1,1 +1,0 @@
-"""Keeps a reserve of space on the mail disk."""

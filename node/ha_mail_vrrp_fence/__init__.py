@@ -1,1 +1,0 @@
-"""Closes connections and stops deliveries when a VIP moves."""
