@@ -7,6 +7,8 @@ import ssl
 from collections.abc import Sequence
 from typing import Any
 
+from ha_mail import tls
+
 TIMEOUT_SECONDS = 1.0
 
 Message = dict[str, Any]
@@ -58,8 +60,6 @@ class Client:
 
     def _connect(self, host: str) -> http.client.HTTPSConnection:
         if not self._context:
-            context = ssl.create_default_context(cafile=f"{self._tls_dir}/ca.crt")
-            context.load_cert_chain(f"{self._tls_dir}/node.crt", f"{self._tls_dir}/node.key")
-            self._context = context
+            self._context = tls.mutual(self._tls_dir)
         self._connection = http.client.HTTPSConnection(host, timeout=self._timeout_seconds, context=self._context)
         return self._connection

@@ -21,15 +21,20 @@ def sync(path: str) -> None:
         os.close(descriptor)
 
 
-def replace(path: str, text: str, durable: bool = False) -> None:
-    """Put a text into a file that everybody may read, so that whoever reads it finds the old or the new one and nothing else.
+def replace(
+    path: str, content: str | bytes, durable: bool = False, mode: int = 0o644, owner: tuple[int, int] | None = None
+) -> None:
+    """Write a file so that a reader finds the old or the new content. A path has one writer at a time.
 
-    :param durable: a power cut does not change that
+    :param durable: also after a power cut
+    :param owner: user and group
     """
     new = path + ".new"
-    with open(new, "w", encoding="ascii") as file:
-        file.write(text)
-        os.fchmod(file.fileno(), 0o644)
+    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, mode), "wb") as file:
+        if owner:
+            os.fchown(file.fileno(), *owner)
+        os.fchmod(file.fileno(), mode)
+        file.write(content.encode() if isinstance(content, str) else content)
         if durable:
             file.flush()
             os.fsync(file.fileno())

@@ -50,6 +50,7 @@ MOVED = {
     "ha_mail_store_disk.service": "ha_mail.store.disk",
     "ha_mail_store_reserve.service": "ha_mail.store.reserve",
     "ha_mail_tls_policy.*": "ha_mail.postfix.tls_policy",
+    "ha_mail_tls_policy.socketmap": "ha_mail.socketmap",
     "ha_mail_unbound.*": "ha_mail.internet.unbound",
     "ha_mail_valkey.*": "ha_mail.spam.valkey",
     "ha_mail_verdict.*": "ha_mail.monitoring.verdict",

@@ -7,7 +7,7 @@ import socket
 
 import pytest
 
-from ha_mail.postfix.tls_policy import socketmap
+from ha_mail import socketmap
 from ha_mail.postfix.tls_policy.cache import Cache
 from ha_mail.postfix.tls_policy.model import Answer, DnsError, Policy
 from ha_mail.postfix.tls_policy.table import NO_POLICY, Table, domain_of

@@ -4,8 +4,7 @@ import asyncio
 import pathlib
 import socket
 
-from ha_mail import systemd
-from ha_mail.postfix.tls_policy import socketmap
+from ha_mail import socketmap, systemd
 from ha_mail.postfix.tls_policy.cache import Cache
 from ha_mail.postfix.tls_policy.network import Internet
 from ha_mail.postfix.tls_policy.table import Table

@@ -1,0 +1,61 @@
+"""TLS between the nodes: ca.crt, node.crt and node.key of one directory, as role certificates installs them."""
+
+import os
+import ssl
+
+from ha_mail import log
+
+DIRECTORY = "/etc/ha-mail/tls"
+
+
+def trusting(ca_file: str) -> ssl.SSLContext:
+    """A client without a certificate, which trusts only that CA."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(ca_file)
+    return context
+
+
+def unverified() -> ssl.SSLContext:
+    """A client that accepts any certificate. It does not read the system's CAs, which is slow."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context
+
+
+def mutual(directory: str, server: bool = False) -> ssl.SSLContext:
+    """One side of a connection on which both present a node's certificate.
+
+    :raises OSError: a file is unreadable, or the key does not match
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version, context.verify_mode = ssl.TLSVersion.TLSv1_3, ssl.CERT_REQUIRED
+    context.load_verify_locations(f"{directory}/ca.crt")
+    context.load_cert_chain(f"{directory}/node.crt", f"{directory}/node.key")
+    return context
+
+
+class Contexts:
+    """Mutual TLS for a daemon: a renewed certificate is used from the next connection on, without a reload.
+
+    Each call of :meth:`get` touches the disk. Code that has to work while the disk hangs keeps the result.
+    """
+
+    def __init__(self, directory: str) -> None:
+        self._directory = directory
+        self._loaded: dict[bool, tuple[list[int], ssl.SSLContext]] = {}
+
+    def get(self, server: bool = False) -> ssl.SSLContext:
+        """The context for opening a connection, or for accepting one.
+
+        :raises OSError: the files have never been usable
+        """
+        try:
+            changed = [os.stat(f"{self._directory}/{name}").st_ctime_ns for name in ("ca.crt", "node.crt", "node.key")]
+            if server not in self._loaded or self._loaded[server][0] != changed:
+                self._loaded[server] = changed, mutual(self._directory, server)
+        except OSError as error:
+            if server not in self._loaded:
+                raise
+            # During a renewal, key and certificate do not match for a moment.
+            log.warning("cannot load %s/node.crt (%s); keeping the previous certificate.", self._directory, error)
+        return self._loaded[server][1]
