@@ -152,7 +152,7 @@ def fixture_expired(load, monkeypatch, tmp_path):
     monkeypatch.setattr(program.pwd, "getpwnam", lambda _name: types.SimpleNamespace(pw_uid=5000, pw_gid=5000))
 
     def run(*rows):
-        driver.connect = lambda service: asked.append(service) or Link(list(rows))
+        driver.connect = lambda service, **_: asked.append(f"service={service}") or Link(list(rows))
         return program.main(str(tmp_path))
 
     run.program, run.driver, run.asked = program, driver, asked
@@ -176,7 +176,7 @@ def test_what_is_no_mailbox_stays(expired, tmp_path, capsys, name):
 
 
 def test_without_the_leader_nothing_is_removed(expired, tmp_path):
-    def connect(_service):
+    def connect(**_parameters):
         raise expired.driver.Error("no\nleader")
 
     expired.driver.connect = connect

@@ -130,4 +130,5 @@ def test_the_report():
         report.text({"archive": {"times": [], "bytes": 0}, "key": {"given": "012345678901", "right": True}})
         == "no backup yet"
     )
-    assert "ha_mail_backup_saved_timestamp_seconds 1772362800\n" in report.prometheus(known)
+    samples = dict(line.split() for line in report.prometheus(known).splitlines() if not line.startswith("#"))
+    assert float(samples["ha_mail_backup_saved_timestamp_seconds"]) == 1772362800

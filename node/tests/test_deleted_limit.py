@@ -4,8 +4,6 @@ import json
 import os
 import pathlib
 import subprocess
-import sys
-import types
 
 import jinja2
 import pytest
@@ -68,8 +66,7 @@ class Node:
 
 
 @pytest.fixture(name="program")
-def fixture_program(load, tmp_path, monkeypatch):
-    monkeypatch.setitem(sys.modules, "psycopg2", types.ModuleType("psycopg2"))  # installed on nodes only
+def fixture_program(load, tmp_path):
     program = load("node/ha_mail/dovecot/deleted_limit.py")
     program.DISK_FULL, program.EVENTS = str(tmp_path / "disk-full"), str(tmp_path / "events")
     return program

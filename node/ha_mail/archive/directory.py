@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
-from ha_mail import Problem
+from ha_mail import Problem, database
 from ha_mail.archive import records, state, store
 from ha_mail.archive.settings import Settings
 from ha_mail.transfer.mailboxes import Mailbox
@@ -25,18 +25,17 @@ def connected(settings: Settings) -> Iterator[Any]:
 
     :raises Problem: no database answers
     """
-    import psycopg2  # noqa: PLC0415 - only the daemon and holds need it
-
+    # As long as the keepalives allow, because this limit overrides them.
+    parameters: dict[str, Any] = {"tcp_user_timeout": 11_000, **settings.database}
     try:
         try:
-            connection = psycopg2.connect(**settings.database, target_session_attrs="primary")
-        except psycopg2.OperationalError:
-            connection = psycopg2.connect(**settings.database)
-        with contextlib.closing(connection):
-            connection.autocommit = True
+            connection = database.connect(**parameters, target_session_attrs="primary")
+        except database.DatabaseError:
+            connection = database.connect(**parameters)
+        with database.errors(), contextlib.closing(connection):
             yield connection
-    except psycopg2.Error as error:
-        raise Problem(f"The directory does not answer: {' '.join(str(error).split())}") from None
+    except database.DatabaseError as error:
+        raise Problem(f"The directory does not answer: {error}") from None
 
 
 def _rows(connection: Any, sql: str) -> list[Any]:

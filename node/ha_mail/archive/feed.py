@@ -14,7 +14,7 @@ import ssl
 import time
 from collections.abc import Callable
 
-from ha_mail import Problem, delivery, log
+from ha_mail import Problem, delivery, log, tls
 from ha_mail.archive import people, records, second_copy, store
 from ha_mail.archive.chain import Damaged
 from ha_mail.archive.records import MESSAGE, Data, Prepared
@@ -43,10 +43,7 @@ class Source:
 
     def __init__(self, settings: Settings, member: Member) -> None:
         self.name = member.name
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(f"{settings.tls}/ca.crt")
-        context.load_cert_chain(f"{settings.tls}/node.crt", f"{settings.tls}/node.key")
-        self.link = Link(member.address, settings.journal_port, member.fqdn, context, CONNECT_SECONDS)
+        self.link = Link(member.address, settings.journal_port, member.fqdn, tls.mutual(settings.tls), CONNECT_SECONDS)
         self.clock_offset, self.after = 0.0, ""
         # When the last complete series of listings began, and the present one.
         self.complete_until = self.began_at = 0.0

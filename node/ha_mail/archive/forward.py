@@ -12,7 +12,7 @@ import socket
 import ssl
 import time
 
-from ha_mail import Problem, log
+from ha_mail import Problem, log, tls
 from ha_mail.archive import people, query, records, state, store, text
 from ha_mail.archive.chain import Damaged
 from ha_mail.archive.index import Row
@@ -69,9 +69,7 @@ def report(settings: Settings, row: Row, envelope: Data, message: bytes) -> byte
 def _connect(settings: Settings) -> smtplib.SMTP:
     client = smtplib.SMTP(settings.forward_host, settings.forward_port, socket.gethostname(), TIMEOUT_SECONDS)
     if settings.forward_tls != "none":
-        context = ssl.create_default_context()
-        if settings.forward_tls == "encrypt":
-            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context = tls.unverified() if settings.forward_tls == "encrypt" else ssl.create_default_context()
         try:
             client.starttls(context=context)
         except OSError:

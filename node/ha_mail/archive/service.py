@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import threading
 import time
 import traceback
 from collections.abc import Callable
 
-from ha_mail import Problem, log
+from ha_mail import Problem, daemon, log
 from ha_mail.archive import directory, forward, mailboxes, removal, second_copy, state, store
 from ha_mail.archive.feed import Feed, Source, Unreachable
 from ha_mail.archive.settings import Settings
@@ -128,6 +127,5 @@ class Service:
         jobs += [("copy", self._copy, COPY_SECONDS)] if self.settings.second_copy else []
         jobs += [("forward", self._forward, FORWARD_SECONDS)] if self.settings.forward_host else []
         for job in jobs:
-            threading.Thread(target=self._repeat, args=job, daemon=True).start()
-        while True:
-            time.sleep(0.1 if self.step() else POLL_SECONDS)
+            daemon.spawn(self._repeat, *job)
+        daemon.run(lambda: 0.1 if self.step() else POLL_SECONDS)

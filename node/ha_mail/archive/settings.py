@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import pathlib
+from collections.abc import Iterable
+from typing import Any
 
-from ha_mail import Problem
+from ha_mail import configuration
 from ha_mail.postfix.journal.settings import Member
 
 CONFIGURATION = "/etc/ha-mail/archive/settings.json"
@@ -22,7 +23,7 @@ class Settings:
     sources: tuple[Member, ...] = ()
     journal_port: int = 0
     probe_domain: str = ""
-    # Arguments of psycopg2.connect, and the port and password of doveadm at the seats.
+    # Parameters of libpq, and the port and password of doveadm at the seats.
     database: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)
     doveadm_port: int = 0
     doveadm_password: str = dataclasses.field(default="", repr=False)
@@ -46,10 +47,10 @@ class Settings:
         return pathlib.Path(self.path)
 
 
+def _build(sources: Iterable[dict[str, Any]] = (), **given: Any) -> Settings:
+    return Settings(sources=tuple(Member(**member) for member in sources), **given)
+
+
 def read(path: str = CONFIGURATION) -> Settings:
     """:raises Problem: this host has no archive"""
-    try:
-        given = json.loads(pathlib.Path(path).read_text(encoding="utf-8"))
-    except FileNotFoundError:
-        raise Problem(f"found no {path}, expected an archive. Set mail_archive and run mail.ha.site.") from None
-    return Settings(**{**given, "sources": tuple(Member(**member) for member in given.get("sources", ()))})
+    return configuration.load(path, _build, "archive", "Set mail_archive and run mail.ha.site.")

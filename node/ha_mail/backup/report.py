@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 
+from ha_mail import metrics
 from ha_mail.backup.state import State
 
 # Hours after which something is overdue: two backups were missed, or two nights without a proof.
@@ -113,18 +114,21 @@ def text(known: State) -> str:
 
 def prometheus(known: State) -> str:
     """Metrics, for the node exporter's text file collector."""
-    values: dict[str, float] = {"count": len(known["archive"]["times"]), "archive_bytes": known["archive"]["bytes"]}
-    for name, key in (("saved_timestamp_seconds", "saved"), ("proved_timestamp_seconds", "well_proved")):
+    gauges = metrics.Gauges("ha_mail_backup")
+
+    def add(name: str, description: str, value: float) -> None:
+        gauges.add(name, description, [], {(): value})
+
+    add("count", "Snapshots in the local repository.", len(known["archive"]["times"]))
+    add("archive_bytes", "Size of the local repository.", known["archive"]["bytes"])
+    for name, key, what in (("saved", "saved", "complete backup"), ("proved", "well_proved", "passed restore test")):
         if known.get(key):
-            values[name] = datetime.datetime.fromisoformat(known[key]).timestamp()
-    for name in ("run", "proof"):
+            seconds = datetime.datetime.fromisoformat(known[key]).timestamp()
+            add(f"{name}_timestamp_seconds", f"Time of the last {what}.", seconds)
+    for name, what in (("run", "backup"), ("proof", "restore test")):
         if known.get(name):
-            values |= {f"{name}_problems": len(known[name]["problems"]), f"{name}_seconds": known[name]["seconds"]}
+            add(f"{name}_problems", f"Problems of the last {what}.", len(known[name]["problems"]))
+            add(f"{name}_seconds", f"Duration of the last {what}.", known[name]["seconds"])
     if known.get("run"):
-        values["run_warnings"] = known["run"].get("warning_count", 0)
-    return "".join(
-        f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:g}\n"
-        if value < 1e6
-        else f"# TYPE ha_mail_backup_{name} gauge\nha_mail_backup_{name} {value:.0f}\n"
-        for name, value in values.items()
-    ).rstrip("\n")
+        add("run_warnings", "Warnings of the last backup.", known["run"].get("warning_count", 0))
+    return gauges.text().rstrip("\n")

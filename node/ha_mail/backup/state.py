@@ -13,7 +13,7 @@ import threading
 from collections.abc import Iterator
 from typing import Any
 
-from ha_mail import Problem
+from ha_mail import Problem, files
 from ha_mail.transfer.settings import Settings
 
 State = dict[str, Any]
@@ -57,11 +57,7 @@ def write_json(settings: Settings, path: str, content: dict[str, Any], durable: 
     os.makedirs(os.path.dirname(path), exist_ok=True)
     os.replace(temporary, path)
     if durable:
-        directory = os.open(os.path.dirname(path), os.O_RDONLY)
-        try:
-            os.fsync(directory)
-        finally:
-            os.close(directory)
+        files.sync(os.path.dirname(path))
 
 
 def read(settings: Settings) -> State:

@@ -18,9 +18,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-import psycopg2
-
-from ha_mail import Problem, commands, doveadm, log, site
+from ha_mail import Problem, commands, configuration, daemon, database, doveadm, log, site
 
 CONFIGURATION = "/etc/ha-mail/deleted-limit.json"
 EVENTS = "/run/ha-mail-deleted-limit/events"
@@ -111,11 +109,10 @@ def accounts(column: str, value: str) -> list[Account]:
     """
     query = f"SELECT address, quota_bytes, seat_name, paused FROM mail.stored_mailboxes WHERE {column} = %s"
     try:
-        with contextlib.closing(psycopg2.connect("service=mail-any")) as connection, connection.cursor() as cursor:
-            cursor.execute(query, (value,))
-            return [Account(*row) for row in cursor.fetchall()]
-    except psycopg2.Error as error:
-        raise Problem(f"the directory does not answer: {' '.join(str(error).split())}") from None
+        with database.Session(service="mail-any") as session:
+            return [Account(*row) for row in session.rows(query, value)]
+    except database.DatabaseError as error:
+        raise Problem(f"the directory does not answer: {error}") from None
 
 
 def run_locally(
@@ -275,15 +272,17 @@ class Limiter:
 
 def main() -> None:
     """Run until stopped."""
-    with open(CONFIGURATION, encoding="utf-8") as file:
-        limiter = Limiter(json.load(file))
+    limiter = Limiter(configuration.load(CONFIGURATION, dict, "dovecot"))
     with open(EVENTS, "ab") as created:
         os.fchown(created.fileno(), pwd.getpwnam("dovecot").pw_uid, -1)
         os.fchmod(created.fileno(), 0o600)
     events = EventFile(EVENTS)
-    while True:
+
+    def step() -> float:
         for address in events.new_users():
             limiter.pending.setdefault(address, 0)
         limiter.trim_due()
         limiter.sweep_step()
-        time.sleep(POLL_SECONDS)
+        return POLL_SECONDS
+
+    daemon.run(step)

@@ -10,9 +10,7 @@ import json
 import os
 import pwd
 
-import psycopg2
-
-from ha_mail import Problem, commands, directory_id, mailboxes, site
+from ha_mail import Problem, commands, database, directory_id, mailboxes, site
 
 QUESTION = "SELECT name, address FROM mail.removed_mailboxes WHERE kept_until < now() - interval '1 hour' ORDER BY name"
 # Whichever database answers, it must have replayed a commit from well after the last moment for giving one back.
@@ -47,20 +45,20 @@ def expired() -> list[tuple[str, str]]:
         print(f"<5>nothing is removed: this site is {state.mode}, and its directory may be out of date", flush=True)
         return []
     try:
-        link = psycopg2.connect(f"service={service}")
-    except psycopg2.Error as error:
+        link = database.connect(service=service)
+    except database.DatabaseError as error:
         raise Problem(
-            f"the {source} of the directory does not answer ({' '.join(str(error).split())}); the mailboxes are looked at again tomorrow."
+            f"the {source} of the directory does not answer ({error}); the mailboxes are looked at again tomorrow."
         ) from None
     try:
-        with link.cursor() as cursor:
+        with database.errors(), link.cursor() as cursor:
             cursor.execute(question)
             rows: list[tuple[str, str]] = cursor.fetchall()
             if rows and (identity := directory_id.expected()):
                 cursor.execute("SELECT mail.require_identity(%s)", (identity,))
             return rows
-    except psycopg2.Error as error:
-        raise Problem(f"nothing was removed: {' '.join(str(error).split())}") from None
+    except database.DatabaseError as error:
+        raise Problem(f"nothing was removed: {error}") from None
     finally:
         link.close()
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import dataclasses
-import json
+
+from ha_mail import configuration
 
 PATH = "/etc/ha-mail/import.json"
 
@@ -37,6 +38,5 @@ def expand(template: str, address: str) -> str:
 
 
 def read(path: str = PATH) -> Settings:
-    """Read them."""
-    with open(path, encoding="utf-8") as file:
-        return Settings(**json.load(file))
+    """:raises Problem: the file is missing or damaged"""
+    return configuration.load(path, Settings, "importer")

@@ -2,12 +2,11 @@
 
 import argparse
 import collections
-import json
-import pathlib
 import time
+from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._dns import check, records, resolver
-from ha_mail import files, metrics
+from ha_mail import configuration, files, metrics
 
 # Not 1, with which Python ends after an exception.
 EXIT_FINDINGS = 3
@@ -23,15 +22,18 @@ def metrics_text(report: check.Report) -> str:
     return gauges.text()
 
 
+def _build(**settings: Any) -> tuple[records.Site, resolver.Resolver]:
+    return records.Site(**settings["site"]), resolver.Resolver(**settings["resolver"])
+
+
 def main() -> int:
     """Returns the exit code."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--config", type=pathlib.Path, default="/etc/ha-mail/dns-check.json")
+    parser.add_argument("--config", default="/etc/ha-mail/dns-check.json")
     parser.add_argument("--metrics", help="write metrics for the node exporter to this file")
     arguments = parser.parse_args()
-    settings = json.loads(arguments.config.read_text(encoding="utf-8"))
-    site = records.Site(**settings["site"])
-    report = check.check(site, records.of_site(site), resolver.Resolver(**settings["resolver"]))
+    site, dns = configuration.load(arguments.config, _build, "dns_check")
+    report = check.check(site, records.of_site(site), dns)
     print(report.text)
     if arguments.metrics:
         files.replace(arguments.metrics, metrics_text(report))

@@ -17,7 +17,7 @@ import subprocess
 import tempfile
 from collections.abc import Iterator, Sequence
 
-from ha_mail import Problem, doveadm
+from ha_mail import Problem, doveadm, tls
 from ha_mail.transfer.settings import CONFIGURATION, Settings
 
 CONNECT_SECONDS = 3
@@ -145,12 +145,8 @@ class Local:
 
 @functools.cache
 def tls_context(directory: str, with_certificate: bool = False) -> ssl.SSLContext:
-    """Trusts the site's own authority."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(f"{directory}/ca.crt")
-    if with_certificate:
-        context.load_cert_chain(f"{directory}/node.crt", f"{directory}/node.key")
-    return context
+    """Trusts only the internal CA."""
+    return tls.mutual(directory) if with_certificate else tls.trusting(f"{directory}/ca.crt")
 
 
 def connect(context: ssl.SSLContext, host: str, port: int) -> ssl.SSLSocket:

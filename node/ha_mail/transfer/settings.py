@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 from typing import Any
+
+from ha_mail import configuration
 
 CONFIGURATION = "/etc/ha-mail/backup"
 
@@ -56,15 +57,11 @@ class Settings:
         return f"{self.present}/mail/{name}"
 
 
+def _build(places: list[dict[str, Any]], **given: Any) -> Settings:
+    given |= {name: tuple(given.get(name, ())) for name in ("databases", "site_agents")}
+    return Settings(places=tuple(Place(**place) for place in places), **given)
+
+
 def read(path: str = f"{CONFIGURATION}/settings.json") -> Settings:
-    """Read them."""
-    with open(path, encoding="utf-8") as file:
-        given = json.load(file)
-    return Settings(
-        **{
-            **given,
-            "places": tuple(Place(**place) for place in given["places"]),
-            "databases": tuple(given.get("databases", ())),
-            "site_agents": tuple(given.get("site_agents", ())),
-        }
-    )
+    """:raises Problem: the file is missing or damaged"""
+    return configuration.load(path, _build, "backup")

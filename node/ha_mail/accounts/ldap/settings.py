@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 from typing import Any
+
+from ha_mail import configuration
 
 PATH = "/etc/ha-mail/ldap/settings.json"
 
@@ -33,6 +34,5 @@ class Settings:
 
 
 def read(path: str = PATH) -> Settings:
-    """Read them."""
-    with open(path, encoding="utf-8") as file:
-        return Settings(**json.load(file))
+    """:raises Problem: the file is missing or damaged"""
+    return configuration.load(path, Settings, "ldap")

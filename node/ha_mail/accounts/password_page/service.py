@@ -7,7 +7,6 @@ import dataclasses
 import functools
 import http.client
 import ipaddress
-import json
 import os
 import socket
 import ssl
@@ -18,7 +17,7 @@ import urllib.parse
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
-from ha_mail import http_server, log
+from ha_mail import configuration, http_server, log, tls
 from ha_mail.accounts.password_page import change, page
 
 SETTINGS = "/etc/ha-mail/password-page.json"
@@ -128,8 +127,8 @@ class Server(http_server.Server):
         timer.start()
         try:
             with contextlib.suppress(OSError):
-                client, tls = read_client(request), self.settings.tls
-                context = _context(tls, os.stat(f"{tls}/service.crt").st_ctime_ns)
+                client, directory = read_client(request), self.settings.tls
+                context = _context(directory, os.stat(f"{directory}/service.crt").st_ctime_ns)
                 with context.wrap_socket(request, server_side=True) as secured:
                     Handler(secured, (client, 0), self)
         finally:
@@ -146,9 +145,7 @@ class Server(http_server.Server):
 
 def check(settings: Settings) -> str:
     """What is wrong with the running service; empty if nothing is."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # check-certificates.yml judges the certificate.
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context = tls.unverified()  # check-certificates.yml judges the certificate
     try:
         with socket.create_connection((settings.address, settings.port), 3) as plain:
             plain.sendall(PROXY_HEADER.pack(*PROXY_V2, 0x11, 12) + socket.inet_aton("127.0.0.1") * 2 + bytes(4))
@@ -167,8 +164,7 @@ def main(arguments: list[str]) -> int:
     if arguments not in ([], ["check"]):
         print("usage: password-page [check]", file=sys.stderr)
         return 2
-    with open(SETTINGS, encoding="utf-8") as file:
-        settings = Settings(**json.load(file))
+    settings = configuration.load(SETTINGS, Settings, "password_page")
     if arguments:
         print(problem := check(settings), end="")
         return int(bool(problem))

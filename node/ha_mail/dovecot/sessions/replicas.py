@@ -1,10 +1,9 @@
 """Waits until the databases that this node's Dovecot may ask have a change."""
 
 import configparser
-import contextlib
 import time
 
-from ha_mail import Problem
+from ha_mail import Problem, database
 
 SERVICE_FILE = "/etc/ha-mail/pg_service.conf"
 TIMEOUT_SECONDS = 20
@@ -13,13 +12,10 @@ QUERY = "SELECT NOT pg_is_in_recovery() OR pg_last_wal_replay_lsn() >= %s::pg_ls
 
 def _has_replayed(parameters: dict[str, str], position: str) -> bool | None:
     """None if the database does not answer."""
-    import psycopg2  # noqa: PLC0415 - unit tests run without it
-
     try:
-        with contextlib.closing(psycopg2.connect(**parameters)) as link, link.cursor() as cursor:
-            cursor.execute(QUERY, (position,))
-            return bool(cursor.fetchone()[0])
-    except psycopg2.Error:
+        with database.Session(**parameters) as session:
+            return bool(session.rows(QUERY, position)[0][0])
+    except database.DatabaseError:
         return None
 
 
@@ -30,7 +26,7 @@ def wait_for(position: str) -> None:
     """
     services = configparser.ConfigParser(interpolation=None)
     services.read(SERVICE_FILE, encoding="utf-8")
-    service = {**services["mail-any"], "connect_timeout": "2", "tcp_user_timeout": "3000"}
+    service = {**services["mail-any"], "connect_timeout": "2"}
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while True:
         answers = {host: _has_replayed({**service, "host": host}, position) for host in service["host"].split(",")}

@@ -1,20 +1,14 @@
 """Puts verified certificates in place, and reloads the daemons that serve them."""
 
-import os
 import shutil
 from pathlib import Path
 
-from ha_mail import Problem, commands
+from ha_mail import Problem, commands, files
 from ha_mail.internet.acme.settings import SERVICE, Certificate, Settings
 
 
-def _stage(path: Path, content: bytes, mode: int, group: int = -1) -> Path:
-    with path.open("wb") as file:
-        os.fchown(file.fileno(), -1, group)
-        os.fchmod(file.fileno(), mode)
-        file.write(content)
-        file.flush()
-        os.fsync(file.fileno())
+def _stage(path: Path, content: bytes, mode: int, group: int) -> Path:
+    files.replace(str(path), content, durable=True, mode=mode, owner=(-1, group))
     return path
 
 
@@ -25,7 +19,7 @@ def _holds(path: Path, content: bytes) -> bool:
 def write(path: Path, content: bytes, mode: int = 0o600) -> None:
     """Replace a file atomically."""
     if not _holds(path, content):
-        _stage(path.with_suffix(".new"), content, mode).replace(path)
+        files.replace(str(path), content, durable=True, mode=mode)
 
 
 def _request_reload(settings: Settings, certificate: Certificate) -> None:
@@ -38,11 +32,11 @@ def activate(settings: Settings, certificate: Certificate, chain: bytes) -> bool
     """Install a chain with its key. Return whether that changed anything."""
     key, path = certificate.key.read_bytes(), certificate.installed
     separate = {path.with_suffix(".key"): (key, 0o640), path: (chain, 0o644)}
-    files = separate if certificate.name == SERVICE else {path: (chain.rstrip() + b"\n" + key, 0o600)}
+    wanted = separate if certificate.name == SERVICE else {path: (chain.rstrip() + b"\n" + key, 0o600)}
     # Staged outside web/, where HAProxy loads every file; and all first, so that key and chain change together.
     staged = {
         target: _stage(Path(settings.tls, f".{target.name}"), content, mode, certificate.key.stat().st_gid)
-        for target, (content, mode) in files.items()
+        for target, (content, mode) in wanted.items()
         if not _holds(target, content)
     }
     if staged:

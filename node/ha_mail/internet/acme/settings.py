@@ -1,11 +1,10 @@
 """The configuration that role acme writes, and the certificates that follow from it."""
 
 import dataclasses
-import json
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from ha_mail import Problem
+from ha_mail import configuration
 
 PATH = "/etc/ha-mail/acme.json"
 SERVICE = "service"
@@ -80,7 +79,4 @@ class Settings:
 
 def read(path: str) -> Settings:
     """Read the configuration file."""
-    try:
-        return Settings(**json.loads(Path(path).read_text(encoding="utf-8")))
-    except (OSError, ValueError, TypeError) as error:
-        raise Problem(f"{path}: {error}; expected the configuration of role acme. Run mail.ha.site.") from error
+    return configuration.load(path, Settings, "acme")

@@ -1,8 +1,6 @@
 """Restarts a hung Unbound, which has no support for systemd's watchdog, and guards resolv.conf."""
 
-import time
-
-from ha_mail import Problem, commands, log
+from ha_mail import Problem, commands, daemon, log
 from ha_mail.internet.unbound import probe, resolv_conf
 
 UNIT = "unbound.service"
@@ -35,12 +33,15 @@ def guard_resolv_conf() -> None:
         log.warning(f"Another program changed {resolv_conf.PATH}. It names only Unbound again.")
 
 
+def _step() -> float:
+    for duty in (guard_resolv_conf, restart_if_hung):
+        try:
+            duty()
+        except (OSError, Problem) as error:
+            log.error(str(error))
+    return INTERVAL_SECONDS
+
+
 def run() -> None:
     """Never returns."""
-    while True:
-        for duty in (guard_resolv_conf, restart_if_hung):
-            try:
-                duty()
-            except (OSError, Problem) as error:
-                log.error(str(error))
-        time.sleep(INTERVAL_SECONDS)
+    daemon.run(_step)
