@@ -14,5 +14,5 @@ holds        protect messages from removal, which does expiry and erasure
 second_copy  mirrors the first three directories; check compares all of it with the chain
 forward      passes messages on by SMTP
 service      is the daemon, and nightly the timer's job; cli and operations have the commands
-export       writes messages with their proof, and with verifier
+export       writes messages with their proof, and adds verifier, the program that checks it
 """

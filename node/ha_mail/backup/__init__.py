@@ -12,7 +12,7 @@ Everything is below one folder::
 
 With two sites, periods says when there is work, and keeps the WAL of different database histories apart.
 
-Backing up: run, fetch, manifest, remotes, prove. Restoring mail: restore, copies, messages, whole, plan, transfer,
-replace, pause. Restoring the directory: recovery, accounts. Other systems: archive (restic), directory and mailboxes
-(PostgreSQL), doveadm and store (Dovecot), replicator. Telling messages apart: identity, headers, collisions.
+Backing up: run, fetch, manifest, remotes, prove, probes. Restoring mail: restore, copies, messages, whole. Restoring
+the directory: recovery, accounts, lost_directory. Other systems: archive and key_check (restic), directory
+(PostgreSQL). Commands and their output: words, health, report. Access to mailboxes is in ha_mail.transfer.
 """

@@ -22,6 +22,7 @@ from ansible_collections.mail.ha.plugins.module_utils._directory import identity
 from ha_mail import Problem, commands
 from ha_mail.backup import periods, state
 from ha_mail.backup.periods import STAMP
+from ha_mail.transfer.mailboxes import quoted
 from ha_mail.transfer.settings import Settings
 
 TOOLS = "/usr/lib/postgresql/17/bin"
@@ -338,11 +339,6 @@ def _configure(data: pathlib.Path, kept: pathlib.Path, when: datetime.datetime |
     (data / "pg_ident.conf").write_text("", encoding="utf-8")
     (data / "standby.signal").unlink(missing_ok=True)
     (data / "recovery.signal").touch()
-
-
-def quoted(text: str) -> str:
-    """A text in SQL."""
-    return "'" + text.replace("'", "''") + "'"
 
 
 def as_lists(dsn: str, addresses: list[str], domains: list[str]) -> dict[str, Any]:

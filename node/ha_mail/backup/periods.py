@@ -18,17 +18,14 @@ from typing import Any
 
 from ha_mail import Problem
 from ha_mail.backup import history, state
-from ha_mail.sites import status_client
+from ha_mail.transfer import active_site
+from ha_mail.transfer.active_site import SINGLE_SITE, Idle
 from ha_mail.transfer.settings import Settings
 
 RECORD, STAMP = "period.json", "%Y%m%dT%H%M%SZ"
 PARTS = ("base", "wal", "wal-until-*", "torn")
-SINGLE_SITE, UNKNOWN_EPOCH = 0, -1
+UNKNOWN_EPOCH = -1
 POLL_SECONDS = 10
-
-
-class Idle(Problem):
-    """This site is not active."""
 
 
 def _moment(seconds: float) -> datetime.datetime:
@@ -36,23 +33,12 @@ def _moment(seconds: float) -> datetime.datetime:
 
 
 def active_epoch(settings: Settings) -> int:
-    """The epoch in which this site is active now.
-
-    :raises Idle: it is not
-    :raises Problem: that is unknown
-    """
-    if not settings.site_agents:
-        return SINGLE_SITE
-    status = status_client.ask(settings.site_agents, settings.tls)
-    if not status:
-        raise Problem(
-            f"No site agent answers ({', '.join(settings.site_agents)}), expected one that says whether this site is "
-            'active. See "journalctl -u ha-mail-site" there.'
-        )
-    if status["mode"] != "active":
-        state.write_json(settings, f"{settings.folder}/idle.json", {"at": time.time(), "mode": status["mode"]})
-        raise Idle(f"This site is {status['mode']}. Backups and restores run only at the active site.")
-    return int(status["epoch"])
+    """As active_site.epoch(). It also records that the site is idle, so that no backup counts as overdue."""
+    try:
+        return active_site.epoch(settings)
+    except Idle as idle:
+        state.write_json(settings, f"{settings.folder}/idle.json", {"at": time.time(), "mode": idle.mode})
+        raise
 
 
 def last_idle(settings: Settings) -> datetime.datetime | None:

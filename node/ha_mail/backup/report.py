@@ -6,24 +6,16 @@ import datetime
 
 from ha_mail import metrics
 from ha_mail.backup.state import State
+from ha_mail.transfer.units import size
 
 # Hours after which something is overdue: two backups were missed, or two nights without a proof.
 LATE = {"saved": ("backup of everything", 3), "well_proved": ("proof that backups can be restored", 50)}
 LEARNT_LATE = datetime.timedelta(days=1)
 # Bytes a second that a restore of everything gives back, until one was made here: docs/measurements.md.
 RATE = 2_000_000
-UNITS = ("B", "kB", "MB", "GB", "TB")
 KEY = """\
 key        nobody has said that a copy of it is kept where neither this host nor the control node burns. Without it nothing comes back. Keep one of
            backup_archive, and write what `printf %s "$(cat COPY)" | sha256sum | cut -c-12` says there into mail_backups.key_kept."""
-
-
-def size(number: float) -> str:
-    """``3.4 MB``."""
-    unit = 0
-    while number >= 1000 and unit < len(UNITS) - 1:
-        number, unit = number / 1000, unit + 1
-    return f"{number:.1f} {UNITS[unit]}" if unit else f"{number:.0f} B"
 
 
 def short(when: str) -> str:

@@ -13,10 +13,9 @@ import sys
 import threading
 
 from ha_mail import Problem
-from ha_mail.backup import periods
 from ha_mail.importer import directory, settings, stage, steps
 from ha_mail.importer.settings import Settings
-from ha_mail.transfer import mailboxes, progress
+from ha_mail.transfer import active_site, mailboxes, progress
 from ha_mail.transfer import settings as backup_settings
 from ha_mail.transfer.mailboxes import Mailbox
 
@@ -81,7 +80,7 @@ def _run(ours: Settings, access: backup_settings.Settings, given: argparse.Names
             "found no mail_import.relay, so mail for these accounts would wait until their cut-over, and bounce after "
             "some days. Set it, or move them in one go with -e step=cut-over."
         )
-    periods.active_epoch(access)
+    active_site.epoch(access)
     run = steps.Run(ours, access, json.load(sys.stdin) if given.logins else {}, accepted)
     selected = directory.select(given.address, given.domain)
     shown = _Progress(given.step, len(selected))

@@ -9,10 +9,9 @@ from typing import NamedTuple
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
 from ha_mail import Problem
-from ha_mail.backup.directory import quoted
 from ha_mail.transfer import mailboxes, pause
 from ha_mail.transfer.doveadm import Unreachable
-from ha_mail.transfer.mailboxes import Mailbox
+from ha_mail.transfer.mailboxes import Mailbox, quoted
 from ha_mail.transfer.settings import Settings
 
 _COLUMNS = "extract(epoch FROM import_began), import_ended IS NOT NULL, import_relayed"

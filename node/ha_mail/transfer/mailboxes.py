@@ -12,7 +12,6 @@ from typing import TypeVar
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
-from ha_mail.backup.directory import quoted
 from ha_mail.mailboxes import NAME
 from ha_mail.transfer import doveadm, store
 from ha_mail.transfer.settings import Settings
@@ -53,6 +52,11 @@ class Mailbox:
     def live(self, settings: Settings) -> store.Live:
         """On its primary."""
         return store.Live(settings, self.seat, self.user)
+
+
+def quoted(text: str) -> str:
+    """An SQL string literal."""
+    return "'" + text.replace("'", "''") + "'"
 
 
 def ask(query: str, connections: Iterable[str] = READERS) -> Iterator[list[str]]:

@@ -13,9 +13,8 @@ import time
 from collections.abc import Iterable
 
 from ha_mail import Problem, doveadm
-from ha_mail.backup.directory import quoted
 from ha_mail.transfer import mailboxes, replicator, store
-from ha_mail.transfer.mailboxes import Mailbox
+from ha_mail.transfer.mailboxes import Mailbox, quoted
 from ha_mail.transfer.settings import Settings
 
 WRITER = ("service=writer",)

@@ -9,8 +9,8 @@ import unicodedata
 from collections.abc import Callable, Container, Iterable, Sequence
 from typing import NamedTuple
 
-from ha_mail.backup.report import size
 from ha_mail.transfer.store import Folder, Message
+from ha_mail.transfer.units import size
 
 # Folders of a restore on the live mailbox: messages on their way in, and what a lost mailbox has received since.
 STAGING_PREFIX, ASIDE_PREFIX = "ha-mail-restore-", "ha-mail-aside-"
