@@ -35,13 +35,12 @@ options:
     default: ''
 attributes:
   check_mode:
-    description: Reports the alerts, and changes no silence.
-    support: full
+    details: Reports the alerts, and changes no silence.
   diff_mode:
-    description: RV(alerts) lists the changes.
-    support: none
+    details: RV(alerts) lists the changes.
 extends_documentation_fragment:
   - mail.ha.alertmanager
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

@@ -30,13 +30,10 @@ options:
     default: 60
 attributes:
   check_mode:
-    description: Checks only that the heartbeat arrives and the receivers are configured.
-    support: full
-  diff_mode:
-    description: Nothing is changed.
-    support: none
+    details: Checks only that the heartbeat arrives and the receivers are configured.
 extends_documentation_fragment:
   - mail.ha.alertmanager
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

@@ -14,10 +14,11 @@ description:
     the days until it expires, and who signed it.
   - This also finds a daemon that was not reloaded after a renewal.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes.check_mode
 attributes:
   check_mode:
-    description: Reads only, so check mode makes no difference.
-    support: full
+    details: Reads only, so check mode makes no difference.
 requirements: ["cryptography (Python library) on the host that runs the module"]
 options:
   endpoints:

@@ -32,16 +32,9 @@ options:
     description: Warn if the service certificate expires within this number of days.
     type: int
     default: 14
-attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
-  check_mode:
-    description: Nothing is changed, so check mode makes no difference.
-    support: full
-  diff_mode:
-    description: Nothing is changed, so there is no difference to show.
-    support: none
+extends_documentation_fragment:
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.action
 """
 
 EXAMPLES = r"""

@@ -43,17 +43,12 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Returns the same answer and writes nothing.
-    support: full
-  diff_mode:
-    description: Shows no differences.
-    support: none
+    details: Returns the same answer and writes nothing.
   platform:
-    description: Linux nodes.
-    support: full
-    platforms: posix
+    details: Linux nodes.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -22,18 +22,13 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Runs the commands in check mode too, because they must not change anything.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
+    details: Runs the commands in check mode too, because they must not change anything.
   platform:
-    description: Any with timeout(1).
-    support: full
-    platforms: posix
+    details: Any with timeout(1).
 extends_documentation_fragment:
   - mail.ha.commands
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -17,14 +17,15 @@ description:
   - systemd is reloaded when a unit file has changed.
   - The node records the entries, so that C(mail.ha.site) can skip a role that has neither changed nor drifted.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes
 attributes:
   check_mode:
-    description:
+    details:
       - Reports all changes, also where packages, owners or units are missing. It does not run validators.
       - It does not update apt's lists, so it fails for a package that only newer lists have.
-    support: full
   diff_mode:
-    description: Shows contents, attributes and unit commands. It shows no content of secret or removed files.
+    details: Shows contents, attributes and unit commands. It shows no content of secret or removed files.
     support: full
 options:
   state:

@@ -27,18 +27,11 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
   platform:
-    description: Dovecot 2.4.
-    support: full
-    platforms: posix
+    details: Dovecot 2.4.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -53,18 +53,15 @@ options:
     version_added: 0.12.0
 extends_documentation_fragment:
   - mail.ha.firewall
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: Compares the policies, and fails if the change would not be possible. Changes nothing.
-    support: full
+    details: Compares the policies, and fails if the change would not be possible. Changes nothing.
   diff_mode:
-    description: Shows the policy in force and the wanted one, in the normal form of the platform.
+    details: Shows the policy in force and the wanted one, in the normal form of the platform.
     support: full
 seealso:
   - module: mail.ha.firewall_info

@@ -26,18 +26,15 @@ options:
     default: 60
 extends_documentation_fragment:
   - mail.ha.firewall
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: Reports what would be done, and fails where the real run would.
-    support: full
+    details: Reports what would be done, and fails where the real run would.
   diff_mode:
-    description: Shows the role.
+    details: Shows the role.
     support: full
 seealso:
   - module: mail.ha.firewall_info

@@ -28,19 +28,10 @@ options:
     version_added: 0.5.0
 extends_documentation_fragment:
   - mail.ha.firewall
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.action
 author:
   - ha-mail (@ha-mail)
-attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
-  check_mode:
-    description: Changes nothing in any case.
-    support: full
-  diff_mode:
-    description: Changes nothing in any case.
-    support: none
 seealso:
   - module: mail.ha.firewall_config
   - module: mail.ha.firewall_failover

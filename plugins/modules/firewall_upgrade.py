@@ -29,18 +29,15 @@ options:
     default: 900
 extends_documentation_fragment:
   - mail.ha.firewall
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: Refreshes the lists of packages, and reports what would be done.
-    support: full
+    details: Refreshes the lists of packages, and reports what would be done.
   diff_mode:
-    description: Shows the packages with their versions.
+    details: Shows the packages with their versions.
     support: full
 seealso:
   - module: mail.ha.firewall_failover

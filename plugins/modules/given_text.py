@@ -19,22 +19,10 @@ options:
     required: true
 author:
   - ha-mail (@ha-mail)
-attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
-  platform:
-    description: Any control node.
-    support: full
-    platforms: posix
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.action
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

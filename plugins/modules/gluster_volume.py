@@ -67,17 +67,14 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Reports what would be done, according to the node's glusterd. Changes nothing.
-    support: full
+    details: Reports what would be done, according to the node's glusterd. Changes nothing.
   diff_mode:
-    description: The steps are returned as RV(steps) instead.
-    support: none
+    details: The steps are returned as RV(steps) instead.
   platform:
-    description: GlusterFS 11, glusterd run by systemd.
-    support: full
-    platforms: posix
+    details: GlusterFS 11, glusterd run by systemd.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

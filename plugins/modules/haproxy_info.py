@@ -21,18 +21,11 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
   platform:
-    description: HAProxy 3.0.
-    support: full
-    platforms: posix
+    details: HAProxy 3.0.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

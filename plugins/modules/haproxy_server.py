@@ -56,17 +56,15 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Reports what would be set.
-    support: full
+    details: Reports what would be set.
   diff_mode:
-    description: Shows the administrative state of each server.
+    details: Shows the administrative state of each server.
     support: full
   platform:
-    description: HAProxy 3.0.
-    support: full
-    platforms: posix
+    details: HAProxy 3.0.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 seealso:
   - module: mail.ha.node_maintenance
   - module: mail.ha.haproxy_info

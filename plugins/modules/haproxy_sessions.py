@@ -30,17 +30,14 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Does not wait, and reports what would be ended.
-    support: full
+    details: Does not wait, and reports what would be ended.
   diff_mode:
-    description: See RV(ended).
-    support: none
+    details: See RV(ended).
   platform:
-    description: HAProxy 3.0.
-    support: full
-    platforms: posix
+    details: HAProxy 3.0.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 seealso:
   - module: mail.ha.haproxy_server
 '''

@@ -111,13 +111,13 @@ options:
     choices: [always, on_create]
 attributes:
   check_mode:
-    description: Reports what would change, and changes nothing.
-    support: full
+    details: Reports what would change, and changes nothing.
   diff_mode:
-    description: Shows each object before and after. A password appears as C((changed)) only, a hash never.
+    details: Shows each object before and after. A password appears as C((changed)) only, a hash never.
     support: full
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

@@ -40,13 +40,13 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Reports what would change, and changes nothing.
-    support: full
+    details: Reports what would change, and changes nothing.
   diff_mode:
-    description: Shows each object before and after. A password appears as C((changed)) only.
+    details: Shows each object before and after. A password appears as C((changed)) only.
     support: full
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 '''
 
 EXAMPLES = r'''

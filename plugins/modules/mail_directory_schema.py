@@ -82,12 +82,13 @@ options:
       - Also the longest wait of a replica for the leader's changes.
     type: int
     default: 60
+extends_documentation_fragment:
+  - mail.ha.attributes
 attributes:
   check_mode:
-    description: Reports what would change, and changes nothing.
-    support: full
+    details: Reports what would change, and changes nothing.
   diff_mode:
-    description: Lists the steps, without passwords.
+    details: Lists the steps, without passwords.
     support: full
 requirements:
   - python3-psycopg2

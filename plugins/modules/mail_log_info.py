@@ -60,18 +60,12 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
   platform:
-    description: Debian 13 with Postfix and Dovecot that log to the journal.
-    support: full
+    details: Debian 13 with Postfix and Dovecot that log to the journal.
     platforms: debian
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -29,13 +29,12 @@ options:
     choices: [own, shared]
 attributes:
   check_mode:
-    description: Reports what it would note, and changes nothing.
-    support: full
+    details: Reports what it would note, and changes nothing.
   diff_mode:
-    description: RV(mailboxes) says it all.
-    support: none
+    details: RV(mailboxes) says it all.
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

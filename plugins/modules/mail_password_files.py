@@ -55,13 +55,10 @@ options:
     default: false
 attributes:
   check_mode:
-    description: Fails where a real run would, and writes nothing.
-    support: full
-  diff_mode:
-    description: Shows no differences.
-    support: none
+    details: Fails where a real run would, and writes nothing.
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

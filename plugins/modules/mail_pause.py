@@ -34,13 +34,12 @@ options:
     choices: [present, absent]
 attributes:
   check_mode:
-    description: Reports whom it would pause, and changes nothing.
-    support: full
+    details: Reports whom it would pause, and changes nothing.
   diff_mode:
-    description: RV(accounts) says it all.
-    support: none
+    details: RV(accounts) says it all.
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

@@ -32,13 +32,10 @@ options:
     default: []
 attributes:
   check_mode:
-    description: Reports what would change, and changes nothing.
-    support: full
-  diff_mode:
-    description: Shows no differences.
-    support: none
+    details: Reports what would change, and changes nothing.
 extends_documentation_fragment:
   - mail.ha.connection
+  - mail.ha.attributes
 author: ha-mail (@ha-mail)
 """
 

@@ -15,10 +15,11 @@ description:
   - Certificates have to be valid for O(server_name), whatever the address.
   - Sends nothing in check mode.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes.check_mode
 attributes:
   check_mode:
-    description: The module is skipped in check mode.
-    support: full
+    details: The module is skipped in check mode.
 options:
   smtp_address:
     description: Address or name of the server that gets the message, such as a service VIP.

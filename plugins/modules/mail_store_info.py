@@ -79,17 +79,12 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Only writes and removes the probe's file.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
+    details: Only writes and removes the probe's file.
   platform:
-    description: GlusterFS 11, or any file system that is mounted.
-    support: full
-    platforms: posix
+    details: GlusterFS 11, or any file system that is mounted.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

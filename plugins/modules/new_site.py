@@ -16,21 +16,15 @@ description:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: Asks and validates, and writes nothing.
-    support: full
+    details: Asks and validates, and writes nothing.
   diff_mode:
-    description: Shows the new files.
+    details: Shows the new files.
     support: full
-  platform:
-    description: Any control node.
-    support: full
-    platforms: posix
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

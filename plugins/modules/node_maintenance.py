@@ -27,17 +27,15 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Reports what would be set.
-    support: full
+    details: Reports what would be set.
   diff_mode:
-    description: Shows the state and the VRRP weight.
+    details: Shows the state and the VRRP weight.
     support: full
   platform:
-    description: Nodes with the role node_agent.
-    support: full
-    platforms: posix
+    details: Nodes with the role node_agent.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 seealso:
   - module: mail.ha.haproxy_server
 '''

@@ -18,12 +18,13 @@ description:
 notes:
   - Internal. Use the role C(mail.ha.node_library).
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes
 attributes:
   check_mode:
-    description: Reports the changes and writes nothing.
-    support: full
+    details: Reports the changes and writes nothing.
   diff_mode:
-    description: Shows changed files. For a first installation it lists their names.
+    details: Shows changed files. For a first installation it lists their names.
     support: full
 options:
   src:

@@ -55,14 +55,13 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    support: full
   diff_mode:
     support: full
   platform:
-    platforms: posix
+    support: N/A
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -44,19 +44,12 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
   platform:
-    description: Nodes with the roles of this repository.
-    support: full
-    platforms: posix
+    details: Nodes with the roles of this repository.
 extends_documentation_fragment:
   - mail.ha.commands
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.posix
 seealso:
   - module: mail.ha.cluster_health_info
 '''

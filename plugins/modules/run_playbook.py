@@ -49,21 +49,16 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: The task is skipped.
+    details: The task is skipped.
     support: none
   diff_mode:
-    description: The child shows its own differences.
+    details: The child shows its own differences.
     support: full
-  platform:
-    description: Any control node.
-    support: full
-    platforms: posix
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -20,21 +20,12 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  action:
-    description: Runs as an action plugin on the control node.
-    support: full
   check_mode:
-    description: Only prints.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
-  platform:
-    description: Any control node.
-    support: full
-    platforms: posix
+    details: Only prints.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.action
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -15,10 +15,11 @@ description:
   - Fails if the session breaks, or if an answer takes longer than O(patience). This shows that new sessions are possible or, with C(async),
     that a session survives a switchover.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes.check_mode
 attributes:
   check_mode:
-    description: The same as without it.
-    support: full
+    details: The same as without it.
 options:
   address:
     description: Address or name of the server, such as a service VIP.

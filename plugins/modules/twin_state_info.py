@@ -15,10 +15,11 @@ description:
   - Secrets are returned only as keyed digests.
   - A subject that cannot be read is listed in RV(errors); the others are still returned.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes.check_mode
 attributes:
   check_mode:
-    description: Reads only, so check mode makes no difference.
-    support: full
+    details: Reads only, so check mode makes no difference.
 requirements: ["root on the node"]
 options:
   subjects:

@@ -14,10 +14,11 @@ description:
   - If a run is killed after a change, its handler is lost. The next run finds the file unchanged, but the daemon still has the old
     configuration. This module finds such files, also those that were edited by hand and never loaded.
 author: ["ha-mail authors (@ha-mail)"]
+extends_documentation_fragment:
+  - mail.ha.attributes.check_mode
 attributes:
   check_mode:
-    description: Reads only. A unit that does not exist is no error in check mode, because its package may not be installed yet.
-    support: full
+    details: Reads only. A unit that does not exist is no error in check mode, because its package may not be installed yet.
 options:
   unit:
     description: Name of the unit.

@@ -47,18 +47,11 @@ options:
 author:
   - ha-mail (@ha-mail)
 attributes:
-  check_mode:
-    description: Only reads.
-    support: full
-  diff_mode:
-    description: Changes nothing.
-    support: none
   platform:
-    description: Linux, keepalived as the role keepalived sets it up.
-    support: full
-    platforms: posix
+    details: Linux, keepalived as the role keepalived sets it up.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes.read_only
+  - mail.ha.attributes.posix
 '''
 
 EXAMPLES = r'''

@@ -65,16 +65,12 @@ author:
   - ha-mail (@ha-mail)
 attributes:
   check_mode:
-    description: Asks the members, and names the first change that is due.
-    support: full
-  diff_mode:
-    support: none
+    details: Asks the members, and names the first change that is due.
   platform:
-    description: etcd 3.5.
-    support: full
-    platforms: posix
+    details: etcd 3.5.
 extends_documentation_fragment:
-  - ansible.builtin.action_common_attributes
+  - mail.ha.attributes
+  - mail.ha.attributes.posix
 """
 
 EXAMPLES = r"""
