@@ -49,7 +49,8 @@ def spawn(work: Callable[..., object], *arguments: object) -> threading.Thread:
 
 def stop_on_sigterm(stopping: threading.Event) -> threading.Event:
     """Have SIGTERM set the event. Only for a daemon that has work to finish; the others just end."""
-    signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+    # In a thread, because the handler may interrupt wait() while that holds the event's lock, which is not reentrant.
+    signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=stopping.set, daemon=True).start())
     return stopping
 
 

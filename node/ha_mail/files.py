@@ -40,4 +40,4 @@ def replace(
             os.fsync(file.fileno())
     os.replace(new, path)
     if durable:
-        sync(os.path.dirname(path))
+        sync(os.path.dirname(path) or ".")

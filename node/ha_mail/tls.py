@@ -43,6 +43,7 @@ class Contexts:
     def __init__(self, directory: str) -> None:
         self._directory = directory
         self._loaded: dict[bool, tuple[list[int], ssl.SSLContext]] = {}
+        self._failing: set[bool] = set()
 
     def get(self, server: bool = False) -> ssl.SSLContext:
         """The context for opening a connection, or for accepting one.
@@ -53,9 +54,12 @@ class Contexts:
             changed = [os.stat(f"{self._directory}/{name}").st_ctime_ns for name in ("ca.crt", "node.crt", "node.key")]
             if server not in self._loaded or self._loaded[server][0] != changed:
                 self._loaded[server] = changed, mutual(self._directory, server)
+            self._failing.discard(server)
         except OSError as error:
             if server not in self._loaded:
                 raise
             # During a renewal, key and certificate do not match for a moment.
-            log.warning("cannot load %s/node.crt (%s); keeping the previous certificate.", self._directory, error)
+            if server not in self._failing:
+                log.warning("cannot load %s/node.crt (%s); keeping the previous certificate.", self._directory, error)
+            self._failing.add(server)
         return self._loaded[server][1]
