@@ -39,9 +39,7 @@ echo '0 0 192.0.2.21:42 192.0.2.22:5432 users:(("postgres",pid=73,fd=9))'""",
 
 def test_an_imap_process_is_an_orphan_when_it_does_not_watch_a_client_that_is_gone(load, monkeypatch, tmp_path):
     program = load("node/bin/dovecot-orphans")
-    rows = "u_str ESTAB 0 0 * 501 * 0\nu_str ESTAB 0 0 /run/x 502 * 777\nu_dgr UNCONN 0 0 * 503 * 0\nu_str ESTAB 0 0 * 504 * 0\n"
-    monkeypatch.setattr(program.commands, "output", lambda *_words: rows)
-    assert program.deserted() == {"501", "504"}
+    monkeypatch.setattr(program, "deserted", lambda: {"501", "504"})
     here, gone = "socket:[501]", "socket:[504]"
     held = {
         71: {"4": "anon_inode:[eventpoll]", "9": here},

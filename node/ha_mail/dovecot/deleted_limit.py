@@ -7,6 +7,8 @@ While the mail disk is nearly full (DISK_FULL, role mail_store), the folder does
 space, and the older entries of all accounts are removed. PGSERVICEFILE says how to reach the directory.
 
 A site that keeps no deleted mail configures no folder. Nothing is removed then: a folder of that name is a user's own.
+
+The process also hosts the threads of triggers.py.
 """
 
 import contextlib
@@ -19,6 +21,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem, commands, configuration, daemon, database, doveadm, log, site
+from ha_mail.dovecot import triggers
 
 CONFIGURATION = "/etc/ha-mail/deleted-limit.json"
 EVENTS = "/run/ha-mail-deleted-limit/events"
@@ -277,6 +280,7 @@ def main() -> None:
         os.fchown(created.fileno(), pwd.getpwnam("dovecot").pw_uid, -1)
         os.fchmod(created.fileno(), 0o600)
     events = EventFile(EVENTS)
+    triggers.start()
 
     def step() -> float:
         for address in events.new_users():

@@ -11,18 +11,61 @@ notices by itself.
 
 import os
 import signal
+import socket
+import struct
 import time
 from collections.abc import Iterator
 
-from ha_mail import commands, processes
+from ha_mail import Problem, processes
 
 PATIENCE = 5
+# netlink(7) and sock_diag(7)
+NETLINK_SOCK_DIAG, SOCK_DIAG_BY_FAMILY, DUMP_REQUEST, NLMSG_ERROR, NLMSG_DONE = 4, 20, 0x301, 2, 3
+ESTABLISHED, UDIAG_SHOW_PEER, UNIX_DIAG_PEER = 1 << 1, 4, 2
+HEADER, REQUEST, SOCKET, ATTRIBUTE = map(struct.Struct, ("=IHH8x", "=B3xI4xI8x", "=xB2xI8x", "=HH"))
+
+
+def _connected_sockets() -> Iterator[bytes]:
+    """The kernel's description of each connected UNIX socket.
+
+    :raises OSError: the kernel refuses
+    """
+    request = REQUEST.pack(socket.AF_UNIX, ESTABLISHED, UDIAG_SHOW_PEER)
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_SOCK_DIAG) as kernel:
+        kernel.settimeout(10)
+        kernel.send(HEADER.pack(HEADER.size + len(request), SOCK_DIAG_BY_FAMILY, DUMP_REQUEST) + request)
+        while True:
+            data, offset = kernel.recv(1 << 16), 0
+            while offset < len(data):
+                length, kind, _flags = HEADER.unpack_from(data, offset)
+                body = data[offset + HEADER.size : offset + length]
+                if kind in (NLMSG_ERROR, NLMSG_DONE):
+                    if code := -struct.unpack_from("=i", body)[0]:
+                        raise OSError(code, os.strerror(code))
+                    return
+                yield body
+                offset += (length + 3) & ~3
 
 
 def deserted() -> set[str]:
-    """Inodes of the UNIX stream sockets whose other end is closed (ss shows it as 0)."""
-    rows = commands.output("ss", "-H", "-x").splitlines()
-    return {local for name, *_, local, _, peer in map(str.split, rows) if name == "u_str" and peer == "0"}
+    """Inodes of the UNIX stream sockets whose other end is closed, as "ss -x" shows them with the peer 0.
+
+    :raises Problem: the kernel does not list them
+    """
+    found = set()
+    try:
+        for body in _connected_sockets():
+            (kind, inode), offset = SOCKET.unpack_from(body), SOCKET.size
+            while kind == socket.SOCK_STREAM and offset < len(body):
+                length, name = ATTRIBUTE.unpack_from(body, offset)
+                if name == UNIX_DIAG_PEER and not any(body[offset + ATTRIBUTE.size : offset + length]):
+                    found.add(str(inode))
+                offset += (length + 3) & ~3
+    except OSError as error:
+        raise Problem(
+            f"cannot list the UNIX sockets ({error}), expected a kernel with the module unix_diag."
+        ) from error
+    return found
 
 
 def orphans(inodes: set[str]) -> Iterator[tuple[int, str]]:

@@ -5,7 +5,7 @@ on Dovecot 2.4.1 puts off every delivery to this mailbox (451), and `doveadm for
 makes such a log): the mark "this log is broken", four zeros for the header of a file opened with O_APPEND, goes to its end, as pwrite(2) has it on
 Linux, and is more garbage. The messages are whole, for each is a file of its own.
 
-Whom Dovecot's journal has named within the last seconds is looked at, at the node that holds his seat. The log is read under Dovecot's own lock, so
+Whom Dovecot's journal has named within the last minutes is looked at, at the node that holds his seat. The log is read under Dovecot's own lock, so
 that nobody is just writing it, and cut where whole transactions end. That keeps the flags; of new messages that the lost records told of, Dovecot
 learns from their files. A log that is no better for it is put aside, and with it go the flags that were set since the last snapshot
 (dovecot.index). What was there before stays beside it as <name>.broken.
@@ -24,7 +24,8 @@ from collections.abc import Iterator
 
 from ha_mail import Problem, commands, doveadm, site
 
-SINCE = 45  # seconds; the timer's period and what may delay it. Whoever is missed is named again by the next delivery
+SINCE = 330  # seconds; the timer's period and what may delay it. Whoever is missed is named again by the next delivery
+SYMPTOM = "Unexpected garbage at EOF"
 TURNS = 6  # whoever has read the garbage may add to it once more
 BOUNDARY = 0x80000  # type of the record that says how long the transaction is that it begins (mail-transaction-log.h of Dovecot)
 GARBAGE = (
@@ -168,7 +169,7 @@ def main() -> int:
         "--output=cat",
         "--quiet",
         "--no-pager",
-        "--grep=Unexpected garbage at EOF",
+        f"--grep={SYMPTOM}",
     ).stdout
     # All of them, whatever becomes of one.
     found = [mended(*where, mailbox) for where, mailbox in damage(said).items()]
