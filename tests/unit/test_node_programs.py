@@ -230,11 +230,14 @@ print(*known())
 def test_every_former_module_imports_on_a_node_as_its_successor(tmp_path):
     former = (NODE / "tests/fixtures/former_modules.txt").read_text().split()
     install(tmp_path, project.read(NODE), ["backup"])
-    script = """
+    libraries = ["psycopg2", "psycopg2.extras", "ldap", "ldap.controls", "ldap.filter", "ldap.dn", "imapclient", "dns"]
+    libraries += [
+        f"dns.{name}" for name in ("asyncquery", "exception", "flags", "message", "name", "query", "rcode", "rdatatype")
+    ]
+    script = f"""
 import importlib, sys, unittest.mock
 sys.path.insert(0, sys.argv[1])
-for library in "psycopg2 psycopg2.extras psycopg2.errors ldap ldap.controls ldap.filter ldap.dn imapclient".split():
-    sys.modules[library] = unittest.mock.MagicMock()
+sys.modules.update(dict.fromkeys({libraries}, unittest.mock.MagicMock()))
 for name in sys.argv[2:]:
     module = importlib.import_module(name)
     assert module is sys.modules[module.__name__] and module.__spec__.name == module.__name__, name
