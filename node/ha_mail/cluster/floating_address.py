@@ -20,7 +20,7 @@ import subprocess
 import time
 from typing import Any
 
-from ha_mail import Problem, commands, log
+from ha_mail import Problem, commands, configuration, daemon, files, log
 
 DIRECTORY = "/etc/ha-mail/floating-address"
 STATE = pathlib.Path("/run/ha-mail-floating-address")
@@ -93,8 +93,7 @@ class Floating:
                 log.warning(f"{self.address}: {problem}")
             else:
                 log.info(f"{self.address} is routed here.")
-            (STATE / f".{self.address}").write_text(problem, encoding="utf-8")
-            (STATE / f".{self.address}").rename(STATE / self.address)
+            files.replace(str(STATE / self.address), problem)
         self.reported = problem
 
     def reconcile(self, now: float) -> str:
@@ -166,7 +165,7 @@ def main(arguments: list[str]) -> int:
         return 0
     if arguments not in (["run"], ["status"]):
         raise Problem(f"found {arguments}, expected a command.\n{__doc__}")
-    settings = json.loads(pathlib.Path(DIRECTORY, "settings.json").read_text(encoding="utf-8"))
+    settings: Settings = configuration.load(f"{DIRECTORY}/settings.json", dict, "floating_address")
     floating = [
         Floating(settings, str(ipaddress.ip_address(entry["address"])), entry["marker"])
         for entry in settings["entries"]
@@ -174,7 +173,6 @@ def main(arguments: list[str]) -> int:
     if arguments == ["status"]:
         return status(floating)
     set_addresses([one.address for one in floating])
-    with concurrent.futures.ThreadPoolExecutor(len(floating)) as pool:
-        ended = next(concurrent.futures.as_completed([pool.submit(one.follow) for one in floating]))
-        log.error(f"{ended.exception()!r}")
-        os._exit(1)  # systemd restarts it; the other threads never end
+    for thread in [daemon.spawn(one.follow) for one in floating]:
+        thread.join()
+    return 0

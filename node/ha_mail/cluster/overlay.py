@@ -12,7 +12,7 @@ import json
 import os
 from typing import Any
 
-from ha_mail import Problem, commands
+from ha_mail import Problem, commands, configuration
 
 DIRECTORY = "/etc/ha-mail/overlay"
 VXLAN, WIREGUARD = "hamail0", "hamail-wg"
@@ -176,8 +176,7 @@ def main(arguments: list[str]) -> int:
         return needs_userspace()
     if arguments[:1] not in (["up"], ["check"]):
         raise Problem(f"found {arguments}, expected a command.\n{__doc__}")
-    with open(f"{DIRECTORY}/settings.json", encoding="utf-8") as file:
-        settings = json.load(file)
+    settings: Settings = configuration.load(f"{DIRECTORY}/settings.json", dict, "overlay")
     if arguments[0] == "check":
         return check(settings, arguments[1:])
     fcntl.flock(os.open(DIRECTORY, os.O_RDONLY), fcntl.LOCK_EX)  # both units may call it at once

@@ -9,12 +9,11 @@ from __future__ import annotations
 import concurrent.futures
 import http.client
 import json
-import ssl
 import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ha_mail import Problem, http_server
+from ha_mail import Problem, http_server, tls
 from ha_mail.sites.rules import Status
 from ha_mail.sites.settings import Settings
 
@@ -26,22 +25,13 @@ class Unreachable(Problem):
     """A node does not answer."""
 
 
-def context(settings: Settings, server: bool) -> ssl.SSLContext:
-    """For one side, with the certificate that the node has now."""
-    created = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
-    created.minimum_version, created.verify_mode = ssl.TLSVersion.TLSv1_3, ssl.CERT_REQUIRED
-    created.load_verify_locations(f"{settings.tls_dir}/ca.crt")
-    created.load_cert_chain(f"{settings.tls_dir}/node.crt", f"{settings.tls_dir}/node.key")
-    return created
-
-
 class Server(http_server.Server):
     """A thread for each connection."""
 
     def __init__(
         self, settings: Settings, status: Callable[[], Status], operations: Mapping[str, Callable[..., Any]]
     ) -> None:
-        self.status, self.operations, self.tls = status, operations, context(settings, server=True)
+        self.status, self.operations, self.tls = status, operations, tls.mutual(settings.tls_dir, server=True)
         self.trusted = {settings.fqdn(name).lower() for name in settings.own.nodes + settings.other.nodes}
         address = (settings.own.mailservers | settings.own.databases)[settings.node]
         super().__init__((address, settings.ports["site_agent"]), _Handler)
@@ -89,7 +79,7 @@ class Client:
                     settings.fqdn(self._node),
                     settings.ports["site_agent"],
                     timeout=STATUS_TIMEOUT_SECONDS,
-                    context=context(settings, server=False),
+                    context=tls.mutual(settings.tls_dir),
                 )
                 self._connection.connect()
             self._connection.sock.settimeout(timeout_seconds)

@@ -8,10 +8,9 @@ from __future__ import annotations
 import contextlib
 import json
 import time
-from collections.abc import Iterator
 from typing import Any
 
-from ha_mail import Problem, log
+from ha_mail import Problem, database, log
 from ha_mail.site import Mode
 from ha_mail.sites import differences
 from ha_mail.sites.permission import Permission
@@ -32,44 +31,28 @@ WHERE starts_with(slot_name, 'backup_') AND NOT active AND pg_last_wal_replay_ls
 AND slot_name NOT IN (SELECT translate(lower(member), '-.', '__') FROM unnest(%s::text[]) member)"""
 
 
-class Connection:
+class Connection(database.Session):
     """To one database of this node, as the superuser. For one thread."""
 
     def __init__(self, settings: Settings, name: str) -> None:
-        self._dsn = f"host=/run/postgresql port={settings.ports['postgresql']} user=postgres dbname={name}"
-        self._connection: Any = None
+        dsn = f"host=/run/postgresql port={settings.ports['postgresql']} user=postgres dbname={name}"
+        super().__init__(dsn=dsn, options=OPTIONS, connect_timeout=3)
 
     def query(self, statement: str, *values: object) -> list[Any]:
         """The rows, if there are any. Raises Problem."""
         try:
-            import psycopg2  # noqa: PLC0415 - only database nodes need it here
-
-            if not self._connection:
-                self._connection = psycopg2.connect(self._dsn, options=OPTIONS, connect_timeout=3)
-                self._connection.autocommit = True
-            with self._connection.cursor() as cursor:
-                cursor.execute(statement, values or None)
-                return list(cursor.fetchall()) if cursor.description is not None else []
+            return self.rows(statement, *values)
         except Exception as error:
-            self.close()
-            raise Problem(f"PostgreSQL: {' '.join(str(error).split())}") from None
+            raise Problem(f"PostgreSQL: {error}") from None
 
     def has(self, table: str) -> bool:
         """Whether a table exists."""
         return bool(self.query("SELECT to_regclass(%s)", table)[0][0])
 
-    def close(self) -> None:
-        """The next query reconnects."""
-        if self._connection:
-            self._connection.close()
-        self._connection = None
 
-
-@contextlib.contextmanager
-def connected(settings: Settings, name: str) -> Iterator[Connection]:
+def connected(settings: Settings, name: str) -> contextlib.closing[Connection]:
     """For a short job. An open connection to `mail` would keep a restore from replacing that database."""
-    with contextlib.closing(Connection(settings, name)) as connection:
-        yield connection
+    return contextlib.closing(Connection(settings, name))
 
 
 def read_directory(settings: Settings) -> differences.Directory:

@@ -9,7 +9,7 @@ import time
 import urllib.request
 from typing import Any
 
-from ha_mail import Problem, commands, files, log
+from ha_mail import Problem, commands, database, files, log
 from ha_mail.site import Mode
 from ha_mail.sites.permission import Permission, read_text
 from ha_mail.sites.settings import Settings
@@ -34,7 +34,8 @@ class Mail:
 
     def __init__(self, settings: Settings, permission: Permission) -> None:
         self._settings, self._permission = settings, permission
-        self._connection: Any = None
+        os.environ.setdefault("PGSERVICEFILE", SERVICE_FILE)
+        self._directory = database.Session(service="mail-any", application_name="ha-mail-site")
         self._seats_at: str | None = None  # the site whose seats the directory has; empty without any mailbox
         self._unreadable_since: float | None = None
         self._flushes_due: list[float] = []
@@ -44,25 +45,13 @@ class Mail:
 
     def _read_seats(self) -> str:
         try:
-            import psycopg2  # noqa: PLC0415 - slow to import, and the commands do not need it
-
-            if not self._connection:
-                os.environ.setdefault("PGSERVICEFILE", SERVICE_FILE)
-                self._connection = psycopg2.connect(
-                    "service=mail-any tcp_user_timeout=3000 application_name=ha-mail-site"
-                )
-                self._connection.autocommit = True
-            with self._connection.cursor() as cursor:
-                cursor.execute(
-                    "SELECT seat_address::inet = ANY (%s::inet[]) FROM mail.mailbox_seats LIMIT 1",
-                    (list(self._settings.other.seats.values()),),
-                )
-                rows = cursor.fetchall()
+            rows = self._directory.rows(
+                "SELECT seat_address::inet = ANY (%s::inet[]) FROM mail.mailbox_seats LIMIT 1",
+                list(self._settings.other.seats.values()),
+            )
         except Exception as error:
-            if self._connection:
-                self._connection.close()
-            self._connection, self._unreadable_since = None, self._unreadable_since or time.monotonic()
-            raise Problem(f"the directory: {' '.join(str(error).split())}") from None
+            self._unreadable_since = self._unreadable_since or time.monotonic()
+            raise Problem(f"the directory: {error}") from None
         return "" if not rows else self._settings.other.name if rows[0][0] else self._settings.own.name
 
     def step(self) -> None:

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import functools
 import json
-import os
 import signal
-import threading
 import time
-import traceback
 from collections.abc import Callable
 from typing import Any
 
-from ha_mail import Problem, http_server, log, systemd
+from ha_mail import Problem, daemon, http_server, log, systemd, tls
 from ha_mail.etcd import EtcdError
 from ha_mail.site import Mode
 from ha_mail.sites import api, database, dns, recopy, status
@@ -128,7 +125,7 @@ class Service:
                     failing = True
                 time.sleep((failing and retry_seconds) or seconds or self._interval())
 
-        threading.Thread(target=loop, daemon=True).start()
+        daemon.spawn(loop)
 
     def _local_server(self) -> http_server.Server:
         service = self
@@ -148,20 +145,15 @@ class Service:
 
     def run(self) -> None:
         """Until the process is ended. Every step is safe against a crash."""
-
-        def failed(details: threading.ExceptHookArgs) -> None:
-            traceback.print_exception(details.exc_value)
-            os._exit(1)
-
-        settings, threading.excepthook = self.settings, failed
+        settings = self.settings
         operations: dict[str, Callable[..., Any]] = {
             "close": self.permission.close,
             **recopy.Steps(settings, self.permission, self._local()).operations(),
         }
         server = api.Server(settings, self.status, operations)
-        signal.signal(signal.SIGHUP, lambda *_: setattr(server, "tls", api.context(settings, server=True)))
+        signal.signal(signal.SIGHUP, lambda *_: setattr(server, "tls", tls.mutual(settings.tls_dir, server=True)))
         for one in (server, self._local_server()):
-            threading.Thread(target=one.serve_forever, daemon=True).start()
+            daemon.spawn(one.serve_forever)
         self._repeat("reading the record of the other site", self._watch_other_record, INTERVAL_SECONDS)
         for name in {*settings.own.nodes, *settings.other.nodes} - {settings.node}:
             self._repeat(name, functools.partial(self._poll, name, api.Client(settings, name)), POLL_SECONDS)

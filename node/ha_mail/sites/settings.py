@@ -4,7 +4,7 @@ import dataclasses
 import json
 from typing import Any
 
-from ha_mail import Problem, site
+from ha_mail import Problem, configuration, site, tls
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Settings:
     mail_path: str
     scope: str
     data_dir: str = "/var/lib/postgresql/17/main"
-    tls_dir: str = "/etc/ha-mail/tls"
+    tls_dir: str = tls.DIRECTORY
     state_dir: str = "/var/lib/ha-mail-site"
     state_file: str = site.STATE
     journal_answered: str = "/var/lib/ha-mail-queue-journal/far-answered"
@@ -72,9 +72,8 @@ class Settings:
         return f"{node}.{self.domain}"
 
 
-def parse(text: str) -> Settings:
-    """From JSON. Keys of a later release are ignored."""
-    values = json.loads(text)
+def _build(**values: Any) -> Settings:
+    """Keys of a later release are ignored."""
     for key in ("own", "other"):
         values[key] = Site(**{field.name: values[key][field.name] for field in dataclasses.fields(Site)})
     return Settings(
@@ -82,12 +81,11 @@ def parse(text: str) -> Settings:
     )
 
 
+def parse(text: str) -> Settings:
+    """From JSON."""
+    return _build(**json.loads(text))
+
+
 def load(path: str = site.CONFIGURATION) -> Settings:
     """Read the file."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            return parse(file.read())
-    except (OSError, ValueError, LookupError, TypeError) as error:
-        raise Problem(
-            f"{path}: found {error!r}, expected the settings of role site_agent. Set mail_sites, and run mail.ha.site."
-        ) from None
+    return configuration.load(path, _build, "site_agent", "Set mail_sites, and run mail.ha.site.")

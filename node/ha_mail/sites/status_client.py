@@ -3,9 +3,10 @@
 import contextlib
 import http.client
 import json
-import ssl
 from collections.abc import Iterable
 from typing import Any
+
+from ha_mail import tls
 
 TIMEOUT_SECONDS = 3
 Status = dict[str, Any]
@@ -13,9 +14,7 @@ Status = dict[str, Any]
 
 def _fetch(agent: str, tls_directory: str) -> Status | None:
     try:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(f"{tls_directory}/ca.crt")
-        context.load_cert_chain(f"{tls_directory}/node.crt", f"{tls_directory}/node.key")
+        context = tls.mutual(tls_directory)
         with contextlib.closing(http.client.HTTPSConnection(agent, timeout=TIMEOUT_SECONDS, context=context)) as link:
             link.request("GET", "/status")
             status = json.load(link.getresponse())

@@ -3,14 +3,15 @@
 import contextlib
 import os
 import socket
-import ssl
 import threading
 import time
 from collections.abc import Callable
 
+from ha_mail import tls
 from ha_mail.cluster.leader_fence.settings import Member
 
 TICK_SECONDS = 0.25
+_CONTEXT = tls.unverified()
 
 
 class RunningClock:
@@ -82,12 +83,10 @@ def is_shutting_down(data_dir: str) -> bool:
 
 def patroni_answers(member: Member, port: int, path: str, timeout: float) -> bool:
     """Whether the REST API gives any answer. An expired certificate is no hang, so none is verified."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
-        with socket.create_connection((member.address, port), timeout) as plain, context.wrap_socket(plain) as tls:
-            tls.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
-            with tls.makefile("rb") as response:
+        with socket.create_connection((member.address, port), timeout) as plain, _CONTEXT.wrap_socket(plain) as link:
+            link.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+            with link.makefile("rb") as response:
                 return response.read(65536).startswith(b"HTTP/")
     except OSError:
         return False

@@ -5,14 +5,11 @@ patroni-fence rearm    allow the next fast failover now, instead of ten minutes 
 """
 
 import argparse
-import os
 import sys
-import threading
 import time
-import traceback
 from collections.abc import Callable
 
-from ha_mail import Problem, files, log, systemd
+from ha_mail import Problem, daemon, files, log, systemd
 from ha_mail.cluster.leader_fence import probes, settings
 from ha_mail.cluster.leader_fence.cluster import Cluster
 from ha_mail.cluster.leader_fence.packet_filter import PacketFilter
@@ -33,15 +30,11 @@ def repeat(interval: float, action: Callable[[], object]) -> None:
     """Call a function in a thread of its own. An exception ends the daemon, because a dead probe looks silent."""
 
     def loop() -> None:
-        try:
-            while True:
-                action()
-                time.sleep(interval)
-        finally:
-            traceback.print_exc()
-            os._exit(1)
+        while True:
+            action()
+            time.sleep(interval)
 
-    threading.Thread(target=loop, daemon=True).start()
+    daemon.spawn(loop)
 
 
 class Daemon:
@@ -92,7 +85,8 @@ class Daemon:
             files.replace(STATUS_FILE, status.encode("ascii", "replace").decode() + "\n")
             (log.info if status == "healthy" else log.error)(status)
 
-    def _step(self) -> None:
+    def _step(self) -> float:
+        """Return the seconds until the next step."""
         self._resignation.resume_if_disk_works()
         try:
             view = self._cluster.read()
@@ -107,6 +101,7 @@ class Daemon:
         else:
             self._steps.record(True)
             self._report("healthy")
+        return URGENT_POLL_SECONDS if self._is_urgent() else POLL_SECONDS
 
     def _is_urgent(self) -> bool:
         overdue_seconds = self._leader.seconds - self._config.fence_seconds
@@ -121,10 +116,7 @@ class Daemon:
         repeat(SELF_PROBE_SECONDS, self._probe_own_patroni)
         repeat(SELF_PROBE_SECONDS, self._probe_own_disk)
         systemd.notify("READY=1")
-        while True:
-            self._step()
-            systemd.notify("WATCHDOG=1")
-            time.sleep(URGENT_POLL_SECONDS if self._is_urgent() else POLL_SECONDS)
+        daemon.run(self._step)
 
 
 def rearm(cluster: Cluster) -> None:

@@ -1,9 +1,9 @@
 """The file that role postgresql writes for this daemon."""
 
 import dataclasses
-import json
+from typing import Any
 
-from ha_mail import Problem
+from ha_mail import configuration
 
 PATH = "/etc/patroni/ha-mail-fence.json"
 
@@ -33,16 +33,12 @@ class Settings:
     resign_seconds: float
 
 
+def _build(**values: Any) -> Settings:
+    known = {field.name: values[field.name] for field in dataclasses.fields(Settings)}
+    members = {item["name"]: Member(item["name"], item["address"], item["fqdn"]) for item in values["members"]}
+    return Settings(**known | {"members": members})
+
+
 def load(path: str) -> Settings:
     """Read the file."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            values = json.load(file)
-        known = {field.name: values[field.name] for field in dataclasses.fields(Settings)}
-        members = {item["name"]: Member(item["name"], item["address"], item["fqdn"]) for item in values["members"]}
-        return Settings(**known | {"members": members})
-    except (OSError, ValueError, LookupError, TypeError) as error:
-        raise Problem(
-            f"{path}: found {error!r}, expected the settings of role postgresql. "
-            "Run mail.ha.site with --tags postgresql."
-        ) from error
+    return configuration.load(path, _build, "postgresql", "Run mail.ha.site with --tags postgresql.")

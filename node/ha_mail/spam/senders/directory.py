@@ -6,12 +6,16 @@ import time
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
-from ha_mail import Problem, systemd
+from ha_mail import Problem, database, systemd
 
 # A connection to another node's database returns to the preferred one after this time.
 FAILBACK_SECONDS = 60
 # Requests that arrive meanwhile fail at once, instead of each waiting for all databases.
 RETRY_SECONDS = 1
+DSN = (
+    "dbname=mail user=mail_reader application_name=sender-lookup connect_timeout=2 "
+    "sslmode=verify-full sslrootcert=/etc/ha-mail/tls/ca.crt"
+)
 # The keys are those of Postfix's smtpd_sender_login_maps: the address, and only then the one without its subaddress.
 PREPARE = """
 SET plan_cache_mode = force_generic_plan;
@@ -59,34 +63,28 @@ class Directory:
 
     def query(self, statement: str, value: object) -> list[str]:
         """The first column of a prepared statement's result."""
-        import psycopg2  # noqa: PLC0415 - unit tests run without it
-
         if time.monotonic() < self._reconnect_at:
             if self._connection is None:
                 raise Problem("no database of the directory answers")
-            with contextlib.suppress(psycopg2.Error):
+            with contextlib.suppress(database.DatabaseError):
                 return self._execute(statement, value)
         errors = []
         for host in self.hosts:
             systemd.notify("WATCHDOG=1")
             try:
-                self._connection = psycopg2.connect(
-                    "dbname=mail user=mail_reader application_name=sender-lookup connect_timeout=2 "
-                    "tcp_user_timeout=2000 sslmode=verify-full sslrootcert=/etc/ha-mail/tls/ca.crt",
-                    host=host,
-                    port=self.port,
-                    password=self.password,
+                self._connection = database.connect(
+                    dsn=DSN, host=host, port=self.port, password=self.password, tcp_user_timeout=2000
                 )
-                self._connection.autocommit = True
-                self._connection.cursor().execute(PREPARE)
+                with database.errors():
+                    self._connection.cursor().execute(PREPARE)
                 self._reconnect_at = float("inf") if host == self.hosts[0] else time.monotonic() + FAILBACK_SECONDS
                 return self._execute(statement, value)
-            except psycopg2.Error as error:
-                errors.append(" ".join(str(error).split()))
+            except database.DatabaseError as error:
+                errors.append(str(error))
         self._connection, self._reconnect_at = None, time.monotonic() + RETRY_SECONDS
         raise Problem(f"no database of the directory answers: {'; '.join(errors)}")
 
     def _execute(self, statement: str, value: object) -> list[str]:
-        with self._connection.cursor() as cursor:
+        with database.errors(), self._connection.cursor() as cursor:
             cursor.execute(f"EXECUTE {statement} (%s)", [value])
             return [row[0] for row in cursor]

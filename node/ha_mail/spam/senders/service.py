@@ -8,16 +8,15 @@ any failure                 ->  {"error": text}
 
 import contextlib
 import json
-import pathlib
 import selectors
 import socket
 import struct
 import time
 
-from ha_mail import Problem, files, log, systemd
+from ha_mail import Problem, configuration, daemon, files, log, systemd
 from ha_mail.spam.senders.directory import Directory
 
-SETTINGS_FILE = pathlib.Path("/etc/ha-mail/rspamd/senders.json")
+SETTINGS_FILE = "/etc/ha-mail/rspamd/senders.json"
 METRIC = "ha_mail_sending_limit_reached_timestamp_seconds"
 MAX_REQUEST_BYTES = 16384
 MAX_CLIENTS = 500
@@ -89,11 +88,9 @@ def serve(listener: socket.socket, lookups: Lookups) -> None:
                 return
         close(client)
 
-    notified_at = 0.0
+    watchdog = daemon.Watchdog()
     while True:
-        if time.monotonic() - notified_at >= 1:
-            systemd.notify("READY=1\nWATCHDOG=1")
-            notified_at = time.monotonic()
+        watchdog.feed()
         for key, _events in selector.select(1):
             if key.fileobj is listener:
                 client = listener.accept()[0]
@@ -107,4 +104,4 @@ def serve(listener: socket.socket, lookups: Lookups) -> None:
 
 def main() -> None:
     """Run the daemon."""
-    serve(socket.socket(fileno=systemd.listener()), Lookups(Directory(**json.loads(SETTINGS_FILE.read_bytes()))))
+    serve(socket.socket(fileno=systemd.listener()), Lookups(configuration.load(SETTINGS_FILE, Directory, "rspamd")))

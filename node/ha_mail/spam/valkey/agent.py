@@ -4,7 +4,7 @@ import contextlib
 import time
 from collections.abc import Iterator
 
-from ha_mail import Problem, files, log, systemd
+from ha_mail import Problem, daemon, files, log
 from ha_mail.spam.valkey import decisions, proxy
 from ha_mail.spam.valkey.client import CREATED_KEY, Client, Command
 from ha_mail.spam.valkey.cluster import Cluster, read_server
@@ -23,6 +23,7 @@ class Agent:
         self._unsettled_since = time.monotonic()
         self._faults: list[str] = []  # of this node's daemons
         self._waits: list[str] = []  # for other nodes
+        self._status = ""
 
     @staticmethod
     @contextlib.contextmanager
@@ -121,14 +122,14 @@ class Agent:
         reasons = " ".join(self._faults + self._waits)
         return f"{'unhealthy' if self._faults else 'waiting'}: {reasons}" if reasons else "healthy"
 
+    def _step_and_report(self) -> float:
+        status = self.step()
+        if status != self._status:
+            (log.notice if status == "healthy" else log.warning)("%s", status)
+            files.replace(STATUS, status.encode("ascii", "replace").decode() + "\n")
+            self._status = status
+        return INTERVAL_SECONDS
+
     def run(self) -> None:
         """Run until stopped. systemd removes the status when the agent ends or hangs."""
-        previous = ""
-        while True:
-            status = self.step()
-            if status != previous:
-                (log.notice if status == "healthy" else log.warning)("%s", status)
-                files.replace(STATUS, status.encode("ascii", "replace").decode() + "\n")
-                previous = status
-            systemd.notify("READY=1\nWATCHDOG=1")
-            time.sleep(INTERVAL_SECONDS)
+        daemon.run(self._step_and_report)

@@ -2,11 +2,11 @@
 
 import io
 import socket
-import ssl
 from collections.abc import Sequence
 from typing import Any
 
 from ha_mail import Problem
+from ha_mail.tls import mutual
 
 Command = Sequence[str | bytes | int]
 # When the data set was created empty, in seconds since the epoch; 0 after a restore. Because of this key, only a server
@@ -47,14 +47,6 @@ def decode(stream: io.BufferedIOBase) -> Any:
     return data[:number]
 
 
-def tls_context(directory: str) -> ssl.SSLContext:
-    """Trust only the internal CA, and present the node's certificate."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(f"{directory}/ca.crt")
-    context.load_cert_chain(f"{directory}/node.crt", f"{directory}/node.key")
-    return context
-
-
 class Client:
     """A connection that opens on demand. Every failure closes it and raises Problem."""
 
@@ -75,7 +67,7 @@ class Client:
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if self._tls:
                 # A context for each connection picks up renewed certificates.
-                connection = tls_context(self._tls).wrap_socket(connection, server_hostname=self._address[0])
+                connection = mutual(self._tls).wrap_socket(connection, server_hostname=self._address[0])
         replies = connection.makefile("rb")
         connection.sendall(encode(["AUTH", *self._login]))
         decode(replies)

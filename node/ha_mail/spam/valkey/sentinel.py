@@ -5,10 +5,10 @@ the members come from the inventory, and only the primary and the epochs are car
 """
 
 import hashlib
-import os
 import re
 from collections.abc import Sequence
 
+from ha_mail import files
 from ha_mail.spam.valkey import decisions
 from ha_mail.spam.valkey.cluster import Cluster
 from ha_mail.spam.valkey.decisions import View
@@ -90,9 +90,4 @@ def prepare(cluster: Cluster) -> None:
     except FileNotFoundError:
         previous = ""
     text = render(cluster.settings, previous, list(cluster.views().values()), min(known or cluster.settings.servers))
-    with open(f"{PATH}.new", "w", encoding="ascii") as file:
-        os.fchmod(file.fileno(), 0o600)
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    os.replace(f"{PATH}.new", PATH)
+    files.replace(PATH, text, durable=True, mode=0o600)

@@ -1,13 +1,12 @@
 """The configuration that role valkey writes."""
 
-import json
 import socket
 from typing import NamedTuple
 
-from ha_mail import Problem
+from ha_mail import configuration, tls
 
 PATH = "/etc/ha-mail/valkey.json"
-TLS = "/etc/ha-mail/tls"
+TLS = tls.DIRECTORY
 SERVICE = "ha-mail"  # the name under which the Sentinels know the primary
 
 
@@ -39,11 +38,7 @@ def canonical(address: str) -> str:
 
 def read(path: str = PATH) -> Settings:
     """Read the configuration."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            given = Settings(**json.load(file))
-    except (OSError, ValueError) as error:
-        raise Problem(f"{error}; expected a readable {path}. Run this as root, after mail.ha.site.") from error
+    given = configuration.load(path, Settings, "valkey")
     return given._replace(
         address=canonical(given.address),
         servers={canonical(address): name for address, name in given.servers.items()},
