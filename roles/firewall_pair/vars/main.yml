@@ -1,6 +1,7 @@
 # The settings of a Linux member; other platforms have these functions built in.
+__firewall_pair_watch_source: "{{ role_path }}/../../node/bin/ha-mail-firewall-watch"
 __firewall_pair_watch_digest: >-
-  {{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch', 'firewall-overruns') | ansible.builtin.hash('sha256') }}
+  {{ lookup('ansible.builtin.file', __firewall_pair_watch_source) | ansible.builtin.hash('sha256') }}
 __firewall_pair_uplinks_source: "{{ role_path }}/../../node/bin/ha-mail-firewall-uplinks"
 __firewall_pair_uplinks_digest: >-
   {{ lookup('ansible.builtin.file', __firewall_pair_uplinks_source) | ansible.builtin.hash('sha256') }}
@@ -23,10 +24,9 @@ __firewall_pair_programs:
   - path: /usr/local/sbin/ha-mail-firewall
     mode: "0755"
     text: "{{ lookup('ansible.builtin.file', role_path ~ '/../../node/bin/ha-mail-firewall', rstrip=false) }}"
-  - path: /usr/local/lib/ha-mail/firewall-overruns
+  - path: /usr/local/lib/ha-mail/ha-mail-firewall-watch
     mode: "0755"
-    text: "{{ lookup('ansible.builtin.file', 'firewall-overruns', rstrip=false) }}"
-  - {path: /usr/local/lib/ha-mail/ha-mail-firewall-watch, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall-watch', rstrip=false) }}"}
+    text: "{{ lookup('ansible.builtin.file', __firewall_pair_watch_source, rstrip=false) }}"
   - {path: /usr/local/lib/ha-mail/firewall-notify, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-notify', rstrip=false) }}"}
   - {path: /usr/local/lib/ha-mail/firewall-states, mode: "0755", text: "{{ lookup('ansible.builtin.file', 'firewall-states', rstrip=false) }}"}
   - {path: /etc/systemd/system/ha-mail-firewall.service, mode: "0644", text: "{{ lookup('ansible.builtin.file', 'ha-mail-firewall.service', rstrip=false) }}"}
