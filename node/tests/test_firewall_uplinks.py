@@ -220,3 +220,19 @@ def test_a_word_that_it_does_not_know(program, monkeypatch, tmp_path):
     (tmp_path / "uplinks.conf").write_text(CONFIGURATION, encoding="utf-8")
     monkeypatch.setattr(program, "CONFIGURATION", str(tmp_path / "uplinks.conf"))
     assert program.main("stop") == "ha-mail-firewall-uplinks: found 'stop', expected run, clear or status."
+
+
+@pytest.mark.parametrize(
+    ("monitor_begun", "error", "now", "expected"),
+    [
+        (0, "", 9999, False),
+        (0, "refused", 109, False),
+        (0, "refused", 110, True),
+        (95, "", 110, True),
+        (500, "", 500, True),
+    ],
+)
+def test_routes_are_compared_without_an_event_only_in_doubt(program, monitor_begun, error, now, expected):
+    daemon = program.Uplinks(*program.read(CONFIGURATION))
+    daemon.monitor.begun, daemon.errors = monitor_begun, {4: "", 6: error}
+    assert daemon.needs_recheck(100, now) == expected
