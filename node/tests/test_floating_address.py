@@ -58,3 +58,8 @@ def test_only_its_own_addresses_are_removed(program, monkeypatch):
     )
     program.set_addresses([])
     assert [command[3] for command in calls if "del" in command] == ["203.0.113.9/32"]
+
+
+@pytest.mark.parametrize(("marker", "expected"), [("127.0.0.1", True), ("127.0.0.77", False), ("203.0.113.9", False)])
+def test_a_marker_is_local_only_if_an_interface_has_it(load, marker, expected):
+    assert load("node/ha_mail/cluster/floating_address.py").is_local(marker) == expected

@@ -16,8 +16,11 @@ import json
 import os
 import pathlib
 import signal
+import socket
+import struct
 import subprocess
 import time
+from collections.abc import Iterator
 from typing import Any
 
 from ha_mail import Problem, commands, configuration, daemon, files, log
@@ -30,13 +33,36 @@ TICK_SECONDS = 0.5
 REQUEST_PAUSE_SECONDS, MEMORY_SECONDS = 120, 3 * 3600
 # Marks our addresses on lo, so that those of an earlier configuration can be found (ip-address(8), "proto").
 PROTOCOL = "0x6d"
+# From netlink(7) and rtnetlink(7).
+NLMSG_ERROR, NLMSG_DONE, RTM_GETADDR, DUMP_REQUEST, IFA_LOCAL = 2, 3, 22, 0x301, 2
+MESSAGE_HEADER, ADDRESS_HEADER, ATTRIBUTE_HEADER = struct.Struct("IHH8x"), struct.Struct("B7x"), struct.Struct("HH")
 
 Settings = dict[str, Any]
 
 
+def netlink_records(data: bytes, header: struct.Struct) -> Iterator[tuple[int, bytes]]:
+    """Type and payload of each message or attribute."""
+    while data:
+        length, kind, *_ = header.unpack_from(data)
+        yield kind, data[header.size : length]
+        data = data[(length + 3) & ~3 :]
+
+
 def is_local(marker: str) -> bool:
     """Whether an IPv4 address is on an interface. A bind cannot tell, because nonlocal binds are allowed."""
-    return bool(commands.output("ip", "-oneline", "-4", "address", "show", "to", marker).strip())
+    wanted = (IFA_LOCAL, ipaddress.IPv4Address(marker).packed)
+    request = MESSAGE_HEADER.pack(MESSAGE_HEADER.size + ADDRESS_HEADER.size, RTM_GETADDR, DUMP_REQUEST)
+    # Without ip(8), because this runs in every tick.
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
+        kernel.send(request + ADDRESS_HEADER.pack(socket.AF_INET))
+        while True:
+            for kind, payload in netlink_records(kernel.recv(65536), MESSAGE_HEADER):
+                if kind == NLMSG_DONE:
+                    return False
+                if kind == NLMSG_ERROR:
+                    raise Problem("the kernel refuses to list this node's addresses.")
+                if wanted in netlink_records(payload[ADDRESS_HEADER.size :], ATTRIBUTE_HEADER):
+                    return True
 
 
 def has_quorum(voters: list[str]) -> bool:
