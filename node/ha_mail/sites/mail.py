@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import http.client
 import json
 import os
 import time
-import urllib.request
 from typing import Any
 
 from ha_mail import Problem, commands, database, files, log
@@ -19,6 +19,7 @@ JOURNAL = "/usr/local/lib/ha-mail/queue-journal"
 # Dovecot may ask a replica that gets the new seats a moment later, and would cache the old ones again.
 FLUSH_AFTER_SECONDS = (0, 1, 3, 10)
 REPLAY_TIMEOUT_SECONDS = 3600
+REPLICATOR_TIMEOUT_SECONDS = 2
 # Dovecot reconnects to a database after 1, 5 and 25 s, and meanwhile lets lookups wait for up to a minute.
 LONG_OUTAGE_SECONDS = 4
 
@@ -29,6 +30,31 @@ def _attempt(*command: str) -> None:
         commands.run(*command, seconds=10)
 
 
+class ReplicatorStatus:
+    """Asks the local replicator over kept connections. Each caller has its own, so that none waits for another."""
+
+    def __init__(self, port: int) -> None:
+        self._port = port
+        self._idle: list[http.client.HTTPConnection] = []
+
+    def _ask(self, connection: http.client.HTTPConnection) -> Any:
+        try:
+            connection.request("GET", "/")
+            status = json.loads(connection.getresponse().read())
+        except BaseException:
+            connection.close()
+            raise
+        self._idle.append(connection)
+        return status
+
+    def read(self) -> Any:
+        """Raises OSError, HTTPException or ValueError."""
+        # The replicator closes idle connections, and all at a restart.
+        with contextlib.suppress(IndexError, ConnectionError):
+            return self._ask(self._idle.pop())
+        return self._ask(http.client.HTTPConnection("127.0.0.1", self._port, timeout=REPLICATOR_TIMEOUT_SECONDS))
+
+
 class Mail:
     """`step` and `replay` are for a thread each; others call `report`."""
 
@@ -36,6 +62,7 @@ class Mail:
         self._settings, self._permission = settings, permission
         os.environ.setdefault("PGSERVICEFILE", SERVICE_FILE)
         self._directory = database.Session(service="mail-any", application_name="ha-mail-site")
+        self._replicator = ReplicatorStatus(settings.ports["replicator"])
         self._seats_at: str | None = None  # the site whose seats the directory has; empty without any mailbox
         self._unreadable_since: float | None = None
         self._flushes_due: list[float] = []
@@ -100,11 +127,8 @@ class Mail:
         report: dict[str, Any] = {"seats_at": self._seats_at, "replayed": not self._must_replay()}
         with contextlib.suppress(OSError):
             report["journal_answered_at"] = os.stat(self._settings.journal_answered).st_mtime
-        with contextlib.suppress(OSError, ValueError, KeyError):
-            with urllib.request.urlopen(
-                f"http://127.0.0.1:{self._settings.ports['replicator']}/", timeout=2
-            ) as response:
-                status = json.load(response)
+        with contextlib.suppress(OSError, http.client.HTTPException, ValueError, KeyError):
+            status = self._replicator.read()
             seats = {
                 name: {
                     "serving": seat["serving"],
