@@ -16,7 +16,7 @@ import pytest
 from ha_mail import Problem
 from ha_mail.monitoring.health import http_api, service
 from ha_mail.monitoring.health.checks import Health
-from ha_mail.monitoring.health.tls import Contexts
+from ha_mail.tls import Contexts
 
 # The daemon with its files in the current directory, and a maintenance check that is too slow to see the drain.
 DAEMON = """

@@ -12,7 +12,7 @@ import socket
 import ssl
 from collections.abc import Callable
 
-from ha_mail import Problem, commands, sockets
+from ha_mail import Problem, commands, sockets, tls
 
 # PROXY protocol version 2, command LOCAL: "this is the proxy itself" (specification in HAProxy's doc/proxy-protocol.txt).
 PROXY_LOCAL = b"\r\n\r\n\0\r\nQUIT\n\x20\x00\x00\x00"
@@ -37,17 +37,7 @@ class Session(smtplib.SMTP):
         """As smtplib's own SMTP_SSL does it."""
         sock: socket.socket = super()._get_socket(host, port, timeout)  # type: ignore[misc]
         sock.sendall(self._header)
-        return tls_context().wrap_socket(sock) if self._implicit_tls else sock
-
-
-def tls_context() -> ssl.SSLContext:
-    """Trust comes from the comparison with the file: a public certificate has another authority than ours."""
-    context = ssl.SSLContext(
-        ssl.PROTOCOL_TLS_CLIENT
-    )  # no default context: the system's authorities would be read, for nothing
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
-    return context
+        return tls.unverified().wrap_socket(sock) if self._implicit_tls else sock
 
 
 def check_configuration() -> None:
@@ -100,7 +90,10 @@ def check_repeats() -> None:
 
 
 def check_port(port: int, certificate: str, proxied: bool, implicit_tls: bool = False, login: bool = False) -> None:
-    """A port serves SMTP, the certificate, and logins or none."""
+    """A port serves SMTP, the certificate, and logins or none.
+
+    Trust comes from the comparison with the file, because a public certificate has another CA than ours.
+    """
     with open(certificate, encoding="ascii") as file:
         expected = ssl.PEM_cert_to_DER_cert(
             file.read().partition("-----END CERTIFICATE-----")[0] + "-----END CERTIFICATE-----\n"
@@ -118,7 +111,7 @@ def check_port(port: int, certificate: str, proxied: bool, implicit_tls: bool = 
                     raise Problem(
                         f"port {port} offers AUTH before TLS; expected: none; the configuration comes from role postfix"
                     )
-                session.starttls(context=tls_context())
+                session.starttls(context=tls.unverified())
                 session.ehlo()
             if session.has_extn("auth") != login:
                 raise Problem(

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ha_mail import Problem, http_server
-from ha_mail.monitoring.health.tls import Contexts
+from ha_mail.tls import Contexts
 
 # Seconds. An idle connection outlasts the scrape interval, because a handshake costs more than a response.
 HANDSHAKE_TIMEOUT, IDLE_TIMEOUT, FETCH_TIMEOUT = 5, 120, 5
@@ -21,7 +21,7 @@ def fetch(url: str, contexts: Contexts) -> Response:
     parts = urllib.parse.urlsplit(url)
     try:
         connection = (
-            http.client.HTTPSConnection(parts.netloc, timeout=FETCH_TIMEOUT, context=contexts.get(server=False))
+            http.client.HTTPSConnection(parts.netloc, timeout=FETCH_TIMEOUT, context=contexts.get())
             if parts.scheme == "https"
             else http.client.HTTPConnection(parts.netloc, timeout=FETCH_TIMEOUT)
         )

@@ -4,19 +4,18 @@ import functools
 import json
 import pathlib
 import signal
-import threading
 import time
 from typing import Any
 
-from ha_mail import Problem, log, maintenance, systemd
+from ha_mail import Problem, configuration, daemon, log, maintenance, systemd
 from ha_mail.monitoring.health import http_api
 from ha_mail.monitoring.health.checks import Health
 from ha_mail.monitoring.health.runner import Runner
-from ha_mail.monitoring.health.tls import Contexts
 from ha_mail.monitoring.remedies.service import Remedies
+from ha_mail.tls import Contexts
 
-# Seconds. The unit's WatchdogSec is 60.
-WATCHDOG_INTERVAL, REMEDIES_RETRY = 10, 60
+# Seconds.
+LISTENER_POLL, REMEDIES_RETRY = 60, 60
 # Until every monitor has fetched a report: the interval of cluster-verdict and its timeout.
 ANNOUNCE_SECONDS = 20
 
@@ -65,7 +64,7 @@ def _stop(number: int, _frame: object) -> None:
         signal.raise_signal(number)
 
 
-def _start(settings: dict[str, Any]) -> tuple[Health, threading.Thread]:
+def _start(settings: dict[str, Any]) -> Health:
     health, contexts = Health(settings), Contexts(settings["tls_directory"])
     remedies = Remedies(remedy_settings(settings), functools.partial(fetch_peer, settings, contexts), health.results)
     routes = {
@@ -76,10 +75,9 @@ def _start(settings: dict[str, Any]) -> tuple[Health, threading.Thread]:
     for target in settings["scrape"]:
         routes[f"/metrics/{target['job']}"] = functools.partial(http_api.fetch, target["url"], contexts)
     server = http_api.Server((settings["address"], settings["port"]), contexts, routes)
-    listener = threading.Thread(target=server.serve_forever, args=(WATCHDOG_INTERVAL,), daemon=True)
-    listener.start()
-    threading.Thread(target=_run_remedies, args=(remedies,), daemon=True).start()
-    return health, listener
+    daemon.spawn(server.serve_forever, LISTENER_POLL)
+    daemon.spawn(_run_remedies, remedies)
+    return health
 
 
 def main(arguments: list[str]) -> str:
@@ -87,23 +85,21 @@ def main(arguments: list[str]) -> str:
     if len(arguments) != 1:
         return "usage: node-monitor SETTINGS"
     try:
-        health, listener = _start(json.loads(pathlib.Path(arguments[0]).read_bytes()))
+        health = _start(configuration.load(arguments[0], dict, "node_monitor"))
+    except Problem as problem:
+        return f"cannot start: {problem}"
     except (OSError, ValueError, KeyError) as error:
         return (
             f"cannot start: found {type(error).__name__}: {error}, expected valid settings in {arguments[0]}, "
             "the node's certificate and a free port. Run mail.ha.site."
         )
     signal.signal(signal.SIGTERM, _stop)
-    systemd.notify("READY=1")
-    runner, state, notified = Runner(health.jobs), maintenance.read_state(), 0.0
-    while listener.is_alive():
+    runner, state, watchdog = Runner(health.jobs), maintenance.read_state(), daemon.Watchdog()
+    while True:
+        watchdog.feed()
         runner.step()
         previous, state = state, maintenance.read_state()
         if state != previous:
             # Entering or leaving maintenance moves addresses, sessions and the database leader.
             for job in health.checks.values():
                 runner.schedule.expedite(job)
-        if time.monotonic() - notified >= WATCHDOG_INTERVAL:
-            systemd.notify("WATCHDOG=1")
-            notified = time.monotonic()
-    return "the API has stopped listening; see the error above."

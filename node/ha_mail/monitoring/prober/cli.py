@@ -12,11 +12,11 @@ prober run                                    for ha-mail-prober.service
 
 import argparse
 import json
-import signal
 import sys
 import time
 from typing import Any
 
+from ha_mail import daemon
 from ha_mail.monitoring.prober import history, pauses, render, report, settings
 from ha_mail.monitoring.prober.service import Service
 from ha_mail.monitoring.prober.timeline import Span
@@ -55,7 +55,7 @@ def main() -> None:
     match options.command:
         case "run":
             service = Service(config)
-            signal.signal(signal.SIGTERM, lambda *_: service.stopping.set())
+            daemon.stop_on_sigterm(service.stopping)
             service.run()
         case "pause":
             pauses.announce(config.state, pauses.LONGEST_SECONDS)

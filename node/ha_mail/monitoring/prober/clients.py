@@ -10,6 +10,7 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
+from ha_mail import tls
 from ha_mail.monitoring.prober.settings import Settings
 
 # SMTP and TLS errors are OSErrors; a response that cannot be decoded is a ValueError.
@@ -45,8 +46,7 @@ def checked(response: tuple[str, list[Any]]) -> list[Any]:
 @functools.lru_cache(maxsize=1)
 def _tls_context(ca_file: str, _modified: int, certificates: str) -> ssl.SSLContext:
     """Cached until the CA file changes, so a renewed CA needs no restart."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(ca_file)
+    context = tls.trusting(ca_file)
     context.load_default_certs()
     if certificates:
         # The site's chain usually lacks its root, which this host may not know.

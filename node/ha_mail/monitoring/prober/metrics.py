@@ -42,11 +42,10 @@ def text(tallies: dict[str, Tally], year: dict[str, Any], now: float, epoch: flo
         {(seat.name,): seat.down_seconds(now) for seat in seats},
     )
 
-    counter = "ha_mail_probe_seconds_total"
-    lines = [f"# HELP {counter} Time in each state since the prober started.\n", f"# TYPE {counter} counter\n"]
-    lines += [
-        f'{counter}{{service="{service}",state="{state}"}} {total:.3f}\n'
-        for service, tally in tallies.items()
-        for state, total in tally.totals.items()
-    ]
-    return gauges.text() + "".join(lines)
+    totals: dict[tuple[str, ...], float] = {
+        (service, state): round(total, 3) for service, tally in tallies.items() for state, total in tally.totals.items()
+    }
+    gauges.add_counter(
+        "probe_seconds_total", "Time in each state since the prober started.", ["service", "state"], totals
+    )
+    return gauges.text()

@@ -5,7 +5,7 @@ import threading
 import time
 from typing import Any
 
-from ha_mail import Problem, files, log, systemd
+from ha_mail import daemon, files, log
 from ha_mail.monitoring.prober import history, metrics, pauses, probes, report, sites, timeline
 from ha_mail.monitoring.prober.accounting import Tally, Target
 from ha_mail.monitoring.prober.clients import ERRORS, FALLBACK_SECONDS, Clients
@@ -57,23 +57,17 @@ class Service:
 
     def run(self) -> None:
         """Start the probes, and publish their results."""
-        threads = [
-            threading.Thread(target=self._watch, args=(name, index), daemon=True)
-            for name, tally in self.tallies.items()
-            for index in range(len(tally.targets))
-        ]
+        for name, tally in self.tallies.items():
+            for index in range(len(tally.targets)):
+                daemon.spawn(self._watch, name, index)
         if self._settings.site_agents:
-            threads.append(threading.Thread(target=self._follow_site, daemon=True))
-        for thread in threads:
-            thread.start()
-        self.publish()
-        systemd.notify("READY=1")
-        while not self.stopping.wait(PUBLISH_SECONDS):
-            self.publish()
-            if not all(thread.is_alive() for thread in threads) and not self.stopping.is_set():
-                raise Problem("a probe has crashed; see the traceback above. systemd restarts the prober.")
-            systemd.notify("WATCHDOG=1")
+            daemon.spawn(self._follow_site)
+        daemon.run(self._step, self.stopping)
         self.publish(final=True)
+
+    def _step(self) -> float:
+        self.publish()
+        return PUBLISH_SECONDS
 
     def probe(self, service: str, name: str, turn: int) -> str:
         """Probe a target once, and return the error, if any. ``turn`` chooses what the target leaves open."""

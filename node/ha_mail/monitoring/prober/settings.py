@@ -1,10 +1,9 @@
 """The configuration that role prober writes. Its argument spec describes the values."""
 
 import dataclasses
-import json
 from typing import Any
 
-from ha_mail import Problem
+from ha_mail import configuration
 
 PATH = "/etc/ha-mail/prober.json"
 
@@ -56,8 +55,4 @@ class Settings:
 
 def read(path: str = PATH) -> Settings:
     """Read the configuration."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            return Settings(**json.load(file))
-    except (OSError, ValueError, TypeError) as error:
-        raise Problem(f"cannot read {path} ({error}). Run this as root, after mail.ha.site.") from None
+    return configuration.load(path, Settings, "prober")

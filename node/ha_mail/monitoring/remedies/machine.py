@@ -5,12 +5,11 @@ import functools
 import http.client
 import json
 import pathlib
-import ssl
 import time
 
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import patroni
 from ansible_collections.mail.ha.plugins.module_utils._operations import lease
-from ha_mail import Problem, commands, maintenance
+from ha_mail import Problem, commands, maintenance, tls
 from ha_mail.monitoring.remedies import probes
 
 COMMAND_SECONDS = 10
@@ -62,7 +61,7 @@ class Machine:
         if service != "patroni":
             return PROBES[service](timeout)
         try:
-            context = ssl.create_default_context(cafile=self._ca_file)
+            context = tls.trusting(self._ca_file or f"{tls.DIRECTORY}/ca.crt")
         except OSError:
             return probes.FAILING
         return probes.patroni(self._patroni_url, context, timeout)

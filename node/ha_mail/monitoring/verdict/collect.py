@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_input import read_cluster
-from ha_mail import Problem
+from ha_mail import Problem, tls
 from ha_mail.monitoring.verdict.settings import Settings
 
 TIMEOUT_SECONDS = 5
@@ -32,11 +32,9 @@ class Observation(NamedTuple):
 def _context(directory: str) -> ssl.SSLContext:
     """Built for each round, so renewed certificates need no reload."""
     try:
-        context = ssl.create_default_context(cafile=f"{directory}/ca.crt")
-        context.load_cert_chain(f"{directory}/node.crt", f"{directory}/node.key")
+        return tls.mutual(directory)
     except OSError as error:
         raise Problem(f"{directory}: {error}; expected this node's certificate and key. Run mail.ha.site.") from error
-    return context
 
 
 def _fetch(address: str, port: int, context: ssl.SSLContext) -> dict[str, Any]:

@@ -11,7 +11,7 @@ import time
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Verdict
 from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evidence, cluster_health
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_metrics import Gauge, metrics
-from ha_mail import Problem, files, log, systemd
+from ha_mail import Problem, daemon, files, log
 from ha_mail.monitoring.verdict.changes import changes
 from ha_mail.monitoring.verdict.collect import Observation, observe
 from ha_mail.monitoring.verdict.conflicts import CONFLICTS, ConflictFilter
@@ -64,11 +64,13 @@ class Publisher:
 def serve(settings: Settings) -> None:
     """After an error systemd restarts the program. If the error lasts, an alert reports the age of the metrics."""
     publisher = Publisher(settings)
-    while True:
+
+    def step() -> float:
         started = time.monotonic()
         publisher.publish(observe(settings), started)
-        systemd.notify("WATCHDOG=1")
-        time.sleep(max(1, started + INTERVAL_SECONDS - time.monotonic()))
+        return max(1, started + INTERVAL_SECONDS - time.monotonic())
+
+    daemon.run(step)
 
 
 def status(settings: Settings) -> int:

@@ -1,11 +1,9 @@
 """The configuration file, which role monitoring writes."""
 
 import dataclasses
-import json
-import pathlib
 
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Address, Node
-from ha_mail import Problem
+from ha_mail import configuration, tls
 
 
 @dataclasses.dataclass(frozen=True)
@@ -16,14 +14,11 @@ class Settings:
     addresses: list[Address]
     port: int
     firewalls: dict[str, list[str]] = dataclasses.field(default_factory=dict)
-    tls_directory: str = "/etc/ha-mail/tls"
+    tls_directory: str = tls.DIRECTORY
     metrics_file: str = "/run/ha-mail-metrics/verdict.prom"
     state_file: str = "/var/lib/ha-mail-verdict/maintenance.json"
 
 
 def load(path: str) -> Settings:
     """Raises Problem if the file is missing or invalid."""
-    try:
-        return Settings(**json.loads(pathlib.Path(path).read_bytes()))
-    except (OSError, ValueError, TypeError) as error:
-        raise Problem(f"{path}: {error}; expected a monitor's settings. Run as root, or run mail.ha.site.") from error
+    return configuration.load(path, Settings, "monitoring")
