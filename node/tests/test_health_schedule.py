@@ -65,13 +65,27 @@ def test_hanging_jobs_never_make_another_stale(seed):
 
 
 def test_threads_survive_a_hang_and_an_exception(capsys):
-    release = threading.Event()
-    jobs = [Job("hangs", release.wait), Job("raises", lambda: {}["key"]), Job("works", lambda: GOOD)]
+    release, runs = threading.Event(), []
+    jobs = [
+        Job("hangs", lambda: runs.append(1) or release.wait()),
+        Job("raises", lambda: {}["key"]),
+        Job("works", lambda: GOOD),
+    ]
     runner = Runner(jobs)
     for _ in range(4):
         runner.step()
         runner.schedule.expedite(jobs[0])
-    assert [thread.name for thread in threading.enumerate()].count("hangs") == 1
+    assert runs == [1]
     release.set()
     assert jobs[2].last.result == GOOD
     assert capsys.readouterr().out == "<4>check raises fails: KeyError: 'key'\n"
+
+
+def test_jobs_that_answer_share_one_thread():
+    threads = []
+    job = Job("a", lambda: threads.append(threading.current_thread()) or GOOD)
+    runner = Runner([job])
+    while len(threads) < 5:
+        runner.schedule.expedite(job)
+        runner.step()
+    assert len(set(threads)) == 1

@@ -1,13 +1,12 @@
-"""Runs the jobs in threads, at most one for each job."""
+"""Runs the jobs in worker threads. One is added only if all are busy, so there is at most one for each job."""
 
 import queue
 import resource
-import threading
 import time
 
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import CheckError
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult
-from ha_mail import log
+from ha_mail import daemon, log
 from ha_mail.monitoring.health.schedule import HEAD_START, Job, Schedule, failure, is_good
 
 
@@ -22,8 +21,14 @@ class Runner:
     def __init__(self, jobs: list[Job]) -> None:
         self.schedule = Schedule(jobs)
         self._finished: queue.SimpleQueue[tuple[Job, CheckResult]] = queue.SimpleQueue()
+        self._started: queue.SimpleQueue[Job] = queue.SimpleQueue()
+        self._idle_workers = 0
 
-    def _work(self, job: Job) -> None:
+    def _work(self) -> None:
+        while True:
+            self._run(self._started.get())
+
+    def _run(self, job: Job) -> None:
         try:
             result = job.run()
         except CheckError as error:
@@ -35,11 +40,16 @@ class Runner:
     def step(self) -> None:
         """Start a job if one is due, and wait briefly for a result."""
         if due := self.schedule.start_next(time.monotonic(), _cpu_seconds()):
-            threading.Thread(target=self._work, args=(due,), name=due.name, daemon=True).start()
+            if self._idle_workers:
+                self._idle_workers -= 1
+            else:
+                daemon.spawn(self._work)
+            self._started.put(due)
         try:
             job, result = self._finished.get(timeout=HEAD_START)
         except queue.Empty:
             return
+        self._idle_workers += 1
         was_good = job.last is None or is_good(job.last.result)
         self.schedule.finish(job, result, time.monotonic(), _cpu_seconds())
         if was_good and not is_good(result):

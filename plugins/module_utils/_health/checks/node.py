@@ -49,8 +49,11 @@ def judge(command, code, output, timeout):
 def examine(parameters, run=execute):
     """The answer. ``run(command, timeout)`` is execute() or a stand-in."""
     commands, timeout = parameters['commands'], parameters['timeout']
-    with ThreadPoolExecutor(max_workers=max(1, len(commands))) as pool:
-        ended = list(pool.map(lambda command: run(command, timeout), commands))
+    if len(commands) > 1:
+        with ThreadPoolExecutor(max_workers=len(commands)) as pool:
+            ended = list(pool.map(lambda command: run(command, timeout), commands))
+    else:  # node-monitor runs them one by one, and needs no thread for that
+        ended = [run(command, timeout) for command in commands]
     told = [judge(command, code, output, timeout) for command, (code, output) in zip(commands, ended)]
     return {
         'results': [{'name': command['name'], 'ok': sentence is None, 'output': output[:MOST]}
