@@ -16,6 +16,7 @@ import pytest
 from ha_mail import Problem
 from ha_mail.monitoring.health import http_api, service
 from ha_mail.monitoring.health.checks import Health
+from ha_mail.monitoring.verdict import collect
 from ha_mail.tls import Contexts
 
 # The daemon with its files in the current directory, and a maintenance check that is too slow to see the drain.
@@ -86,6 +87,44 @@ def test_renewal_needs_no_reload_and_half_of_one_breaks_nothing(server, tmp_path
     assert answers(server, renewed)
     (tmp_path / "node.key").write_text("")
     assert answers(server, renewed)
+
+
+@pytest.fixture
+def link(server):
+    """Each report has the number of connections that have asked so far."""
+    threads = set()
+
+    def report():
+        threads.add(threading.current_thread())
+        return http_api.JSON, json.dumps({"checks": {}, "ages": {}, "connections": len(threads)}).encode()
+
+    server.routes["/report"] = report
+    with contextlib.closing(collect.Link("127.0.0.1", server.server_port)) as opened:
+        yield opened
+
+
+def test_the_verdict_keeps_its_connection_until_the_certificate_is_renewed(server, link, tmp_path):
+    assert [link.report(server.contexts.get())["connections"] for _ in range(3)] == [1, 1, 1]
+    assert link.report(issue(tmp_path).get())["connections"] == 2
+
+
+def test_a_connection_that_the_node_has_closed_costs_no_report(server, link, monkeypatch):
+    monkeypatch.setattr(http_api.Handler, "timeout", 0.5)
+    link.report(server.contexts.get())
+    time.sleep(1.5)
+    assert link.report(server.contexts.get())["connections"] == 2
+
+
+def test_a_late_report_is_not_taken_for_the_next(server, link, monkeypatch):
+    monkeypatch.setattr(collect, "TIMEOUT_SECONDS", 1)
+    link.report(server.contexts.get())
+    report, release = server.routes["/report"], threading.Event()
+    server.routes["/report"] = lambda: release.wait() and (http_api.JSON, b'{"checks": {}, "ages": {}}')
+    with pytest.raises(TimeoutError):
+        link.report(server.contexts.get())
+    server.routes["/report"] = report
+    release.set()
+    assert link.report(server.contexts.get())["connections"] == 2
 
 
 def test_passthrough(server):

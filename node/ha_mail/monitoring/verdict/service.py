@@ -13,7 +13,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._health import cluster_evi
 from ansible_collections.mail.ha.plugins.plugin_utils._health.cluster_metrics import Gauge, metrics
 from ha_mail import Problem, daemon, files, log
 from ha_mail.monitoring.verdict.changes import changes
-from ha_mail.monitoring.verdict.collect import Observation, observe
+from ha_mail.monitoring.verdict.collect import Observation, Observer
 from ha_mail.monitoring.verdict.conflicts import CONFLICTS, ConflictFilter
 from ha_mail.monitoring.verdict.maintenance import JoiningNodes, Maintenance
 from ha_mail.monitoring.verdict.settings import Settings, load
@@ -63,11 +63,11 @@ class Publisher:
 
 def serve(settings: Settings) -> None:
     """After an error systemd restarts the program. If the error lasts, an alert reports the age of the metrics."""
-    publisher = Publisher(settings)
+    publisher, observer = Publisher(settings), Observer(settings)
 
     def step() -> float:
         started = time.monotonic()
-        publisher.publish(observe(settings), started)
+        publisher.publish(observer.observe(), started)
         return max(1, started + INTERVAL_SECONDS - time.monotonic())
 
     daemon.run(step)
@@ -75,7 +75,7 @@ def serve(settings: Settings) -> None:
 
 def status(settings: Settings) -> int:
     """Queries the nodes itself, so it works while the daemon is down."""
-    cluster = observe(settings).cluster
+    cluster = Observer(settings).observe().cluster
     verdict = cluster_health.verdict(cluster)
     print(cluster_evidence.screen(cluster, verdict))
     if any(conflicts(cluster) for conflicts in CONFLICTS.values()):
