@@ -23,6 +23,12 @@ def test_interval_follows_cost_and_result(cost, result, interval):
     assert schedule.start_next(interval + 0.1, 60) is job
 
 
+def test_a_relaxed_job_is_retried_as_soon_as_any_other():
+    job = Job("a", dict)
+    job.relaxed = 300
+    assert (job.interval(good=True), job.interval(good=False)) == (300, 10)
+
+
 def test_missing_old_and_late_results_are_failures():
     job = Job("a", dict)
     schedule = Schedule([job])

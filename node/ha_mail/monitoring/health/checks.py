@@ -23,6 +23,8 @@ from ha_mail.monitoring.health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, 
 # results of vrrp would show two masters after each failover. maintenance also runs whenever the state changes.
 CHECK_INTERVAL = 60
 LONGEST = {"vrrp": MIN_INTERVAL, "certificates": MAX_INTERVAL, "maintenance": MAX_INTERVAL}
+# The handshakes of certificates cost the daemons more than they cost the check.
+RELAXED = {"certificates": MAX_INTERVAL, "maintenance": MAX_INTERVAL}
 MAX_ENTRIES = 20
 Series = dict[tuple[str, ...], float]
 
@@ -49,7 +51,9 @@ def _check_job(name: str, options: CheckOptions) -> Job:
         if name == "postfix_queue"
         else functools.partial(importlib.import_module(f"{checks.__name__}.{name}").answer, options)
     )
-    return Job(name, lambda: compact(name, answer()), longest=LONGEST.get(name, CHECK_INTERVAL))
+    job = Job(name, lambda: compact(name, answer()), longest=LONGEST.get(name, CHECK_INTERVAL))
+    job.relaxed = RELAXED.get(name, 0)
+    return job
 
 
 def _device_job(device: dict[str, Any]) -> Job:

@@ -47,6 +47,8 @@ class Job:
         self, name: str, run: Callable[[], CheckResult], shortest: float = MIN_INTERVAL, longest: float = MAX_INTERVAL
     ) -> None:
         self.name, self.run, self.shortest, self.longest = name, run, shortest, longest
+        # While the job is good, it runs no more often than this, however little CPU time it takes here.
+        self.relaxed = 0.0
         self.due = -math.inf
         self.running_since: float | None = None
         self.last: Outcome | None = None
@@ -59,7 +61,7 @@ class Job:
     def interval(self, good: bool) -> float:
         """Seconds from one start to the next."""
         seconds = min(max(self.cost() / CPU_SHARE, self.shortest), self.longest)
-        return seconds if good else max(seconds / RETRY_FACTOR, MIN_RETRY)
+        return max(seconds, self.relaxed) if good else max(seconds / RETRY_FACTOR, MIN_RETRY)
 
     def result(self, now: float) -> CheckResult:
         """The last result, or a failure if there is no current one."""
