@@ -5,13 +5,11 @@ In a container the clock is its host's, and chronyd only looks at it (-x). That 
 
 import subprocess
 
+from ha_mail import Problem
+
 DEFAULTS = "/etc/default/chrony"
 LIMIT = 0.5  # seconds, as between two nodes that are compared (check-drift.yml): logs keep their order, and no one-time code notices
 PATIENCE = 5  # seconds
-
-
-class Problem(Exception):
-    """A sentence."""
 
 
 def ask(what: str) -> list[list[str]]:
@@ -70,12 +68,17 @@ def verdict(tracking: list[str], sources: list[list[str]], shared: bool) -> str:
     return f"no time server to compare with ({alone}); the clock is its host's" if alone else f"off by {off:.6f} s"
 
 
+def check() -> str:
+    """Ask chronyd for the verdict. Raises Problem or OSError."""
+    with open(DEFAULTS, encoding="utf-8") as file:
+        shared = any(line.startswith("DAEMON_OPTS") and " -x" in line for line in file)
+    return verdict(ask("tracking")[0], ask("sources"), shared)
+
+
 def main() -> int:
     """Entry point."""
     try:
-        with open(DEFAULTS, encoding="utf-8") as file:
-            shared = any(line.startswith("DAEMON_OPTS") and " -x" in line for line in file)
-        print(verdict(ask("tracking")[0], ask("sources"), shared))
+        print(check())
     except (Problem, OSError) as problem:
         print(problem)
         return 1

@@ -10,6 +10,7 @@ import re
 import smtplib
 import socket
 import ssl
+import sys
 from collections.abc import Callable
 
 from ha_mail import Problem, commands, sockets, tls
@@ -141,8 +142,8 @@ def check_milters(port: int) -> None:
         )
 
 
-def main() -> int:
-    """Say what is wrong; return the exit code."""
+def service_checks(command_line: list[str]) -> list[Callable[[], None]]:
+    """The checks of the running Postfix. Each raises Problem, and none starts a program."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     for port in ("smtp", "submission", "submissions"):
         parser.add_argument(
@@ -155,11 +156,8 @@ def main() -> int:
     parser.add_argument("--health", type=int, required=True, help="port that answers health checks")
     parser.add_argument("--certificate", required=True, help="PEM file that every port has to serve")
     parser.add_argument("--milters", action="store_true", help="also check that Postfix reaches its milters")
-    arguments = parser.parse_args()
-    os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
-    socket.setdefaulttimeout(TIMEOUT)
+    arguments = parser.parse_args(command_line)
     checks: list[Callable[[], None]] = [
-        check_configuration,
         check_queue_manager,
         check_repeats,
         lambda: check_port(arguments.health, arguments.certificate, proxied=False),
@@ -177,6 +175,14 @@ def main() -> int:
             )
             for port in ports
         ]
+    return checks
+
+
+def main() -> int:
+    """Say what is wrong; return the exit code."""
+    checks = [check_configuration, *service_checks(sys.argv[1:])]
+    os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
+    socket.setdefaulttimeout(TIMEOUT)
     faults = []
     for check in checks:
         try:

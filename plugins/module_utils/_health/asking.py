@@ -12,6 +12,9 @@ import tempfile
 # timeout(1): the command was still running and got the signal; after one second more it is killed.
 GIVEN_UP = (124, 137)
 
+# node-monitor sets this to a function like run(), which answers many commands without a process. Modules never do.
+substitute = None
+
 
 class NoAnswer(Exception):
     """The command gave no useful answer; the text says which command, and what it said instead."""
@@ -22,12 +25,22 @@ def bounded(argv, seconds):
     return ['timeout', '--kill-after=1', '%g' % seconds] + list(argv)
 
 
+def unbounded(argv):
+    """The reverse of :func:`bounded`. Any other command line is returned as it is."""
+    return argv[3:] if argv[:2] == bounded([], 0)[:2] else argv
+
+
 def run(argv, environ_update=None):
     """Run a command -> (exit code, standard output, standard error). As AnsibleModule.run_command, but at home in threads.
 
     :param environ_update: dict, what its environment has besides ours.
     :raises OSError: there is no such program.
     """
+    return (substitute or spawn)(argv, environ_update)
+
+
+def spawn(argv, environ_update=None):
+    """As :func:`run`, always in a new process."""
     done = subprocess.run(argv, env=dict(os.environ, LC_ALL='C', **(environ_update or {})), check=False, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding='utf-8', errors='replace')
     return done.returncode, done.stdout, done.stderr

@@ -16,6 +16,7 @@ from ansible_collections.mail.ha.plugins.module_utils._store import seat_placeme
 from ha_mail import duplicates, maintenance
 from ha_mail.metrics import Gauges
 from ha_mail.monitoring.health import filesystems, hardware, tls
+from ha_mail.monitoring.health.programs import Programs
 from ha_mail.monitoring.health.queue_check import QueueCheck
 from ha_mail.monitoring.health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, is_good
 
@@ -23,8 +24,13 @@ from ha_mail.monitoring.health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, 
 # results of vrrp would show two masters after each failover. maintenance also runs whenever the state changes.
 CHECK_INTERVAL = 60
 LONGEST = {"vrrp": MIN_INTERVAL, "certificates": MAX_INTERVAL, "maintenance": MAX_INTERVAL}
-# The handshakes of certificates cost the daemons more than they cost the check.
-RELAXED = {"certificates": MAX_INTERVAL, "maintenance": MAX_INTERVAL}
+# These cost the daemons that answer more than they cost this process, or change rarely.
+RELAXED = {
+    "certificates": MAX_INTERVAL,
+    "maintenance": MAX_INTERVAL,
+    "etcd": CHECK_INTERVAL,
+    "mail_store": CHECK_INTERVAL,
+}
 MAX_ENTRIES = 20
 Series = dict[tuple[str, ...], float]
 
@@ -72,6 +78,9 @@ class Health:
             Job(command["name"], functools.partial(node.answer, {**options["node"], "commands": [command]}))
             for command in options["node"]["commands"]
         ]
+        self.programs = Programs(settings.get("remedies", {}).get("ports", {}))
+        for job, command in zip(self.commands, options["node"]["commands"], strict=True):
+            job.relaxed = self.programs.interval(command)
         self.devices = [(device, _device_job(device)) for device in settings["hardware"]]
         self.jobs = [*self.checks.values(), *self.commands, *(job for _, job in self.devices)]
         self._placement, self._clock, self._started = settings["placement"], clock, clock()

@@ -7,10 +7,12 @@ import signal
 import time
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._health import asking
 from ha_mail import Problem, configuration, daemon, log, maintenance, systemd
 from ha_mail.monitoring.health import http_api
 from ha_mail.monitoring.health.checks import Health
 from ha_mail.monitoring.health.runner import Runner
+from ha_mail.monitoring.health.shortcuts import Shortcuts
 from ha_mail.monitoring.remedies.service import Remedies
 from ha_mail.tls import Contexts
 
@@ -66,6 +68,7 @@ def _stop(number: int, _frame: object) -> None:
 
 def _start(settings: dict[str, Any]) -> Health:
     health, contexts = Health(settings), Contexts(settings["tls_directory"])
+    asking.substitute = Shortcuts(health.programs.find)
     remedies = Remedies(remedy_settings(settings), functools.partial(fetch_peer, settings, contexts), health.results)
     routes = {
         "/report": lambda: (http_api.JSON, json.dumps(health.report()).encode()),
