@@ -135,6 +135,8 @@ def test_services_that_are_off_are_not_measured(site):
 
 def test_daemon_records_the_outage_of_one_seat(site, monkeypatch):
     monkeypatch.setattr(service, "PUBLISH_SECONDS", 0.1)
+    # A failure and its end must not wait for this.
+    monkeypatch.setattr(service, "QUIET_PUBLISH_SECONDS", 3600)
     monkeypatch.setattr(service, "INSTALLATION_SECONDS", 0)
     daemon, metrics = service.Service(site.settings), pathlib.Path(site.settings.metrics)
 

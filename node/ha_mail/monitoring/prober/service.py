@@ -10,9 +10,11 @@ from ha_mail.monitoring.prober import history, metrics, pauses, probes, report, 
 from ha_mail.monitoring.prober.accounting import Tally, Target
 from ha_mail.monitoring.prober.clients import ERRORS, FALLBACK_SECONDS, Clients
 from ha_mail.monitoring.prober.settings import Settings
-from ha_mail.monitoring.prober.timeline import BAD, UNKNOWN, Span
+from ha_mail.monitoring.prober.timeline import BAD, GOOD, UNKNOWN, Span
 
 PUBLISH_SECONDS = 1
+# While all probes succeed, no alert waits for the metrics.
+QUIET_PUBLISH_SECONDS = 5
 SAVE_SECONDS = 10
 # Retries of all failing targets together stay well below the firewalls' limit of 4 connections a second.
 RETRY_SECONDS_PER_TARGET = 1
@@ -54,6 +56,7 @@ class Service:
         self._offset, self._saved = time.time() - now, -math.inf
         self._record_from = now if history.read(settings.state) else now + INSTALLATION_SECONDS
         self._year: dict[str, Any] = {}
+        self._quiet_until = -math.inf
 
     def run(self) -> None:
         """Start the probes, and publish their results."""
@@ -66,7 +69,14 @@ class Service:
         self.publish(final=True)
 
     def _step(self) -> float:
-        self.publish()
+        now = clock()
+        with self._lock:
+            is_good = all(
+                one.state == GOOD and not one.is_stale(now) for tally in self.tallies.values() for one in tally.targets
+            )
+        if not is_good or now >= self._quiet_until:
+            self._quiet_until = now + QUIET_PUBLISH_SECONDS if is_good else -math.inf
+            self.publish()
         return PUBLISH_SECONDS
 
     def probe(self, service: str, name: str, turn: int) -> str:
