@@ -69,3 +69,17 @@
       failed_when: >-
         'imap-login: Login aborted' not in __verify_journal.stdout
         or __verify_journal.stdout is search('(Logged in|Started proxying).*@probe[.]|mail=1 quit=1')
+
+- name: Check that successful probes stay out of the load balancers' journal
+  hosts: loadbalancers
+  gather_facts: false
+  tasks:
+    - name: Read the journal after a round of probes
+      ansible.builtin.shell:
+        cmd: since=$(date +%s); sleep 20; journalctl --unit=haproxy --output=cat --since=@$since
+      changed_when: false
+      register: __verify_journal
+      # A few may end with a reset, and are rightly logged.
+      failed_when: __verify_journal.stdout_lines | select('match', __verify_from_probers) | length > 3
+      vars:
+        __verify_from_probers: "({{ node_monitor_probers | map('regex_escape') | join('|') }}):"

@@ -38,7 +38,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: On a mail server, the addresses from which successful probes are left out of the journal.
+        description: The addresses whose successful probes stay out of the journals of mail servers and load balancers.
       node_monitor_probe_domain:
         type: str
         default: ""

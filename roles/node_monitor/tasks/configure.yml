@@ -12,10 +12,10 @@
       - {path: /etc/tmpfiles.d/ha-mail-metrics.conf, template: tmpfiles.conf.j2}
       # The exporter's unit replaces Debian's, which listens on all addresses without TLS.
       - {path: /etc/systemd/system/, template: [prometheus-node-exporter.service.j2, ha-mail-health.service.j2]}
-      # systemd applies these at its reload, so neither daemon needs a restart.
+      # systemd applies these at its reload, so no daemon needs a restart.
       - path: /etc/systemd/system/{item}.service.d/ha-mail-probes.conf
         template: probe-log-filter.conf.j2
-        each: [dovecot, postfix]
+        each: "{{ ['dovecot', 'postfix', 'haproxy'] if __node_monitor_removing else __node_monitor_probed_units }}"
         when: "{{ __node_monitor_removing or node_monitor_probers | length > 0 }}"
       # From before_packages.yml.
       - {path: /etc/systemd/system/prometheus-node-exporter.service.d/ha-mail-new.conf, state: absent, prune: true}

@@ -9,6 +9,11 @@ __node_monitor_collectors:
 __node_monitor_watched_units:
   ['ha-mail-[a-z-]+', 'mail-store[a-z-]*', chrony, dovecot, etcd, glusterd, haproxy, keepalived, patroni, postfix,
    postsrsd, 'prometheus[a-z-]*', rspamd, unbound, 'clamav-[a-z]+']
+__node_monitor_probed_units: >-
+  {{ (['dovecot', 'postfix']
+      if inventory_hostname in node_monitor_members.mailservers | default([]) | map(attribute='name') else [])
+     + (['haproxy']
+        if inventory_hostname in node_monitor_members.loadbalancers | default([]) | map(attribute='name') else []) }}
 
 __node_monitor_settings:
   address: "{{ node_monitor_address }}"

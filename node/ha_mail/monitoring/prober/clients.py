@@ -16,6 +16,7 @@ from ha_mail.monitoring.prober.settings import Settings
 # SMTP and TLS errors are OSErrors; a response that cannot be decoded is a ValueError.
 ERRORS = (OSError, ValueError, imaplib.IMAP4.error)
 FALLBACK_SECONDS = 1.5
+CLOSE_SECONDS = 0.2
 
 
 class _Smtp(smtplib.SMTP):
@@ -34,6 +35,15 @@ class _Imap(imaplib.IMAP4):
 
     def _create_socket(self, _timeout: object) -> socket.socket:
         return self._connection
+
+
+def _await_close(connection: socket.socket | None) -> None:
+    """Closing with TLS's last alert unread resets the connection, which the load balancer would log as an abort."""
+    if connection:
+        connection.settimeout(CLOSE_SECONDS)
+        # The rest of the last response may come first.
+        if connection.recv(4096):
+            connection.recv(4096)
 
 
 def checked(response: tuple[str, list[Any]]) -> list[Any]:
@@ -101,7 +111,8 @@ class Clients:
                     raise smtplib.SMTPAuthenticationError(code, text)
             yield client
             with contextlib.suppress(*ERRORS):
-                client.quit()
+                client.docmd("QUIT")
+                _await_close(client.sock)
 
     @contextlib.contextmanager
     def imap(self, address: str, seat: str) -> Iterator[imaplib.IMAP4]:
@@ -114,7 +125,9 @@ class Clients:
                 client.login(self.settings.account(seat), self.settings.password)
                 yield client
                 with contextlib.suppress(*ERRORS):
-                    client.logout()
+                    # logout() would close at once.
+                    client.xatom("LOGOUT")
+                    _await_close(client.sock)
             finally:
                 with contextlib.suppress(*ERRORS):
                     client.shutdown()

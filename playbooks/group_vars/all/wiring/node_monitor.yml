@@ -12,7 +12,9 @@ node_monitor_members:
   databases: "{{ __databases }}"
 node_monitor_patroni_url: "{{ cluster_gate_patroni_url if __is_database else '' }}"
 # A monitor that is also a load balancer reaches its own client address from that address.
-node_monitor_probers: "{{ __monitors | map(attribute='address') + prober_addresses if __is_mailserver else [] }}"
+node_monitor_probers: >-
+  {{ __monitors | map(attribute='address') + prober_addresses
+     if __is_mailserver or 'loadbalancers' in group_names else [] }}
 node_monitor_probe_domain: "{{ prober_domain }}"
 
 __node_monitor_registers:
