@@ -108,11 +108,11 @@ def test_free_space_is_that_of_stat(started):
     assert (own, len(started)) == (pytest.approx(real, rel=0.05), 1)
 
 
-@pytest.mark.parametrize(
-    "role",
-    "archive backup base certificates clamav directory dovecot haproxy host_firewall importer ldap mta_sts "
-    "password_page postgresql queue_journal rspamd site_agent unbound valkey".split(),
-)
+ROLES = """archive backup base certificates clamav directory dovecot haproxy host_firewall importer ldap mta_sts
+    password_page postgresql queue_journal rspamd site_agent unbound valkey"""
+
+
+@pytest.mark.parametrize("role", ROLES.split())
 def test_the_commands_of_the_wiring_have_shortcuts(role):
     entries = yaml.safe_load((WIRING / f"{role}.yml").read_text())[f"__{role}_registers"]
     argvs = [command["argv"] for entry in entries for command in entry.get("commands", [])]

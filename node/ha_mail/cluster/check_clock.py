@@ -5,11 +5,13 @@ In a container the clock is its host's, and chronyd only looks at it (-x). That 
 
 import subprocess
 
-from ha_mail import Problem
-
 DEFAULTS = "/etc/default/chrony"
 LIMIT = 0.5  # seconds, as between two nodes that are compared (check-drift.yml): logs keep their order, and no one-time code notices
 PATIENCE = 5  # seconds
+
+
+class Problem(Exception):
+    """A sentence."""
 
 
 def ask(what: str) -> list[list[str]]:

@@ -8,12 +8,13 @@ import json
 import os
 import subprocess
 import tempfile
+from collections.abc import Callable
 
 # timeout(1): the command was still running and got the signal; after one second more it is killed.
 GIVEN_UP = (124, 137)
 
 # node-monitor sets this to a function like run(), which answers many commands without a process. Modules never do.
-substitute = None
+substitute: Callable[..., tuple[int, str, str]] | None = None
 
 
 class NoAnswer(Exception):

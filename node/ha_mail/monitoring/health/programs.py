@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._store.mail_store import STAT_FORMAT
-from ha_mail import Problem, database, keepalived, sockets, tls
+from ha_mail import Problem, database, files, keepalived, sockets, tls
 from ha_mail.cluster import check_clock
 from ha_mail.internet.unbound import check as check_unbound
 from ha_mail.monitoring.health import etcdctl, http_api, netlink
@@ -64,7 +64,10 @@ def _get(url: str) -> str:
 
 def _vrrp() -> object:
     """All that vrrp-addresses reads."""
-    return netlink.addresses(), keepalived.configuration(), _contents("/run/ha-mail/vrrp/*", "/run/ha-mail/copies/*")
+    states = {
+        path: files.read_word(path) for name in ("vrrp", "copies") for path in glob.glob(f"/run/ha-mail/{name}/*")
+    }
+    return netlink.addresses(), keepalived.configuration(), states
 
 
 def _firewall() -> object:
@@ -72,8 +75,8 @@ def _firewall() -> object:
     tracked, limit = (
         int(pathlib.Path(f"/proc/sys/net/netfilter/nf_conntrack_{name}").read_bytes()) for name in ("count", "max")
     )
-    files = _changed_at("/etc/ha-mail/host-firewall/*") | _changed_at("/run/ha-mail-firewall.loaded")
-    return netlink.ruleset_generation(), files, tracked > limit * 8 // 10
+    inputs = _changed_at("/etc/ha-mail/host-firewall/*") | _changed_at("/run/ha-mail-firewall.loaded")
+    return netlink.ruleset_generation(), inputs, tracked > limit * 8 // 10
 
 
 def _postfix(arguments: list[str]) -> object:
