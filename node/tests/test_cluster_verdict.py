@@ -124,4 +124,4 @@ def test_only_changes_are_logged():
 
 def test_missing_settings(tmp_path, capsys):
     assert service.main(["status", "--config", str(tmp_path / "none")]) == 2
-    assert "run mail.ha.site" in capsys.readouterr().err
+    assert "Run mail.ha.site" in capsys.readouterr().err
