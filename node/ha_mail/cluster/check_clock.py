@@ -70,12 +70,17 @@ def verdict(tracking: list[str], sources: list[list[str]], shared: bool) -> str:
     return f"no time server to compare with ({alone}); the clock is its host's" if alone else f"off by {off:.6f} s"
 
 
+def check() -> str:
+    """Ask chronyd for the verdict. Raises Problem or OSError."""
+    with open(DEFAULTS, encoding="utf-8") as file:
+        shared = any(line.startswith("DAEMON_OPTS") and " -x" in line for line in file)
+    return verdict(ask("tracking")[0], ask("sources"), shared)
+
+
 def main() -> int:
     """Entry point."""
     try:
-        with open(DEFAULTS, encoding="utf-8") as file:
-            shared = any(line.startswith("DAEMON_OPTS") and " -x" in line for line in file)
-        print(verdict(ask("tracking")[0], ask("sources"), shared))
+        print(check())
     except (Problem, OSError) as problem:
         print(problem)
         return 1

@@ -10,11 +10,13 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
+from ha_mail import tls
 from ha_mail.monitoring.prober.settings import Settings
 
 # SMTP and TLS errors are OSErrors; a response that cannot be decoded is a ValueError.
 ERRORS = (OSError, ValueError, imaplib.IMAP4.error)
 FALLBACK_SECONDS = 1.5
+CLOSE_SECONDS = 0.2
 
 
 class _Smtp(smtplib.SMTP):
@@ -35,6 +37,15 @@ class _Imap(imaplib.IMAP4):
         return self._connection
 
 
+def _await_close(connection: socket.socket | None) -> None:
+    """Closing with TLS's last alert unread resets the connection, which the load balancer would log as an abort."""
+    if connection:
+        connection.settimeout(CLOSE_SECONDS)
+        # The rest of the last response may come first.
+        if connection.recv(4096):
+            connection.recv(4096)
+
+
 def checked(response: tuple[str, list[Any]]) -> list[Any]:
     """The data of an IMAP response. imaplib itself raises no error for NO."""
     if response[0] != "OK":
@@ -45,8 +56,7 @@ def checked(response: tuple[str, list[Any]]) -> list[Any]:
 @functools.lru_cache(maxsize=1)
 def _tls_context(ca_file: str, _modified: int, certificates: str) -> ssl.SSLContext:
     """Cached until the CA file changes, so a renewed CA needs no restart."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(ca_file)
+    context = tls.trusting(ca_file)
     context.load_default_certs()
     if certificates:
         # The site's chain usually lacks its root, which this host may not know.
@@ -101,7 +111,8 @@ class Clients:
                     raise smtplib.SMTPAuthenticationError(code, text)
             yield client
             with contextlib.suppress(*ERRORS):
-                client.quit()
+                client.docmd("QUIT")
+                _await_close(client.sock)
 
     @contextlib.contextmanager
     def imap(self, address: str, seat: str) -> Iterator[imaplib.IMAP4]:
@@ -114,7 +125,9 @@ class Clients:
                 client.login(self.settings.account(seat), self.settings.password)
                 yield client
                 with contextlib.suppress(*ERRORS):
-                    client.logout()
+                    # logout() would close at once.
+                    client.xatom("LOGOUT")
+                    _await_close(client.sock)
             finally:
                 with contextlib.suppress(*ERRORS):
                     client.shutdown()

@@ -5,14 +5,16 @@ import threading
 import time
 from typing import Any
 
-from ha_mail import Problem, files, log, systemd
+from ha_mail import daemon, files, log
 from ha_mail.monitoring.prober import history, metrics, pauses, probes, report, sites, timeline
 from ha_mail.monitoring.prober.accounting import Tally, Target
 from ha_mail.monitoring.prober.clients import ERRORS, FALLBACK_SECONDS, Clients
 from ha_mail.monitoring.prober.settings import Settings
-from ha_mail.monitoring.prober.timeline import BAD, UNKNOWN, Span
+from ha_mail.monitoring.prober.timeline import BAD, GOOD, UNKNOWN, Span
 
 PUBLISH_SECONDS = 1
+# While all probes succeed, no alert waits for the metrics.
+QUIET_PUBLISH_SECONDS = 5
 SAVE_SECONDS = 10
 # Retries of all failing targets together stay well below the firewalls' limit of 4 connections a second.
 RETRY_SECONDS_PER_TARGET = 1
@@ -54,26 +56,28 @@ class Service:
         self._offset, self._saved = time.time() - now, -math.inf
         self._record_from = now if history.read(settings.state) else now + INSTALLATION_SECONDS
         self._year: dict[str, Any] = {}
+        self._quiet_until = -math.inf
 
     def run(self) -> None:
         """Start the probes, and publish their results."""
-        threads = [
-            threading.Thread(target=self._watch, args=(name, index), daemon=True)
-            for name, tally in self.tallies.items()
-            for index in range(len(tally.targets))
-        ]
+        for name, tally in self.tallies.items():
+            for index in range(len(tally.targets)):
+                daemon.spawn(self._watch, name, index)
         if self._settings.site_agents:
-            threads.append(threading.Thread(target=self._follow_site, daemon=True))
-        for thread in threads:
-            thread.start()
-        self.publish()
-        systemd.notify("READY=1")
-        while not self.stopping.wait(PUBLISH_SECONDS):
-            self.publish()
-            if not all(thread.is_alive() for thread in threads) and not self.stopping.is_set():
-                raise Problem("a probe has crashed; see the traceback above. systemd restarts the prober.")
-            systemd.notify("WATCHDOG=1")
+            daemon.spawn(self._follow_site)
+        daemon.run(self._step, self.stopping)
         self.publish(final=True)
+
+    def _step(self) -> float:
+        now = clock()
+        with self._lock:
+            is_good = all(
+                one.state == GOOD and not one.is_stale(now) for tally in self.tallies.values() for one in tally.targets
+            )
+        if not is_good or now >= self._quiet_until:
+            self._quiet_until = now + QUIET_PUBLISH_SECONDS if is_good else -math.inf
+            self.publish()
+        return PUBLISH_SECONDS
 
     def probe(self, service: str, name: str, turn: int) -> str:
         """Probe a target once, and return the error, if any. ``turn`` chooses what the target leaves open."""
