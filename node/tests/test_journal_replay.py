@@ -148,7 +148,7 @@ def test_a_request_for_one_mailbox_leaves_the_others_of_its_seat_alone(site):
     [(True, 400, [BEN]), (True, 200, [ANNA, BEN]), (False, 400, [ANNA, BEN]), (None, 400, [ANNA, BEN])],
 )
 def test_a_refill_leaves_out_only_old_mail_to_probe_accounts(site, monkeypatch, marked, age, expected):
-    def query(_connection, sql):
+    def query(_session, sql):
         if sql == probe_accounts.CANDIDATES:
             if marked is None:
                 raise TimeoutError
@@ -157,8 +157,7 @@ def test_a_refill_leaves_out_only_old_mail_to_probe_accounts(site, monkeypatch, 
             return [(name, address, seat, True, True) for address, (name, seat) in OWNERS.items()]
         return []
 
-    monkeypatch.setattr("ha_mail.postfix.journal.directory._connect", mock.Mock())
-    monkeypatch.setattr("ha_mail.postfix.journal.directory._query", query)
+    monkeypatch.setattr("ha_mail.database.Session.rows", query)
     site.accept()
     site.path.write_bytes(message_file([ANNA, BEN, "x@c.test"]))
     site.path.unlink()

@@ -1,13 +1,11 @@
 """Which messages Postfix may have delivered before, and how Dovecot is asked for them: the programs of roles postfix and dovecot."""
 
-import asyncio
 import concurrent.futures
 import datetime
 import email.utils
 import json
 import os
 import shlex
-import socket
 import sqlite3
 import time
 
@@ -62,12 +60,12 @@ def fixture_queue(tmp_path):
 
 def test_what_has_just_arrived_is_new(repeats, queue):
     assert not repeats.comes_again("4jZabc", DATE, queue)
-    assert repeats.reply(f"repeated 4jZabc {DATE}", queue) == "NOTFOUND "
+    assert repeats.reply(f"4jZabc {DATE}", queue) == "NOTFOUND "
 
 
 def test_what_was_put_off_comes_again(repeats, queue):
     os.utime(queue / "active/4jZabc", (ARRIVED + 5, ARRIVED + 5))
-    assert repeats.reply(f"repeated 4jZabc {DATE}", queue) == "OK PREPEND X-HA-Mail-Repeated: 4jZabc"
+    assert repeats.reply(f"4jZabc {DATE}", queue) == "OK PREPEND X-HA-Mail-Repeated: 4jZabc"
 
 
 def test_what_is_older_than_this_postfix_comes_again(repeats, queue):
@@ -108,31 +106,15 @@ def test_time_zones_are_understood(repeats, queue):
 
 @pytest.mark.parametrize("key", ["4jZabc 31 Feb 2026 07:09:25 +0000", "4jZabc "])
 def test_in_doubt_it_comes_again(repeats, queue, key):
-    assert repeats.reply(f"repeated {key}", queue).startswith("OK PREPEND")
+    assert repeats.reply(key, queue).startswith("OK PREPEND")
 
 
 def test_without_a_postfix_nothing_can_be_said(repeats, tmp_path):
-    assert repeats.reply(f"repeated 4jZabc {DATE}", tmp_path).startswith("TEMP ")
+    assert repeats.reply(f"4jZabc {DATE}", tmp_path).startswith("TEMP ")
 
 
 def test_a_key_names_no_other_file(repeats, queue):
-    assert repeats.reply(f"repeated ../pid/master.pid {DATE}", queue).startswith("PERM ")
-
-
-def test_it_speaks_socketmap(repeats):
-    async def talk(*requests):
-        ours, theirs = socket.socketpair()
-        task = asyncio.create_task(repeats.serve(*await asyncio.open_unix_connection(sock=theirs)))
-        reader, writer = await asyncio.open_unix_connection(sock=ours)
-        writer.write(b"".join(requests))
-        writer.write_eof()
-        answer = await reader.read()
-        await task
-        return answer
-
-    answer = asyncio.run(talk(b"12:repeated a/b,", b"12:repeated c/d,"))
-    assert answer == b"".join(b"48:PERM expected a queue id and a date, found '%b'," % key for key in (b"a/b", b"c/d"))
-    assert asyncio.run(talk(b"100000:")) == b"", "a request without end is not waited for"
+    assert repeats.reply(f"../pid/master.pid {DATE}", queue).startswith("PERM ")
 
 
 def received(arrived=ARRIVED):

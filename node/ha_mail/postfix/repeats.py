@@ -26,11 +26,11 @@ import struct
 import sys
 import time
 
+from ha_mail import socketmap
+
 QUEUE = "/var/spool/postfix"
 # Seconds. Both times are whole ones; Postfix waits longer before it tries again (postfix_retry_first).
 TOUCHED = 3
-# Of a key; Postfix cuts lines far below that.
-LONGEST = 10000
 # inotify(7).
 EVENT = struct.Struct("iIII")
 IN_MOVED_FROM, IN_MOVED_TO, IN_DELETE, IN_Q_OVERFLOW = 0x40, 0x80, 0x200, 0x4000
@@ -132,9 +132,8 @@ def same_mailbox_twice(path: str) -> bool:
     return len(set(recipients)) < len(recipients)
 
 
-def reply(request: str, queue: str = QUEUE, history: History | None = None) -> str:
-    """The answer to the content of a netstring, ``NAME KEY``, without its frame."""
-    _name, _space, key = request.partition(" ")
+def reply(key: str, queue: str = QUEUE, history: History | None = None) -> str:
+    """The answer to a key, as in socketmap_table(5)."""
     queue_id, _space, date = key.partition(" ")
     if not queue_id.isalnum():
         return f"PERM expected a queue id and a date, found {key!r}"
@@ -146,29 +145,14 @@ def reply(request: str, queue: str = QUEUE, history: History | None = None) -> s
         return f"TEMP {error}"
 
 
-async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, history: History | None = None) -> None:
-    """Answer one client, which stays."""
-    try:
-        while True:
-            length = int((await reader.readuntil(b":"))[:-1])
-            if length > LONGEST:
-                raise ValueError(f"a netstring of {length} bytes")
-            request = (await reader.readexactly(length + 1))[:-1].decode(errors="replace")
-            answer = reply(request, history=history).encode()
-            writer.write(b"%d:%s," % (len(answer), answer))
-            await writer.drain()
-    except (asyncio.IncompleteReadError, ConnectionError):
-        pass  # it has left
-    except (ValueError, asyncio.LimitOverrunError) as error:
-        print(f"a client does not speak socketmap: {error}", file=sys.stderr)
-    finally:
-        writer.close()
-
-
 async def main() -> None:
     """Serve on the socket that systemd has opened."""
     history = History()
-    async with await asyncio.start_unix_server(functools.partial(serve, history=history), sock=socket.socket(fileno=3)):
+
+    async def lookup(key: str) -> str:
+        return reply(key, history=history)
+
+    async with await socketmap.start(socket.socket(fileno=3), lookup):
         while True:
             await asyncio.sleep(1)
             history.update()

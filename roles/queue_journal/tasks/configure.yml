@@ -5,7 +5,8 @@
     programs: [queue-journal]
     files:
       - {path: /etc/ha-mail/, template: queue-journal.json.j2}
-      - {path: /etc/ha-mail/tls/reload.d/queue-journal, src: tls-reload, mode: '0755'}
+      # Of earlier releases; the service notices a renewed certificate.
+      - {path: /etc/ha-mail/tls/reload.d/queue-journal, state: absent}
       # Postfix may not be installed yet, because it accepts no mail without this service.
       - {path: [/var/spool/postfix, /etc/systemd/system/postfix.service.d], state: directory}
       - path: /etc/systemd/system/

@@ -64,7 +64,7 @@ class Handler(http_server.Handler):
     def setup(self) -> None:
         """Here and not where links are accepted, so that a silent client holds up nobody."""
         self.request.settimeout(PATIENCE)
-        self.request = self.server.tls.wrap_socket(self.request, server_side=True)
+        self.request = self.server.tls().wrap_socket(self.request, server_side=True)
         shown: dict[str, Any] = cast(ssl.SSLSocket, self.request).getpeercert() or {}
         said = [name.lower() for kind, name in shown.get("subjectAltName", ()) if kind == "DNS"]
         self.node = next((self.server.members[name] for name in said if name in self.server.members), "")

@@ -15,10 +15,9 @@ import os
 import re
 import time
 from collections.abc import Iterable
-from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
-from ha_mail import Problem
+from ha_mail import Problem, database
 from ha_mail.postfix.journal.queue_file import Message, Owners
 
 # Written by role dovecot.
@@ -46,19 +45,9 @@ def account_of(address: str) -> str:
     return f"{local.partition('+')[0]}@{domain}"
 
 
-def _connect() -> Any:
-    import psycopg2  # noqa: PLC0415 - Postfix's start runs this package too, and needs no database
-
+def _session() -> database.Session:
     os.environ.setdefault("PGSERVICEFILE", SERVICE_FILE)
-    connection = psycopg2.connect("service=mail-any tcp_user_timeout=3000 application_name=queue-journal")
-    connection.autocommit = True
-    return connection
-
-
-def _query(connection: Any, sql: str, *values: object) -> list[Any]:
-    with connection.cursor() as cursor:
-        cursor.execute(sql, values or None)
-        return list(cursor.fetchall()) if cursor.description else []
+    return database.Session(service="mail-any", application_name="queue-journal")
 
 
 class OwnerLookup:
@@ -67,26 +56,24 @@ class OwnerLookup:
     def __init__(self) -> None:
         self.worker = concurrent.futures.ThreadPoolExecutor(1)
         self.overdue: concurrent.futures.Future[Owners] | None = None
-        self.connection: Any = None
-        self.connected_at = 0.0
+        self.session = _session()
+        self.reconnect_at = -math.inf
 
     def _fetch(self, accounts: list[str]) -> Owners:
-        if self.connection is not None:
-            if time.monotonic() - self.connected_at < RECONNECT_SECONDS:
-                with contextlib.suppress(Exception):  # the database was restarted: reconnect
-                    return self._execute(accounts)
-            self.connection.close()
-            self.connection = None
-        self.connection, self.connected_at = _connect(), time.monotonic()
-        _query(
-            self.connection,
+        if time.monotonic() < self.reconnect_at:
+            with contextlib.suppress(database.DatabaseError):  # the database was restarted: reconnect
+                return self._execute(accounts)
+        self.session.close()
+        self.reconnect_at = -math.inf
+        self.session.rows(
             "SET plan_cache_mode = force_generic_plan; PREPARE owners (text[]) AS "
-            "SELECT address, mailbox, seat_name FROM mail.active_accounts WHERE address = ANY($1)",
+            "SELECT address, mailbox, seat_name FROM mail.active_accounts WHERE address = ANY($1)"
         )
+        self.reconnect_at = time.monotonic() + RECONNECT_SECONDS
         return self._execute(accounts)
 
     def _execute(self, accounts: list[str]) -> Owners:
-        rows = _query(self.connection, "EXECUTE owners (%s)", accounts)
+        rows = self.session.rows("EXECUTE owners (%s)", accounts)
         return {address: (mailbox, seat) for address, mailbox, seat in rows}
 
     def __call__(self, addresses: Iterable[str]) -> Owners:
@@ -160,23 +147,21 @@ class Directory:
         :raises Problem: none answers
         """
         try:
-            with contextlib.closing(_connect()) as connection:
-                rows = _query(
-                    connection, "SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes"
-                )
+            with _session() as session:
+                rows = session.rows("SELECT mailbox, address, seat_name, active, moved FROM mail.stored_mailboxes")
                 probes: set[str] = set()
                 with contextlib.suppress(Exception):  # without them a refill is only slower
-                    probes = probe_accounts.mailboxes(_query(connection, probe_accounts.CANDIDATES))
+                    probes = probe_accounts.mailboxes(session.rows(probe_accounts.CANDIDATES))
                 imports: dict[str, tuple[float, float]] = {}
-                if _query(connection, "SELECT 1 WHERE to_regclass('mail.imports') IS NOT NULL"):
-                    imports = {name: (began, ended) for name, began, ended in _query(connection, IMPORTS)}
+                if session.rows("SELECT 1 WHERE to_regclass('mail.imports') IS NOT NULL"):
+                    imports = {name: (began, ended) for name, began, ended in session.rows(IMPORTS)}
                 return cls(
                     (
                         Mailbox(name, address, seat, active, moved, name in probes, imports.get(name, (0, 0)))
                         for name, address, seat, active, moved in rows
                     ),
-                    _query(connection, "SELECT name, address FROM mail.removed_mailboxes"),
-                    (name for (name,) in _query(connection, "SELECT name FROM mail.active_domains")),
+                    session.rows("SELECT name, address FROM mail.removed_mailboxes"),
+                    (name for (name,) in session.rows("SELECT name FROM mail.active_domains")),
                 )
         except Exception as error:
             raise Problem(f"The directory does not answer: {' '.join(str(error).split())}") from error

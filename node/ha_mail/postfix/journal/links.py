@@ -2,26 +2,26 @@
 
 from __future__ import annotations
 
+import functools
 import http.client
 import socket
 import ssl
+from collections.abc import Callable
 
+from ha_mail import tls
 from ha_mail.postfix.journal.settings import Settings
 
-
-def context(settings: Settings, server: bool) -> ssl.SSLContext:
-    """For one side."""
-    made = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
-    made.minimum_version = ssl.TLSVersion.TLSv1_3
-    made.verify_mode = ssl.CERT_REQUIRED
-    made.load_verify_locations(f"{settings.tls}/ca.crt")
-    renew(made, settings)
-    return made
+Context = Callable[[], ssl.SSLContext]
 
 
-def renew(made: ssl.SSLContext, settings: Settings) -> None:
-    """Show the certificate that there is now; links that are open stay."""
-    made.load_cert_chain(f"{settings.tls}/node.crt", f"{settings.tls}/node.key")
+def context(settings: Settings, server: bool) -> Context:
+    """A function that returns the context for one side of a new connection, with the current certificate.
+
+    :raises OSError: the certificate cannot be loaded
+    """
+    contexts = tls.Contexts(settings.tls)
+    contexts.get(server)
+    return functools.partial(contexts.get, server)
 
 
 class Link(http.client.HTTPConnection):

@@ -6,7 +6,6 @@ import contextlib
 import http.client
 import json
 import os
-import ssl
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -17,7 +16,7 @@ from ha_mail.postfix.journal import queue_file
 from ha_mail.postfix.journal.archive_spool import Spool
 from ha_mail.postfix.journal.departures import Departures
 from ha_mail.postfix.journal.kept import PIECE, Kept
-from ha_mail.postfix.journal.links import Link
+from ha_mail.postfix.journal.links import Context, Link
 from ha_mail.postfix.journal.queue_file import Owners
 from ha_mail.postfix.journal.settings import Member, Settings
 
@@ -43,8 +42,8 @@ def _pieces(file: BinaryIO, length: int, trailer: bytes) -> Iterator[bytes]:
 class Peer:
     """One of them. Any number of threads may ask at the same time. ``known`` is a file that is there once it has ever answered."""
 
-    def __init__(self, member: Member, settings: Settings, made: ssl.SSLContext) -> None:
-        self.member, self.settings, self.made = member, settings, made
+    def __init__(self, member: Member, settings: Settings, context: Context) -> None:
+        self.member, self.settings, self.context = member, settings, context
         self.idle: list[Link] = []
         self.known = f"{settings.folder}/peers/{member.name}"
         self.lock = threading.Lock()
@@ -61,7 +60,7 @@ class Peer:
             if self.idle:
                 return self.idle.pop(), True
         return Link(
-            self.member.address, self.settings.port, self.member.fqdn, self.made, self._timeout_seconds()
+            self.member.address, self.settings.port, self.member.fqdn, self.context(), self._timeout_seconds()
         ), False
 
     def ask(self, method: str, path: str, body: bytes | BinaryIO | None = None, trailer: bytes = b"") -> bytes:

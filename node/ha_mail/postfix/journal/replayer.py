@@ -7,7 +7,7 @@ import functools
 import time
 from collections.abc import Callable
 
-from ha_mail import Problem
+from ha_mail import Problem, daemon
 from ha_mail.postfix.journal import replay_requests, tending
 from ha_mail.postfix.journal.directory import Directory
 from ha_mail.postfix.journal.exemptions import Exemptions
@@ -114,6 +114,9 @@ class Replayer:
 
     def run(self) -> None:
         """Until the process is ended."""
-        while True:
+
+        def step() -> float:
             self.step()
-            time.sleep(POLL_SECONDS)
+            return POLL_SECONDS
+
+        daemon.run(step)

@@ -8,9 +8,8 @@ import signal
 import sys
 import threading
 import time
-import traceback
 
-from ha_mail import systemd
+from ha_mail import daemon, systemd
 from ha_mail.postfix.journal import answers, exemptions, far, links, milter, retention
 from ha_mail.postfix.journal.archive_spool import Spool
 from ha_mail.postfix.journal.directory import OwnerLookup
@@ -19,8 +18,7 @@ from ha_mail.postfix.journal.kept import Kept
 from ha_mail.postfix.journal.peers import Copies, Peer
 from ha_mail.postfix.journal.settings import Settings
 
-# Seconds between two signs of life, for which systemd waits (WatchdogSec).
-ALIVE = 1
+WATCHDOG_SECONDS = 2
 DISK_POLL_SECONDS = 5
 
 
@@ -39,40 +37,25 @@ def _measure_spool(spool: Spool, ending: threading.Event) -> None:
 
 def run(settings: Settings) -> None:
     """Until it is ended."""
-
-    def failed(what: threading.ExceptHookArgs) -> None:
-        traceback.print_exception(what.exc_type, what.exc_value, what.exc_traceback)
-        os._exit(1)
-
-    threading.excepthook = failed
+    # The unit's reload. A renewed certificate is used without it.
+    signal.signal(signal.SIGHUP, lambda *_: None)
     # Each message in the queue takes a file descriptor (departures.py).
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    ending = threading.Event()
+    ending = daemon.stop_on_sigterm(threading.Event())
     client = links.context(settings, server=False)
     far_peers = [Peer(member, settings, client) for member in settings.far]
     copies = Copies(settings, [Peer(member, settings, client) for member in settings.peers], OwnerLookup(), far_peers)
     server = answers.Server(settings, Kept.of(settings), copies.spool)
     for peer in far_peers:
-        threading.Thread(target=far.probe, args=(peer, settings, ending), daemon=True).start()
+        daemon.spawn(far.probe, peer, settings, ending)
     milter_server = milter.Server(systemd.listener(), copies)
-
-    def renewed(*_what: object) -> None:
-        for side in (server.tls, client):
-            links.renew(side, settings)
-
-    signal.signal(signal.SIGTERM, lambda *_what: ending.set())
-    signal.signal(signal.SIGHUP, renewed)
-    for work in (
-        server.serve_forever,
-        milter_server.serve_forever,
-        lambda: Following(copies).run(ending),
-        lambda: _keep_disk_free(settings, ending),
-        lambda: _measure_spool(copies.spool, ending),
-        lambda: exemptions.note_start(settings),
-    ):
-        threading.Thread(target=work, daemon=True).start()
-    while not ending.wait(ALIVE):
-        systemd.notify("WATCHDOG=1")
+    daemon.spawn(server.serve_forever)
+    daemon.spawn(milter_server.serve_forever)
+    daemon.spawn(Following(copies).run, ending)
+    daemon.spawn(_keep_disk_free, settings, ending)
+    daemon.spawn(_measure_spool, copies.spool, ending)
+    daemon.spawn(exemptions.note_start, settings)
+    daemon.run(lambda: WATCHDOG_SECONDS, ending)
     sys.stdout.flush()
     # A regular exit would wait for a lookup in a database that hangs.
     os._exit(0)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import re
 import secrets
+from typing import Any
 
-from ha_mail import Problem, site
+from ha_mail import Problem, configuration, site
 
 CONFIGURATION = "/etc/ha-mail/queue-journal.json"
 
@@ -90,15 +90,13 @@ class Settings:
         return f"{self.node}.{token}"
 
 
+def _build(**values: Any) -> Settings:
+    values["peers"] = tuple(Member(**member) for member in values["peers"])
+    values["far"] = tuple(Member(**member) for member in values.get("far", ()))
+    values["witnesses"] = tuple((address, int(port)) for address, port in values["witnesses"])
+    return Settings(**values)
+
+
 def read(path: str = CONFIGURATION) -> Settings:
-    """Read it."""
-    with open(path, encoding="utf-8") as file:
-        said = json.load(file)
-    return Settings(
-        **{
-            **said,
-            "peers": tuple(Member(**member) for member in said["peers"]),
-            "far": tuple(Member(**member) for member in said.get("far", ())),
-            "witnesses": tuple((address, int(port)) for address, port in said["witnesses"]),
-        }
-    )
+    """:raises Problem: the file is unreadable or invalid"""
+    return configuration.load(path, _build, "queue_journal")

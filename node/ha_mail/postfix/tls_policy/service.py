@@ -4,7 +4,7 @@ import asyncio
 import pathlib
 import socket
 
-from ha_mail import socketmap, systemd
+from ha_mail import daemon, socketmap, systemd
 from ha_mail.postfix.tls_policy.cache import Cache
 from ha_mail.postfix.tls_policy.network import Internet
 from ha_mail.postfix.tls_policy.table import Table
@@ -18,9 +18,9 @@ async def serve(directory: str, timeout: str, *ignored: str) -> None:
     network = Internet(float(timeout))
     cache = Cache(pathlib.Path(directory), network)
     async with await socketmap.start(socket.socket(fileno=systemd.listener()), Table(cache, network, ignored).lookup):
-        systemd.notify("READY=1")
+        watchdog = daemon.Watchdog()
         while True:
             for _ in range(PRUNE_SECONDS // HEARTBEAT_SECONDS):
-                systemd.notify("WATCHDOG=1")
+                watchdog.feed()
                 await asyncio.sleep(HEARTBEAT_SECONDS)
             cache.prune()
