@@ -136,7 +136,8 @@ areas:
   witness: ['plugins/*/witness*', playbooks/witness.yml, 'playbooks/tasks/*witness.yml']
   node_agent: [node/bin/maintenance, 'node/ha_mail/cluster/agent.py']
   node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
-  postfix: ['node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py]
+  postfix: ['node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
+            node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py]
   queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py']
   node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail/monitoring/verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',

@@ -162,6 +162,7 @@ def test_maps_hold_no_password_and_verify_the_server(site):
         *(["own_senders"] if "own_senders.cf" in (files / "main.cf").read_text() else []),
         "recipients",
         "routes",
+        "seats",
         "senders",
         "unreachable",
     ]

@@ -8,3 +8,5 @@ __dovecot_junk_spool: /var/lib/dovecot/junk-moves
 __dovecot_junk_learning_arguments: >-
   {{ [__dovecot_junk_spool, __dovecot_junk_folder, dovecot_deleted_folder] + dovecot_junk_neutral_folders
      + dovecot_special_folders | selectattr('use', 'equalto', 'Trash') | map(attribute='name') | list }}
+# Each mail server may keep six connections to each seat, of which this node serves its share.
+__dovecot_idle_lmtp_connections: "{{ 6 * dovecot_seats | length }}"

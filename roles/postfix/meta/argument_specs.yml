@@ -96,7 +96,7 @@ argument_specs:
         description: Dovecot's authentication socket for Postfix.
       postfix_lmtp_socket:
         type: path
-        description: Dovecot's LMTP socket. Dovecot passes the mail on to the user's seat.
+        description: Dovecot's LMTP socket. It gets the mail that Postfix cannot send straight to a seat.
       postfix_quota_timeout:
         type: int
         description: Seconds to wait for the quota answer of a seat, for each of two tries. If a seat does not answer, the

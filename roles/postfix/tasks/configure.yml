@@ -11,7 +11,7 @@
 - name: Deploy Postfix
   mail.ha.deploy:
     packages: "{{ postfix_packages }}"
-    programs: [check-postfix, postfix-repeats]
+    programs: [check-postfix, lmtp-tunnel, postfix-repeats]
     files:
       - {path: [/etc/postfix/directory, /etc/systemd/system/postfix.service.d], state: directory}
       # libpq reads it for each new connection of proxymap, and refuses it if anyone but its owner can read it.
@@ -21,12 +21,15 @@
       - {path: /etc/ha-mail/tls/reload.d/postfix, src: reload-hook, mode: '0755'}
       - {path: /etc/systemd/system/postfix.service.d/ha-mail.conf, src: unit.conf}
       - {path: /etc/systemd/system/, src: [ha-mail-repeats.socket, ha-mail-repeats.service]}
+      - {path: /etc/systemd/system/, template: ha-mail-lmtp-tunnel.service.j2}
     units:
       # Before Postfix, which defers deliveries while this service does not answer.
       - {name: ha-mail-repeats.socket}
       - name: ha-mail-repeats.service
         state: unmanaged
         restart_on: [/usr/local/lib/ha-mail/postfix-repeats, /etc/systemd/system/ha-mail-repeats.*]
+      - name: ha-mail-lmtp-tunnel.service
+        restart_on: [/usr/local/lib/ha-mail/lmtp-tunnel, /etc/systemd/system/ha-mail-lmtp-tunnel.service]
       - name: postfix.service
         restart_on: "{{ ['/etc/postfix/main.cf'] if __postfix_compared.rc else [] }}"
         restart_handler: Restart postfix

@@ -5,7 +5,8 @@
     quiet: true
   vars:
     __postfix_needed_ports: >-
-      {{ ['health_postfix', 'quota_status'] + (['srs_smtp', 'srs_forward', 'srs_reverse'] if postfix_internet else [])
+      {{ ['health_postfix', 'lmtp', 'quota_status']
+         + (['srs_smtp', 'srs_forward', 'srs_reverse'] if postfix_internet else [])
          + postfix_services | map(attribute='name') | map('regex_replace', '^', 'proxied_') | list }}
     __postfix_missing_ports: "{{ __postfix_needed_ports | difference(postfix_ports.keys()) }}"
     __postfix_odd_seats: >-

@@ -21,6 +21,13 @@ __postfix_internet_files:
 # Every lookup is a SELECT from a view that the role directory publishes; keys arrive in lower case and quoted.
 # `%u@%d` asks only whole addresses, `%s` also '@domain', which is the key of a catch-all.
 __postfix_common_files:
+  - src: directory.cf.j2
+    dest: directory/seats.cf
+    what: "The way to an account's seat, if that is at this site. mail.login keeps its plan, unlike a query of a view."
+    query: >-
+      SELECT 'lmtp:unix:{{ __postfix_tunnel_dir }}/' || seat_address FROM mail.login('%u@%d', 'lmtp')
+      WHERE account = '%u@%d'
+      AND seat_address::inet = ANY ('{ {{ postfix_seats | map(attribute='address') | join(', ') }} }')
   - {src: main.cf.j2, dest: main.cf}
   - {src: master.cf.j2, dest: master.cf}
   - {src: bounce.cf.j2, dest: bounce.cf}
@@ -63,6 +70,8 @@ __postfix_common_files:
     dest: directory/senders.cf
     what: "Logins that may send as an address."
     query: SELECT login FROM mail.sender_logins WHERE sender = '%u@%d'
+
+__postfix_tunnel_dir: /run/ha-mail-lmtp
 
 # As text of SQL within a file of Postfix, where a percent sign is special.
 __postfix_postmaster_quoted: "{{ postfix_postmaster | replace(\"'\", \"''\") | replace('%', '%%') }}"
