@@ -13,6 +13,8 @@ from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
 from ha_mail.postfix.journal.postfix_log import SENT
 
 POLL_SECONDS = 1.0
+# While the queue is empty, for the peers that get no copies. Well below the silence after which a replay is allowed.
+IDLE_SECONDS = 5.0
 # A copy is not replaced more often than this: most messages are delivered by then.
 RESEND_SECONDS = 10.0
 # The peer writes these to its disk, within the timeout of one request.
@@ -139,12 +141,26 @@ class Following:
                 print(f"<5>{name} is not lost: it is in the queue again, or a peer knows it", flush=True)
         self.logged = missing - found
 
+    def _resting_peers(self) -> list[Peer]:
+        """Near peers that have no copies, and were asked recently. Never the one that gets the next copy: a sender
+        would wait for it if it had failed unnoticed.
+        """
+        return [
+            peer
+            for peer in [peer for peer in self.copies.peers if peer.there and peer.room][1:]
+            if self.there.get(peer.member.name) == set()
+            and 0 <= time.time() - self.answered_at[peer.member.name] < IDLE_SECONDS
+        ]
+
     def step(self) -> None:
         """One round."""
         waiting = self.departures.collect()
         # Before the comparisons, so that every peer that answers hears of them.
         departed = self.copies.kept.names(self.copies.queue, "departed")
+        resting = [] if waiting or departed or self.copies.sent or self.departures.lost else self._resting_peers()
         for peer in self.peers:
+            if peer in resting:
+                continue
             try:
                 if peer.far and not peer.there:
                     raise Away

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import json
 from collections.abc import Iterable
 
@@ -53,10 +54,29 @@ def merged(requests: Iterable[Request]) -> list[Request]:
     return sorted(joined, key=lambda request: request.first_loss_at)
 
 
-def _completed(settings: Settings) -> list[str]:
-    with contextlib.suppress(FileNotFoundError, ValueError), open(f"{settings.folder}/completed.json", "rb") as file:
-        return list(json.load(file))
+def _read_completed(settings: Settings) -> bytes:
+    with contextlib.suppress(FileNotFoundError), open(f"{settings.folder}/completed.json", "rb") as file:
+        return file.read()
+    return b""
+
+
+def _ids(completed: bytes) -> list[str]:
+    with contextlib.suppress(ValueError):
+        return list(json.loads(completed))
     return []
+
+
+# The replayer asks every second, and completed requests stay listed for days.
+@functools.lru_cache(maxsize=1)
+def _open_requests(listed: bytes, completed: bytes) -> tuple[Request, ...]:
+    requests = [
+        Request(
+            str(entry["id"]), entry["seat"], float(entry["since"]), float(entry["until"]), str(entry.get("mailbox", ""))
+        )
+        for entry in json.loads(listed)
+    ]
+    done = set(_ids(completed))
+    return tuple(request for request in requests if request.id not in done)
 
 
 def pending(settings: Settings) -> list[Request]:
@@ -66,16 +86,7 @@ def pending(settings: Settings) -> list[Request]:
     """
     try:
         with open(settings.requests, "rb") as file:
-            listed = [
-                Request(
-                    str(entry["id"]),
-                    entry["seat"],
-                    float(entry["since"]),
-                    float(entry["until"]),
-                    str(entry.get("mailbox", "")),
-                )
-                for entry in json.load(file)
-            ]
+            return list(_open_requests(file.read(), _read_completed(settings)))
     except FileNotFoundError:
         return []
     except (OSError, ValueError, KeyError, TypeError) as error:
@@ -83,11 +94,9 @@ def pending(settings: Settings) -> list[Request]:
             f"{settings.requests}: found {error!r}, expected a list of replay requests. "
             "Restart ha-mail-replicator, which writes it."
         ) from error
-    completed = set(_completed(settings)) if listed else set()
-    return [request for request in listed if request.id not in completed]
 
 
 def complete(settings: Settings, request: Request) -> None:
     """Record that a request needs no more work."""
-    ids = [*_completed(settings), *(one.id for one in request.originals)][-REMEMBERED_IDS:]
+    ids = [*_ids(_read_completed(settings)), *(one.id for one in request.originals)][-REMEMBERED_IDS:]
     files.replace(f"{settings.folder}/completed.json", json.dumps(ids), durable=True)

@@ -49,8 +49,9 @@ def run(settings: Settings) -> None:
     for peer in far_peers:
         daemon.spawn(far.probe, peer, settings, ending)
     milter_server = milter.Server(systemd.listener(), copies)
-    daemon.spawn(server.serve_forever)
-    daemon.spawn(milter_server.serve_forever)
+    # The interval is only for shutdown(), which is never called.
+    daemon.spawn(server.serve_forever, 3600)
+    daemon.spawn(milter_server.serve_forever, 3600)
     daemon.spawn(Following(copies).run, ending)
     daemon.spawn(_keep_disk_free, settings, ending)
     daemon.spawn(_measure_spool, copies.spool, ending)
