@@ -112,8 +112,8 @@ def scenarios(cluster: Cluster, seed: int) -> dict[int, Scenario]:
             [
                 "The page shows one of two faults. Does accepted mail arrive?",
                 "Run `/usr/local/lib/ha-mail/host-firewall status` and `postqueue -p` on a mail server.",
-                "On each mail server, reload ha-mail-host-firewall, give /run/dovecot/lmtp-postfix mode 660, and run "
-                "`postqueue -f`.",
+                "On each mail server, reload ha-mail-host-firewall, give /run/dovecot/lmtp-postfix mode 660 and "
+                "/run/ha-mail-lmtp mode 700, and run `postqueue -f`.",
             ],
         ),
     }

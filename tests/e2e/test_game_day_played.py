@@ -39,7 +39,7 @@ REPAIRS = {
     ],
     10: [
         ("mailservers", "systemctl reload ha-mail-host-firewall"),
-        ("mailservers", "chmod 660 /run/dovecot/lmtp-postfix && postqueue -f"),
+        ("mailservers", "chmod 660 /run/dovecot/lmtp-postfix && chmod 700 /run/ha-mail-lmtp && postqueue -f"),
     ],
 }
 

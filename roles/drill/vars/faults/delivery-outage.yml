@@ -5,13 +5,13 @@ __drill_nodes: "{{ drill_mailservers | length }}"
 # Long enough for more mail than is stored within the time for which clients are watched afterwards.
 __drill_least: 150
 __drill_ledger: {rate: 2}
-# Nobody may connect to Dovecot's socket; a reload makes Postfix connect anew.
+# Nobody may connect to Dovecot's socket, or to those of the seats; a reload makes Postfix connect anew.
 __drill_break: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
-  [ -S $socket ] && stat -c %a $socket >$here/mode && chmod 0 $socket && systemctl reload postfix
+  [ -S $socket ] && stat -c %a $socket >$here/mode && chmod 0 $socket /run/ha-mail-lmtp && systemctl reload postfix
 __drill_mend: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
-  [ -e $here/mode ] && chmod $(cat $here/mode) $socket && rm $here/mode && postqueue -f
+  [ -e $here/mode ] && chmod $(cat $here/mode) $socket && chmod 700 /run/ha-mail-lmtp && rm $here/mode && postqueue -f
 # The check tolerates undelivered mail for 60 s.
 __drill_alerts: {CheckFailed check=postfix_queue: 150, LocalMailDelayed: 480}
 # The prober dates an outage back by up to one round trip.
