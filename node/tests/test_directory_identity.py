@@ -232,7 +232,7 @@ def test_the_probe_fails_only_on_a_clear_mismatch(tmp_path):
     directory_mark.write(tmp_path / "directory-id", OURS)
     for mark, code in ((OURS, 0), ("\0\0", 0), (THEIRS, 1)):
         directory_mark.write(tmp_path / ".directory", mark)
-        assert subprocess.run([sys.executable, "-IS", program], check=False).returncode == code
+        assert subprocess.run([sys.executable, "-S", program], check=False).returncode == code
 
 
 def test_nothing_expires_on_a_foreign_disk(tmp_path, monkeypatch, load):

@@ -73,8 +73,8 @@ class Node:
             ("MINUTE = 60.0", "MINUTE = 3.0"),
         )
         self.watcher = subprocess.Popen(
-            [sys.executable, "-IS", "-c", START, program],
-            env={"PATH": stand_ins.path},
+            [sys.executable, "-S", "-c", START, program],
+            env={"PATH": stand_ins.path, "PYTHONPATH": os.environ["PYTHONPATH"]},
             stdout=subprocess.PIPE,
             text=True,
         )

@@ -151,7 +151,7 @@ def test_whoever_says_nothing_or_leaves_keeps_nobody_waiting(service):
 def test_a_plain_call_and_one_that_only_looks_at_the_mount(service, tmp_path):
     def call(*words):
         done = subprocess.run(
-            [sys.executable, "-IS", tmp_path / "probe", *words], capture_output=True, text=True, timeout=30, check=False
+            [sys.executable, "-S", tmp_path / "probe", *words], capture_output=True, text=True, timeout=30, check=False
         )
         return done.returncode, done.stdout
 

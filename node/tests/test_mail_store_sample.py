@@ -121,7 +121,11 @@ def test_what_is_read_of_a_real_copy(stand_ins, tmp_path, load):
     (brick / ".glusterfs/indices").mkdir()
     (tmp_path / "mail-store.conf").write_text(f"path=/srv/mail\nbrick='{brick}'\n")
     program = stand_ins.program(
-        PROGRAM, ("/etc/ha-mail/", f"{tmp_path}/"), ("/run/mail-store-sample", sample), ("OLD = 600", "OLD = -5")
+        PROGRAM,
+        ("python3 -IS", "python3 -S"),
+        ("/etc/ha-mail/", f"{tmp_path}/"),
+        ("/run/mail-store-sample", sample),
+        ("OLD = 600", "OLD = -5"),
     )
     assert stand_ins.run(program) == (0, "") and mail_store.sample(sample) is None, "one look is not enough"
     (brick / ".glusterfs/ff/00" / files["gone"]).unlink()

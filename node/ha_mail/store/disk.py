@@ -21,6 +21,9 @@ import subprocess
 import sys
 import time
 
+from ha_mail import files
+from ha_mail.store import settings
+
 CONFIGURATION = "/etc/ha-mail/mail-store.conf"
 UNFINISHED = "/usr/local/lib/ha-mail/mail-store-unfinished"
 HUNG = "/run/mail-store-disk-hung"  # says why this node serves nobody, to mail-store-probe and to the node's agent
@@ -35,13 +38,6 @@ MINUTE = 60.0  # for which ports that the copy has left are kept, once it is ser
 ESTABLISHED = "01"  # in /proc/net/tcp
 PIDFD_GETFD = 438  # system call, the same number on every architecture of Debian's
 LIBC = ctypes.CDLL(None, use_errno=True)
-
-
-def settings() -> dict[str, str]:
-    """What CONFIGURATION says, as mail-store-probe reads it."""
-    with open(CONFIGURATION, encoding="utf-8") as file:
-        pairs = [line.rstrip("\n").partition("=") for line in file if not line.startswith("#")]
-    return {name: value.strip("'") for name, _, value in pairs}
 
 
 def write(place: str) -> str:
@@ -282,8 +278,7 @@ class Copy:
         if not self.away:
             self.steady = min(2 * self.steady, LONGEST_STEADY) if time.monotonic() - self.hung_at < HOUR else STEADY
             self.away, self.hung_at = True, time.monotonic()
-            with open(HUNG, "w", encoding="utf-8") as file:
-                file.write(f"the disk below {self.brick} hangs, since {time.strftime('%H:%M:%S')}\n")
+            files.replace(HUNG, f"the disk below {self.brick} hangs, since {time.strftime('%H:%M:%S')}\n")
         try:
             disconnect(process)
         except OSError as error:
@@ -329,7 +324,7 @@ class Copy:
 
 def main() -> None:
     """Entry point."""
-    copy = Copy(settings())
+    copy = Copy(settings.read(CONFIGURATION))
     # All of this program stays in memory (mlockall(2)): what has to be read from the disk that hangs would hang too.
     # So nothing may be imported from here on, not even a codec such as ascii.
     if LIBC.mlockall(3):

@@ -7,9 +7,7 @@ fraction of one that starts. What it answers was always found after it was asked
 
 A process that waits for a dead file system cannot be killed. So a child does the work, the parent only waits for its
 word, and a lock that the child inherits keeps a second child from being started while the first still hangs.
-A plain call imports C modules only, and so starts in half the time.
-
-What is the store, and how long it may take, says CONFIGURATION: lines of the form name=value, which the shell reads too.
+Of the standard library a plain call imports C modules only, and so starts in half the time.
 """
 
 import errno
@@ -19,19 +17,13 @@ import select
 import sys
 import time
 
+from ha_mail.store import settings
+
 CONFIGURATION = '/etc/ha-mail/mail-store.conf'
 DIRECTORY_ID = '/etc/ha-mail/directory-id'
 HUNG = '/run/mail-store-disk-hung'  # written by mail-store-disk
 
-
-def settings() -> dict[str, str]:
-    """What CONFIGURATION says."""
-    with open(CONFIGURATION, encoding='utf-8') as file:
-        pairs = [line.rstrip('\n').partition('=') for line in file if not line.startswith('#')]
-    return {name: value.strip("'") for name, _, value in pairs}
-
-
-SETTINGS = settings()
+SETTINGS = settings.read(CONFIGURATION)
 PATH = SETTINGS['path']
 TYPES = SETTINGS['types'].split()
 DEADLINE = float(SETTINGS['deadline'])

@@ -11,10 +11,10 @@ import dataclasses
 import os
 import shutil
 import subprocess
-import time
 from collections.abc import Iterator
 
-from ha_mail import log
+from ha_mail import daemon, files, log
+from ha_mail.store.settings import read as read_settings
 
 CONFIGURATION = "/etc/ha-mail/mail-store.conf"
 DISK_FULL = "/run/ha-mail-disk-full"
@@ -61,13 +61,6 @@ def is_nearly_full(free: Amount, stage: Amount, held: int, was_full: bool) -> bo
     """Whether new mail has to wait. The state ends later than it begins, because each change reloads Dovecot."""
     missing = STAGES - held
     return not free.covers(stage, missing + STAGES * (1.5 if was_full else 1))
-
-
-def read_settings() -> dict[str, str]:
-    """What CONFIGURATION says, as mail-store-probe reads it."""
-    with open(CONFIGURATION, encoding="utf-8") as file:
-        pairs = [line.rstrip("\n").partition("=") for line in file if not line.startswith("#")]
-    return {name: value.strip("'") for name, _, value in pairs}
 
 
 @contextlib.contextmanager
@@ -159,8 +152,7 @@ def run(*command: str) -> None:
 def announce(store: str, full: bool) -> None:
     """Bring DISK_FULL and Dovecot's settings into this state; nothing happens if they are in it."""
     if full and not os.path.exists(DISK_FULL):
-        with open(DISK_FULL, "w", encoding="utf-8") as file:
-            os.fchmod(file.fileno(), 0o644)
+        files.replace(DISK_FULL, "")
         log.error(
             f"{store} is nearly full: deliveries are deferred and IMAP takes no new messages. Enlarge the file "
             "system or delete mail."
@@ -181,18 +173,22 @@ def announce(store: str, full: bool) -> None:
     run("doveadm", "kick", "*")
 
 
+def step(reserve: Reserve, settings: dict[str, str]) -> float:
+    """Adjust the reserve once; return the seconds until the next time."""
+    # Without its mark the path is not the mail disk, which mail-store-probe reports.
+    if os.path.exists(settings["mark"]):
+        try:
+            with as_owner(settings):
+                full = reserve.adjust(os.path.exists(DISK_FULL))
+            announce(reserve.store, full)
+        except OSError as error:
+            log.warning(f"The reserve in {reserve.directory} could not be adjusted: {error}")
+            return RETRY_SECONDS
+    return POLL_SECONDS
+
+
 def main() -> None:
     """Run until stopped."""
-    settings = read_settings()
+    settings = read_settings(CONFIGURATION)
     reserve = Reserve(settings["path"], int(settings["reserve_mb"]))
-    while True:
-        # Without its mark the path is not the mail disk, which mail-store-probe reports.
-        if os.path.exists(settings["mark"]):
-            try:
-                with as_owner(settings):
-                    full = reserve.adjust(os.path.exists(DISK_FULL))
-                announce(reserve.store, full)
-            except OSError as error:
-                log.warning(f"The reserve in {reserve.directory} could not be adjusted: {error}")
-                time.sleep(RETRY_SECONDS)
-        time.sleep(POLL_SECONDS)
+    daemon.run(lambda: step(reserve, settings))

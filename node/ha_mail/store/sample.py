@@ -16,6 +16,9 @@ import stat
 import time
 from collections.abc import Iterator
 
+from ha_mail import files
+from ha_mail.store import settings
+
 CONFIGURATION = "/etc/ha-mail/mail-store.conf"
 SAMPLE = "/run/mail-store-sample"
 SIZE = 256
@@ -60,12 +63,12 @@ def taken(brick: str, now: float, earlier: dict) -> dict:
     if not before:
         return {"latest": latest}
     # The short form is enough to tell them apart.
-    files = {number[6:24]: int(old and present(brick, number, now)) for number, old in before["files"].items()}
+    kept = {number[6:24]: int(old and present(brick, number, now)) for number, old in before["files"].items()}
     return {
         "since": before["at"] - OLD,
         "at": before["at"],
         "until": now,
-        "files": files,
+        "files": kept,
         "all": before["all"],
         "latest": latest,
     }
@@ -73,11 +76,8 @@ def taken(brick: str, now: float, earlier: dict) -> dict:
 
 def main() -> None:
     """Entry point."""
-    with open(CONFIGURATION, encoding="utf-8") as file:
-        brick = next(line.partition("=")[2].strip().strip("'") for line in file if line.startswith("brick="))
+    brick = settings.read(CONFIGURATION)["brick"]
     earlier = {}
     with contextlib.suppress(OSError, ValueError), open(SAMPLE, encoding="ascii") as file:
         earlier = json.load(file)
-    with open(f"{SAMPLE}.new", "w", encoding="ascii") as file:
-        json.dump(taken(brick, time.time(), earlier), file)
-    os.replace(f"{SAMPLE}.new", SAMPLE)
+    files.replace(SAMPLE, json.dumps(taken(brick, time.time(), earlier)))
