@@ -2,7 +2,9 @@
 
 import os
 import pathlib
+import select
 import shlex
+import signal
 import socket
 import subprocess
 import sys
@@ -79,6 +81,11 @@ class Service:
         with self.caller(question) as made:
             return made.makefile().read()
 
+    def children(self):
+        """Their process ids."""
+        listed = pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
+        return [int(pid) for pid in listed.read_text(encoding="utf-8").split()]
+
     def files(self):
         """How many it has open."""
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
@@ -121,8 +128,24 @@ def test_one_that_hangs(service):
     assert DEADLINE <= time.monotonic() - started < 3 * DEADLINE
     service.hangs.unlink()
     assert service.ask() == "PONG\n"
-    children = pathlib.Path(f"/proc/{service.process.pid}/task/{service.process.pid}/children")
-    assert children.read_text(encoding="utf-8") == "", "zombies"
+    assert len(service.children()) == 1, "zombies"
+
+
+def test_one_child_does_all_writes_and_its_death_is_no_failure(service):
+    assert service.ask() == "PONG\n"
+    [child] = service.children()
+    assert service.ask() == "PONG\n" and service.children() == [child]
+    handle = os.pidfd_open(child)
+    os.kill(child, signal.SIGKILL)
+    assert select.select([handle], [], [], 10)[0]
+    os.close(handle)
+    assert service.ask() == "PONG\n" and child not in service.children()
+
+
+def test_a_plain_call_works_beside_the_service(service, tmp_path):
+    assert service.ask() == "PONG\n"
+    assert subprocess.run([sys.executable, "-S", tmp_path / "probe"], timeout=30, check=False).returncode == 0
+    assert service.ask() == "PONG\n"
 
 
 def test_a_node_whose_disk_hangs_gives_its_seats_up(service):

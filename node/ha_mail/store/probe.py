@@ -126,45 +126,85 @@ def release_reserve(path: str) -> bool:
     return not posix.access(stage, posix.F_OK)
 
 
-def probe(started: float) -> str | None:
-    """The reason why the store cannot be written to, or None."""
-    lock = posix.open(sys.argv[0], posix.O_RDONLY)
-    try:
-        return locked_probe(started, lock)
-    finally:
-        posix.close(lock)
+class Writer:
+    """The child that writes. It is reused for as long as it succeeds, so a healthy store costs no new process."""
 
+    def __init__(self) -> None:
+        self.child = 0
+        self.lock = self.requests = self.answers = -1
 
-def locked_probe(started: float, lock: int) -> str | None:
-    """The same, once the lock is ours."""
-    while True:
+    def probe(self, started: float) -> str | None:
+        """The reason why the store cannot be written to, or None."""
+        if self.child and select.select([self.answers], [], [], 0)[0]:
+            self.discard()  # it was killed while idle, which says nothing about the store
+        if not self.child:
+            self.lock = posix.open(sys.argv[0], posix.O_RDONLY)
+        if problem := self.locked_probe(started):
+            self.discard()
+        else:
+            fcntl.flock(self.lock, fcntl.LOCK_UN)
+        return problem
+
+    def locked_probe(self, started: float) -> str | None:
+        """Take the lock, and have the child write once."""
+        while True:
+            try:
+                fcntl.flock(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
+            except BlockingIOError:
+                if time.monotonic() - started >= DEADLINE:
+                    return f'an earlier probe still hangs in {PATH}'
+                time.sleep(0.02)
+        if not self.child:
+            self.start()
         try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            break
-        except BlockingIOError:
-            if time.monotonic() - started >= DEADLINE:
-                return f'an earlier probe still hangs in {PATH}'
-            time.sleep(0.02)
-    ear, mouth = posix.pipe()
-    child = posix.fork()
-    if child == 0:
-        # Whoever called may wait for the end of our output; a hanging child must not hold it open.
-        nothing = posix.open('/dev/null', posix.O_RDWR)
-        for stream in (0, 1, 2):
-            posix.dup2(nothing, stream)
-        problem = write_problem()
-        posix.write(mouth, ('!' + problem if problem else '+').encode(errors='replace')[:400])
-        posix._exit(0)
-    posix.close(mouth)
-    try:
-        if not select.select([ear], [], [], max(0.0, started + DEADLINE - time.monotonic()))[0]:
-            posix.kill(child, 9)  # SIGKILL
+            posix.write(self.requests, b'?')
+        except BrokenPipeError:
+            return 'the probe died without a word'
+        if not select.select([self.answers], [], [], max(0.0, started + DEADLINE - time.monotonic()))[0]:
             return f'no answer from {PATH} within {DEADLINE:g} s'
-        word = posix.read(ear, 400).decode(errors='replace')
-    finally:
-        posix.close(ear)
-    posix.waitpid(child, 0)
-    return None if word == '+' else word[1:] or 'the probe died without a word'
+        word = posix.read(self.answers, 400).decode(errors='replace')
+        return None if word == '+' else word[1:] or 'the probe died without a word'
+
+    def start(self) -> None:
+        """The child ends when its parent does."""
+        requests, self.requests = posix.pipe()
+        self.answers, answers = posix.pipe()
+        self.child = posix.fork()
+        if self.child == 0:
+            try:
+                # Callers may wait for the end of our output or of their connection; the child must not hold them open.
+                nothing = posix.open('/dev/null', posix.O_RDWR)
+                for descriptor in map(int, posix.listdir('/proc/self/fd')):
+                    if descriptor not in (self.lock, requests, answers):
+                        posix.dup2(nothing, descriptor)
+                while posix.read(requests, 1):
+                    problem = write_problem()
+                    posix.write(answers, ('!' + problem if problem else '+').encode(errors='replace')[:400])
+            finally:
+                posix._exit(0)
+        posix.close(requests)
+        posix.close(answers)
+
+    def discard(self) -> None:
+        """A child that hangs keeps the lock until it has really ended."""
+        posix.close(self.lock)
+        if self.child:
+            posix.kill(self.child, 9)  # SIGKILL
+            posix.close(self.requests)
+            posix.close(self.answers)
+            self.child = 0
+
+    def reap(self) -> None:
+        """Collect the children that have ended."""
+        try:
+            while ended := posix.waitpid(-1, posix.WNOHANG)[0]:
+                if ended == self.child:
+                    self.child = 0
+                    for descriptor in (self.lock, self.requests, self.answers):
+                        posix.close(descriptor)
+        except ChildProcessError:
+            pass
 
 
 def serve() -> None:
@@ -173,6 +213,7 @@ def serve() -> None:
 
     door = socket.socket(fileno=3)
     door.setblocking(False)
+    writer = Writer()
     while True:
         select.select([door], [], [])
         callers = []
@@ -188,14 +229,9 @@ def serve() -> None:
             except OSError:
                 pass
         # Once more after the probe, which may have waited for the disk.
-        answer = (mount_problem() or disk_problem() or probe(time.monotonic()) or disk_problem() or 'PONG').encode(
-            errors='replace'
-        ) + b'\n'
-        try:
-            while posix.waitpid(-1, posix.WNOHANG)[0]:
-                pass  # one that hung has come back
-        except ChildProcessError:
-            pass
+        problem = mount_problem() or disk_problem() or writer.probe(time.monotonic()) or disk_problem()
+        answer = (problem or 'PONG').encode(errors='replace') + b'\n'
+        writer.reap()
         for caller in callers:
             try:
                 caller.send(answer)
@@ -209,15 +245,20 @@ def main(arguments: list[str]) -> None:
     """Print the verdict and end with its exit code."""
     if arguments == ['--serve']:
         serve()
+    writer = Writer()
     only_mounted = '--mounted' in arguments
     until = time.monotonic() + (float(arguments[arguments.index('--wait') + 1]) if '--wait' in arguments else 0)
     while True:
         started = time.monotonic()
         problem = mount_problem()
         if not problem and (MARK or not only_mounted):
-            problem = disk_problem() or probe(started)
+            problem = disk_problem() or writer.probe(started)
         if not problem or time.monotonic() >= until:
             break
         time.sleep(0.2)
+    if child := writer.child:
+        # After a success it is idle. Leave no process behind in the caller's unit.
+        writer.discard()
+        posix.waitpid(child, 0)
     print(problem or f'ok, {time.monotonic() - started:.3f} s', flush=True)
     posix._exit(1 if problem else 0)
