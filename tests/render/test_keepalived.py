@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
@@ -34,6 +35,7 @@ DUAL_STACK = {
         {"name": "vip2-v6", "address": "2001:db8::102", "vrid": 54, "holders": ["lb2", "lb1"]},
     ],
 }
+PING = "/usr/local/lib/ha-mail/vrrp-check ping 127.0.0.1 10101"
 CHECKER = "keepalived --config-test --use-file $1"
 
 
@@ -46,12 +48,13 @@ def rendered(**changes):
     [
         {},
         {"keepalived_checks": ["dovecot", "mail_store"]},
+        {"keepalived_checks": ["dovecot", "mail_store"], "keepalived_mail_store_probe": PING},
         {"keepalived_checks": []},
         {"keepalived_peers": PEERS[:1], "keepalived_instances": [VIP1 | {"holders": ["lb1"]}]},
         ONLY_V6,
         DUAL_STACK,
     ],
-    ids=["balancer", "mailserver", "no checks", "alone", "IPv6", "dual stack"],
+    ids=["balancer", "custom probe", "mailserver", "no checks", "alone", "IPv6", "dual stack"],
 )
 def test_keepalived_accepts(changes):
     code, output = on_node(rendered(**changes), CHECKER)
@@ -115,5 +118,19 @@ def test_a_load_balancer_without_backends_ranks_below_every_working_one(count):
         keepalived_peers=peers, keepalived_instances=[VIP1 | {"holders": names}, VIP2 | {"holders": names[::-1]}]
     )
     first, last = map(int, re.findall(r"^    priority (\d+)", text, re.M))
-    stopped, without_backends = map(int, re.findall(r"weight -(\d+)", text))
+    stopped, without_backends = map(int, re.findall(r"^ +weight -(\d+)", text, re.M))
     assert first - stopped < first - without_backends < last
+    unchecked = int(re.findall(r"checker weight -(\d+)", text)[0])
+    assert first - stopped < first - unchecked < last
+
+
+@pytest.mark.parametrize(("probe", "scripts"), [(PING, []), ("/usr/bin/true", ["mail_store", "mail_store_settled"])])
+def test_each_check_is_run_by_the_checker_or_by_keepalived(probe, scripts):
+    site = SITE | {"keepalived_checks": ["haproxy", "dovecot", "mail_store"], "keepalived_mail_store_probe": probe}
+    text, checks = rendered(**site), json.loads(render("keepalived", "vrrp-checker.json.j2", site))["checks"]
+    written = [track["name"] for check in checks for track in check["tracks"]]
+    assert written + scripts == ["haproxy", "haproxy_servers", "dovecot", "mail_store", "mail_store_settled"]
+    assert re.findall(r'file "/run/ha-mail-checks/(\w+)"', text) == written
+    assert re.findall(r"vrrp_script (\w+)", text) == [*scripts, "checker"]
+    assert re.findall(r"track_file \{(.*?)\}", text, re.S)[0].split() == ["maintenance", *written]
+    assert re.findall(r"track_script \{(.*?)\}", text, re.S)[0].split()[3:] == scripts

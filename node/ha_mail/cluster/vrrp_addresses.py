@@ -2,14 +2,17 @@
 
 vrrp-addresses status    print it as JSON; exit code 1 if something is not as it should be: an instance neither MASTER
                          nor BACKUP, or an address that is on an interface without being MASTER, or the reverse. FAULT is
-                         right for as long as this node's copy of the mailboxes is being filled
+                         right for as long as this node's copy of the mailboxes is being filled. `failed_checks`, where
+                         present, has the reasons of the node's failed checks
 vrrp-addresses release   take every address away that a keepalived which is gone has left behind
 """
 
 import ipaddress
 import json
+import re
 
 from ha_mail import commands, files, keepalived
+from ha_mail.cluster import vrrp_results
 
 # What role replicator says of a copy that never held the mailboxes.
 NEW = "-254"
@@ -34,11 +37,22 @@ def addresses() -> list[tuple[str, str, int, bool]]:
     ]
 
 
+def failed_checks(configuration: str) -> dict[str, str]:
+    """The reason of each failed check that keepalived tracks, and `checker` if the service is not renewing them."""
+    names = re.findall(rf'^ +file "{re.escape(vrrp_results.DIRECTORY)}/(\w+)"$', configuration, re.M)
+    failed = {name: reason for name in names if (reason := vrrp_results.read(name).reason)}
+    if names and not vrrp_results.is_current():
+        failed["checker"] = "ha-mail-vrrp-checker.service is stopped or frozen"
+    return failed
+
+
 def status() -> int:
     """See above."""
     present = {address for _interface, address, _length, _ours in addresses()}
+    configuration = keepalived.configuration()
+    failed = failed_checks(configuration)
     result = []
-    for name, (first, *_others) in sorted(keepalived.instances(keepalived.configuration()).items()):
+    for name, (first, *_others) in sorted(keepalived.instances(configuration).items()):
         address = str(ipaddress.ip_address(first))
         state, priority, since = last_transition(name)
         usual = (
@@ -57,6 +71,7 @@ def status() -> int:
                 "address_present": address in present,
                 "good": good,
             }
+            | ({"failed_checks": failed} if failed else {})
         )
     print(json.dumps(result))
     return 0 if all(entry["good"] for entry in result) else 1

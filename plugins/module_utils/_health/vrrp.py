@@ -5,7 +5,7 @@
 Shapes::
 
     instance   {name, address, state: 'MASTER' | 'BACKUP' | 'FAULT' | 'STOP' | 'UNKNOWN', priority: int, since: float,
-                address_present: bool, good: bool}
+                address_present: bool, good: bool}, perhaps with failed_checks: {name: reason} of the whole node
     neighbour  {name, address, macs: [str]}     who else answers for the address; the asking node never hears itself
     report     {instances: [instance], neighbours: [neighbour], macs: {mac: interface}}     of one node, by vrrp_info
     expected   {name, address, holders: [host]}, perhaps with address6     as mail.ha.vip_holders and mail.ha.seat_holders return
@@ -46,14 +46,21 @@ def problems(instances):
     for entry in instances:
         if entry['good']:
             continue
-        if entry['state'] not in ('MASTER', 'BACKUP'):
+        reason = entry.get('failed_checks', {}).get('mail_store')
+        if entry['state'] == 'FAULT' and reason:
+            kind = 'keepalived is in state FAULT, expected MASTER or BACKUP. The check of the mail store failed: %s' % reason
+        elif entry['state'] not in ('MASTER', 'BACKUP'):
             kind = 'keepalived is in state %s, expected MASTER or BACKUP. journalctl -u keepalived names the check that fails' % entry['state']
         elif entry['address_present']:
             kind = 'the address is on an interface, though the state is %s. Look at: ip address; journalctl -u keepalived' % entry['state']
         else:
             kind = 'the state is MASTER, but the address is on no interface. Look at: ip address; journalctl -u keepalived'
         kinds.setdefault(kind, []).append('%(name)s (%(address)s)' % entry)
-    return ['%s: %s.' % (', '.join(names), kind) for kind, names in kinds.items()]
+    sentences = ['%s: %s.' % (', '.join(names), kind) for kind, names in kinds.items()]
+    if any('checker' in entry.get('failed_checks', {}) for entry in instances):
+        sentences.append('ha-mail-vrrp-checker.service is stopped or frozen, so failover is several seconds slower. '
+                         'See journalctl -u ha-mail-vrrp-checker, and restart it.')
+    return sentences
 
 
 def rivals(seen, held):

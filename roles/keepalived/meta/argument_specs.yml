@@ -164,12 +164,13 @@ argument_specs:
         type: str
         default: /usr/local/lib/ha-mail/mail-store-probe
         description: >-
-          Program, with its arguments, that exits with 0 if the mail store took a write and its fsync. The playbooks set C(vrrp-check), which asks
-          the permanent process C(mail-store-health) of the role mail_store.
+          Program, with its arguments, that exits with 0 if the mail store took a write and its fsync. The playbooks set
+          C(vrrp-check ping) with the port of C(mail-store-health) (role mail_store). The resident checker sends that
+          PING itself; keepalived starts any other program for each probe.
       keepalived_mail_store_user:
         type: str
         default: vmail
-        description: User that runs the probe and may write to the mail store.
+        description: User that runs a custom probe and may write to the mail store.
       keepalived_mail_store_interval:
         type: float
         required: true

@@ -4,11 +4,26 @@
     cmd: /usr/local/lib/ha-mail/maintenance sync
     creates: /run/ha-mail/vrrp-weight
 
+# First, because keepalived ignores a tracked file whose directory is missing when it reloads.
+- name: Deploy the checker whose results keepalived tracks
+  mail.ha.deploy:
+    users:
+      - {name: keepalived_script, home: /nonexistent, shell: /usr/sbin/nologin}
+    programs: [vrrp-checker]
+    files:
+      - {path: /etc/ha-mail, state: directory}
+      - {path: /etc/ha-mail/, template: vrrp-checker.json.j2}
+      - {path: /etc/systemd/system/, src: ha-mail-vrrp-checker.service}
+    units:
+      - name: ha-mail-vrrp-checker.service
+        restart_on:
+          - /etc/ha-mail/vrrp-checker.json
+          - /etc/systemd/system/ha-mail-vrrp-checker.service
+          - /usr/local/lib/ha-mail/vrrp-checker
+
 - name: Deploy keepalived
   mail.ha.deploy:
     packages: "{{ keepalived_packages }}"
-    users:
-      - {name: keepalived_script, home: /nonexistent, shell: /usr/sbin/nologin}
     programs: [vrrp-fence, vrrp-addresses]
     files:
       - {path: [/usr/local/lib/ha-mail, /etc/systemd/system/keepalived.service.d], state: directory}

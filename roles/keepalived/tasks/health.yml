@@ -15,7 +15,7 @@
       keepalived on {{ inventory_hostname }} reports {{ __keepalived_status.stdout or __keepalived_status.stderr }}; expected
       was MASTER with its address present, or BACKUP without it, for each of
       {{ __keepalived_own_instances | map(attribute='name') | join(', ') }}. FAULT means that a check fails
-      ({{ keepalived_checks | join(', ') }}): journalctl -u keepalived names it.
+      ({{ keepalived_checks | join(', ') }}): journalctl -u ha-mail-vrrp-checker -u keepalived names it.
 
 - name: Read how the kernel schedules keepalived
   ansible.builtin.command: ps -C keepalived -o class=
