@@ -4,7 +4,15 @@ import dataclasses
 import math
 from typing import Any
 
-from .schedule import ARCHIVE_KINDS, IMPORT_KINDS, INTERNET_KINDS, LINE_KINDS, OBSERVER_KINDS, SITE_POWER_KINDS
+from .schedule import (
+    ARCHIVE_KINDS,
+    CHECKER_KINDS,
+    IMPORT_KINDS,
+    INTERNET_KINDS,
+    LINE_KINDS,
+    OBSERVER_KINDS,
+    SITE_POWER_KINDS,
+)
 
 Record = dict[str, Any]
 
@@ -23,7 +31,7 @@ PLANNED = frozenset(
 SITE_LOST = frozenset({*SITE_POWER_KINDS, "site-frozen", "both-sites-written"})
 # These excuse no refusal, no stale read and no loss.
 WITHOUT_WINDOW = frozenset(
-    {*OBSERVER_KINDS, *INTERNET_KINDS, *ARCHIVE_KINDS, *IMPORT_KINDS, *LINE_KINDS, "witness-lost"}
+    {*OBSERVER_KINDS, *INTERNET_KINDS, *ARCHIVE_KINDS, *IMPORT_KINDS, *LINE_KINDS, *CHECKER_KINDS, "witness-lost"}
 )
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})

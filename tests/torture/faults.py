@@ -11,7 +11,7 @@ from . import archive, disks, imports, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
-from .schedule import ALL_UNITS, DAEMON_KINDS, INTERNET_KINDS, LEADER_KINDS, OBSERVER_KINDS, Fault
+from .schedule import ALL_UNITS, CHECKER_KINDS, DAEMON_KINDS, INTERNET_KINDS, LEADER_KINDS, OBSERVER_KINDS, Fault
 
 PLAYBOOK_SECONDS = 600
 REMEDY_SECONDS = 240
@@ -70,6 +70,27 @@ class Observer(Daemon):
             lambda: self.node.run("systemctl", "is-active", self.unit, check=False).strip() == "active",
             RESTART_SECONDS,
             f"{self.unit} runs again on {self.node.name}",
+        )
+
+
+class Checker(Daemon):
+    """keepalived's checker. It gets no SIGCONT, because the node has to replace a frozen one unaided."""
+
+    def main_pid(self) -> str:
+        """Of the service; 0 while it is down."""
+        return self.node.run("systemctl", "show", "--value", "--property=MainPID", ALL_UNITS["checker"]).strip()
+
+    def prepare(self) -> None:
+        self.former_pid = self.main_pid()
+
+    def heal(self) -> None:
+        wait_until(
+            lambda: (
+                self.main_pid() not in ("0", self.former_pid)
+                and '"checker"' not in self.node.run("/usr/local/lib/ha-mail/vrrp-addresses", "status", check=False)
+            ),
+            RESTART_SECONDS,
+            f"a new {self.unit} checks {self.node.name}",
         )
 
 
@@ -449,6 +470,7 @@ class NewOwner(Playbook):
 INJECTORS: dict[str, type[Injector]] = {
     **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS, Daemon),
     **dict.fromkeys((*OBSERVER_KINDS, "archiver-killed", "archiver-frozen"), Observer),
+    **dict.fromkeys(CHECKER_KINDS, Checker),
     "archive-destroyed": ArchiveDestroyed,
     "importer-killed": ImporterKilled,
     "import-stage-destroyed": StageDestroyed,

@@ -47,7 +47,9 @@ INTERNET_KINDS = tuple(f"{daemon}-{how}" for daemon in INTERNET_UNITS for how in
 ARCHIVE_UNITS = {"archiver": "ha-mail-archive"}
 ARCHIVE_KINDS = ("archiver-killed", "archiver-frozen", "archive-destroyed")
 IMPORT_KINDS = ("importer-killed", "import-stage-destroyed", "old-server-killed")
-ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS | ARCHIVE_UNITS
+CHECKER_UNITS = {"checker": "ha-mail-vrrp-checker"}
+CHECKER_KINDS = ("checker-killed", "checker-frozen")
+ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS | ARCHIVE_UNITS | CHECKER_UNITS
 OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how in ("killed", "frozen"))
 # Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
 REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained")
@@ -64,7 +66,16 @@ SITE_KINDS = (
     "witness-lost",
     "both-sites-written",
 )
-ALL_KINDS = (*KINDS, *INTERNET_KINDS, *MONITORING_KINDS, *LEADER_KINDS, *ARCHIVE_KINDS, *IMPORT_KINDS, *SITE_KINDS)
+ALL_KINDS = (
+    *KINDS,
+    *INTERNET_KINDS,
+    *MONITORING_KINDS,
+    *LEADER_KINDS,
+    *ARCHIVE_KINDS,
+    *IMPORT_KINDS,
+    *CHECKER_KINDS,
+    *SITE_KINDS,
+)
 # Too long for a run that has not named them.
 ON_REQUEST = ("site-line-cut-long",)
 # A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
@@ -130,7 +141,7 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
 
     `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
-    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS)
+    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, CHECKER_KINDS)
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
         for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))
@@ -161,7 +172,7 @@ def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) ->
 
     def deal(kind: str) -> Fault:
         deck.remove(kind)
-        daemon = kind.rpartition("-")[0] if kind in DAEMON_KINDS + MONITORING_KINDS else "dovecot"
+        daemon = kind.rpartition("-")[0] if kind in DAEMON_KINDS + MONITORING_KINDS + CHECKER_KINDS else "dovecot"
         candidates = nodes["archiver" if kind in ARCHIVE_KINDS else daemon]
         everywhere = kind in ("power-cut-all", "database-lag", "account-moved", "account-renamed", "new-owner")
         has_node = not everywhere and kind not in LEADER_KINDS + IMPORT_KINDS
@@ -175,7 +186,7 @@ def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) ->
                 if kind in STORE_KINDS and set(kinds) >= set(DAEMON_KINDS):
                     deck.insert(rng.randrange(len(deck)), kind)
         faults = [deal(deck[0])]
-        exclusive = (DESTRUCTIVE, PLAYBOOKS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, IMPORT_KINDS)
+        exclusive = (DESTRUCTIVE, PLAYBOOKS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, IMPORT_KINDS, CHECKER_KINDS)
         partners = [
             kind for kind in deck if not any({kind, faults[0].kind} <= set(group) for group in (*exclusive, [kind]))
         ]
