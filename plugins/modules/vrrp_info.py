@@ -113,6 +113,10 @@ instances:
       description: Whether state and address agree.
       returned: always
       type: bool
+    failed_checks:
+      description: The reason of each of the node's failed checks, by the name of the check.
+      returned: when a check has failed
+      type: dict
 neighbours:
   description: One entry for each of O(addresses), with the MAC of every host that answered; empty without O(arp).
   returned: always

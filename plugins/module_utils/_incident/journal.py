@@ -20,10 +20,10 @@ REPEAT_SECONDS = 600
 BURST_SECONDS = 2
 
 COMMAND = ['journalctl', '--quiet', '--no-pager', '--output=short-unix', '--all']
-_PROGRAMS = ('vrrp-notify', 'haproxy', 'patroni', 'systemd', 'Keepalived_vrrp')
+_PROGRAMS = ('vrrp-notify', 'vrrp-checker', 'haproxy', 'patroni', 'systemd', 'Keepalived_vrrp')
 _NOTABLE = (
     r' (MASTER|BACKUP|FAULT|STOP) priority |^Server \S+ (is|enters) |[Pp]romoted self|[Dd]emot\w+ self|not healthy'
-    r'|^(WARNING|ERROR|CRITICAL): |^VRRP_Script\S+ (failed|timed_out|succeeded)'
+    r'|^(WARNING|ERROR|CRITICAL): |^VRRP_Script\S+ (failed|timed_out|succeeded)|^check \S+ succeeded'
     r'|^Startup finished|^Shutting down|Main process exited|Scheduled restart'
     r'|^(Started|Stopped) (postfix|dovecot|haproxy|keepalived|patroni|etcd|glusterd|ha-mail-)\S*service'
 )
