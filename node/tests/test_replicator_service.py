@@ -7,6 +7,7 @@ import poplib
 import shutil
 import socket
 import tempfile
+import threading
 import time
 import types
 import urllib.error
@@ -16,7 +17,7 @@ from unittest import mock
 import pytest
 from replicator_copies import NAME, Copy
 
-from ha_mail import Problem
+from ha_mail import Problem, daemon
 from ha_mail.store.replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail.store.replicator.election import Role
 from ha_mail.store.replicator.link import CatchUp, Link
@@ -86,6 +87,10 @@ def site(monkeypatch):
     monkeypatch.setattr(election, "REFUSAL_SECONDS", 30)
     monkeypatch.setattr(membership, "SILENCE_SECONDS", 30)
     monkeypatch.setattr(membership.Member.is_direct, "__defaults__", (30,))
+    # A thread that outlives its directory must not end the test run.
+    monkeypatch.setattr(
+        daemon, "spawn", lambda work, *rest: threading.Thread(target=work, args=rest, daemon=True).start()
+    )
     root = tempfile.mkdtemp()  # short enough for the paths of sockets
     created = Site(root)
     try:

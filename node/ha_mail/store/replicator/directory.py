@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from ha_mail import Problem, directory_id, log
+from ha_mail import Problem, database, directory_id, log
 
 os.environ.setdefault("PGSERVICEFILE", "/etc/ha-mail/pg_service.conf")
 
@@ -32,19 +32,12 @@ def places(service: str = LEADER) -> list[Place]:
 
     :raises Problem: no database answers for the directory of this node
     """
-    import psycopg2  # noqa: PLC0415 - most commands need no database, and the import takes 0.1 s
-
     try:
-        connection = psycopg2.connect(f"service={service} tcp_user_timeout=10000 options=-cstatement_timeout=30s")
-        try:
-            with connection.cursor() as cursor:
-                cursor.execute("SELECT FROM mail.stored_mailbox(%s)", (directory_id.probe_address(),))
-                cursor.execute(QUERY)
-                return sorted(Place(*row) for row in cursor)
-        finally:
-            connection.close()
-    except psycopg2.Error as error:
-        raise Problem(f"no database answers: {' '.join(str(error).split())}") from None
+        with database.Session(service=service, tcp_user_timeout=10000, options="-cstatement_timeout=30s") as session:
+            session.rows("SELECT FROM mail.stored_mailbox(%s)", directory_id.probe_address())
+            return sorted(Place(*row) for row in session.rows(QUERY))
+    except database.DatabaseError as error:
+        raise Problem(f"no database answers: {error}") from None
 
 
 class Placement:

@@ -23,7 +23,7 @@ def make_directory(path: str) -> None:
 
 
 def write(path: str, content: bytes, durable: bool = True) -> None:
-    """Replace a file atomically."""
+    """Replace a file atomically. Unlike ``files.replace``: for several writers, and under a name that no scan lists."""
     temporary = f"{os.path.dirname(path)}/.temp.ha-mail.{os.urandom(6).hex()}"
     try:
         with open(temporary, "wb") as file:

@@ -58,5 +58,5 @@ class Replays:
             requests, digest = self.requests, self.digest
         if digest != self._saved:
             files.replace(self._published_path, json.dumps(requests))
-            disk.write_json(self._durable_path, requests)
+            files.replace(self._durable_path, json.dumps(requests), durable=True, mode=0o600)
             self._saved = digest

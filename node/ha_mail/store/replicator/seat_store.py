@@ -7,8 +7,10 @@ epochs too: a seat that ever had one is not new, even if both holders have lost 
 from __future__ import annotations
 
 import contextlib
+import json
 import sqlite3
 
+from ha_mail import files
 from ha_mail.store.replicator import disk
 from ha_mail.store.replicator.election import NO_EPOCH, State
 from ha_mail.store.replicator.settings import Settings
@@ -52,10 +54,12 @@ class SeatStore:
             for seat, state in states.items()
         }
         disk.make_directory(f"{self.settings.root}/.replication")
-        disk.write_json(self._path, {"format": FORMAT, "mark": self.mark, "seats": seats})
+        content = json.dumps({"format": FORMAT, "mark": self.mark, "seats": seats})
+        files.replace(self._path, content, durable=True, mode=0o600)
 
     def save_epochs(self, states: dict[str, State]) -> None:
         """Write the copy on the system disk, after :meth:`save`."""
-        disk.write_json(self._epochs_path, {seat: state.epoch for seat, state in states.items()})
+        content = json.dumps({seat: state.epoch for seat, state in states.items()})
+        files.replace(self._epochs_path, content, durable=True, mode=0o600)
         for suffix in ("", "-wal", "-shm"):
             disk.remove(self._legacy_path + suffix)

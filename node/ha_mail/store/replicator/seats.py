@@ -12,7 +12,7 @@ import threading
 import time
 from typing import TYPE_CHECKING
 
-from ha_mail import files, log, systemd
+from ha_mail import daemon, files, log
 from ha_mail.store.replicator import election, membership, sessions
 from ha_mail.store.replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, Standing, State, View
 from ha_mail.store.replicator.seat_store import SeatStore
@@ -143,6 +143,7 @@ class Seats:
     def run(self) -> None:
         """Until the service stops."""
         last, ticked, announced, vrrp_changed_ns = time.monotonic(), 0.0, 0.0, 0
+        watchdog = daemon.Watchdog()
         while not self.service.stopping.is_set():
             woken = self.wake.is_set()
             self.wake.clear()
@@ -162,7 +163,7 @@ class Seats:
                 self.service.sessions.announce(
                     self.settings.port, self.service.secret, self.settings.sync_timeout_seconds
                 )
-                systemd.notify("READY=1\nWATCHDOG=1")
+            watchdog.feed()
             self.wake.wait(TICK_SECONDS)
 
     def is_steady(self) -> bool:
@@ -237,7 +238,7 @@ class Seats:
             self.draining.discard(seat)
             self.wake.set()
 
-        self.service.spawn(drain)
+        daemon.spawn(drain)
 
     def _publish(self) -> None:
         service, self._report_number = self.service, self._report_number + 1

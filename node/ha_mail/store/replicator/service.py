@@ -5,14 +5,12 @@ from __future__ import annotations
 import collections
 import contextlib
 import os
-import signal
 import threading
 import time
-import traceback
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from ha_mail import Problem, directory_id, files, log
+from ha_mail import Problem, daemon, directory_id, files
 from ha_mail.store.replicator import (
     backup_api,
     disk,
@@ -215,10 +213,6 @@ class Service:
         if served_under not in ("", seat):
             self.sessions.end_mailbox(mailbox)
 
-    def spawn(self, target: Callable[..., None], *arguments: object) -> None:
-        """Start a thread."""
-        threading.Thread(target=target, args=arguments, daemon=True).start()
-
     def _follow_directory(self) -> None:
         while not self.stopping.wait(1):
             self.placement.refresh(PLACEMENT_SECONDS)
@@ -256,24 +250,17 @@ class Service:
             self._exchange_replays,
             self._watch_sessions,
         ):
-            self.spawn(target)
-        self.spawn(self.membership.ask_witnesses, self.stopping)
-        self.spawn(scrubber.run, self)
+            daemon.spawn(target)
+        daemon.spawn(self.membership.ask_witnesses, self.stopping)
+        daemon.spawn(scrubber.run, self)
         for link in self.links.values():
-            self.spawn(self.membership.beat, link.member, self.stopping)
+            daemon.spawn(self.membership.beat, link.member, self.stopping)
             for target in [link.sweep] + [link.work] * link.workers:
-                self.spawn(target)
+                daemon.spawn(target)
 
     def run(self) -> None:
         """Until SIGTERM."""
-
-        def failed(details: threading.ExceptHookArgs) -> None:
-            log.error("a thread failed, so the service restarts")
-            traceback.print_exception(details.exc_value)
-            os._exit(1)
-
-        threading.excepthook = failed
-        signal.signal(signal.SIGTERM, lambda *_: self.stopping.set())
+        daemon.stop_on_sigterm(self.stopping)
         os.umask(0o077)
         self.start()
         self.stopping.wait()

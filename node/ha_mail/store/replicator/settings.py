@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import os
+from typing import Any
 
-from ha_mail import site
+from ha_mail import configuration, site
 
 CONFIGURATION = "/etc/ha-mail/replicator.json"
 
@@ -63,14 +63,14 @@ class Settings:
         return self.seats.get(seat, []) + self.further.get(seat, [])
 
 
-def read(path: str = CONFIGURATION) -> Settings:
-    """Read the configuration."""
-    with open(path, encoding="utf-8") as file:
-        values = json.load(file)
+def _build(witnesses: list[list[Any]], seats: dict[str, list[str]], **others: Any) -> Settings:
     return Settings(
-        **{
-            **values,
-            "witnesses": [(address, int(port)) for address, port in values["witnesses"]],
-            "seats": {seat: holders[:2] for seat, holders in values["seats"].items()},
-        }
+        witnesses=[(address, int(port)) for address, port in witnesses],
+        seats={seat: holders[:2] for seat, holders in seats.items()},
+        **others,
     )
+
+
+def read(path: str = CONFIGURATION) -> Settings:
+    """:raises Problem: the configuration is missing or invalid"""
+    return configuration.load(path, _build, "replicator")
