@@ -72,15 +72,15 @@ def test_mailboxes_flow_only_to_the_passive_site_of_the_same_epoch(tmp_path, mod
 
 def test_a_restore_does_not_serve_an_empty_seat_that_the_other_site_has():
     far_node = types.SimpleNamespace(states={"s1": State()})
-    service = types.SimpleNamespace(
+    seats = types.SimpleNamespace(
         settings=replicator_settings.Settings("a", {"s1": ["a"]}, 0, 1, [], far=["b"]),
-        seats=types.SimpleNamespace(states={"s1": State()}),
+        table=types.SimpleNamespace(states={"s1": State()}),
         membership=types.SimpleNamespace(heard=lambda _now: {}, members={"b": far_node}),
     )
-    assert forcing.serve_empty(service, force=False) == ["s1"]
+    assert forcing.serve_empty(seats, None, force=False) == ["s1"]
     far_node.states["s1"] = State(filled=True, complete_until=1000)
     with pytest.raises(Problem, match="b at the other site has a copy of s1"):
-        forcing.serve_empty(service, force=True)
+        forcing.serve_empty(seats, None, force=True)
 
 
 def test_only_bulk_transfers_wait_for_the_bandwidth_limit(tmp_path, monkeypatch):

@@ -9,7 +9,6 @@ import socket
 import tempfile
 import threading
 import time
-import types
 import urllib.error
 import urllib.request
 from unittest import mock
@@ -21,6 +20,7 @@ from ha_mail import Problem, daemon
 from ha_mail.store.replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail.store.replicator.election import Role
 from ha_mail.store.replicator.link import CatchUp, Link
+from ha_mail.store.replicator.seat_table import SeatTable
 from ha_mail.store.replicator.service import Service
 from ha_mail.store.replicator.settings import Settings
 
@@ -66,10 +66,14 @@ class Site:
         for node in sorted(SEATS[seat], key=lambda node: node == master):
             state = "MASTER" if node == master else "BACKUP"
             disk.write(f"{self.root}/{node}.vrrp/{seat}", f"{state} 254 {time.time():.6f}\n".encode(), durable=False)
-        until(lambda: self.services[master].seats.states[seat].role is Role.PRIMARY)
+        until(lambda: self.services[master].seats.table.states[seat].role is Role.PRIMARY)
 
     def settle(self):
-        until(lambda: not any(status.outstanding(status.collect(one)) for one in self.services.values()))
+        until(
+            lambda: (
+                not any(status.outstanding(status.collect(one.primary, one.seats)) for one in self.services.values())
+            )
+        )
 
     def hook(self, node, path, seat="s1", secret=None):
         service = self.services[node]
@@ -113,7 +117,7 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.copies["b"].contents() == site.copies["a"].contents() != {}
     assert (site.hook("b", "open"), site.hook("a", "open", secret="guessed")) == (503, 403)
     with pytest.raises(Problem, match="a is the primary of s1 and answers"):
-        forcing.promote(site.services["b"], "s1", force=True)
+        forcing.promote(site.services["b"].seats, site.services["b"].placement, "s1", force=True)
     site.settle()
     site.copies["a"].append("INBOX")
     site.hook("a", "changed")
@@ -134,7 +138,7 @@ def test_the_election_hears_of_each_sync_after_the_catch_up(site):
 def test_a_seat_that_waits_behind_a_closing_one_is_not_stalled(role, expected):
     states = {"s1": election.State(role), "s2": election.State(Role.CLOSING), "s3": election.State(Role.CLOSING)}
     link = Link.__new__(Link)
-    link.service = types.SimpleNamespace(seats=types.SimpleNamespace(states=states))
+    link._table = SeatTable(states)
     link.catch_ups = {
         "s1": CatchUp((), finished_at=1, synced_at=9),
         "s2": CatchUp((), finished_at=1, synced_at=1),
@@ -155,20 +159,20 @@ def test_a_script_is_on_the_replica_when_the_login_of_its_session_returns(site):
 
 
 def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_message(site):
-    assert [moving.take(site.services[node], NAME, "s2") for node in "abc"] == [False, True, True]
+    assert [moving.take(site.services[node].primary, NAME, "s2") for node in "abc"] == [False, True, True]
     site.copies["a"].append("INBOX")  # after the last fetch, so only the old copy has it
     site.placement[NAME] = "s2"
     for service in site.services.values():
         service.placement.refresh(0)
-    assert [moving.retire(site.services[node], NAME, "s2") for node in "abc"] == [True, False, False]
+    assert [moving.retire(site.services[node].primary, NAME, "s2") for node in "abc"] == [True, False, False]
     assert len(site.copies["c"].guids()) == len(site.copies["b"].guids()) == 2
     assert not os.path.exists(site.copies["a"].home.path)
     assert len(os.listdir(f"{site.root}/a/.replication/retired")) == 1
 
 
 def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_seat(site):
-    service = site.services["a"]
-    link, moved = service.links["b"], "example.org/moved"
+    primary = site.services["a"].primary
+    link, moved = primary.links["b"], "example.org/moved"
     link.catch_ups["s1"].backlog.add(moved)
     link.catch_ups["s1"].finished_at = 0
     with link.queue._changed:  # or the next tick would discard it
@@ -181,32 +185,32 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
 def test_a_change_that_is_queued_after_its_seat_has_left_does_not_wait_forever(site):
     site.give_address("s1", "b")
     site.settle()
-    link = site.services["a"].links["b"]
+    link = site.services["a"].primary.links["b"]
     time.sleep(1.5)  # until no worker waits for the seat any more, which would remove the job too
     link.replicate(NAME, "s1", wait=False)
     until(lambda: not link.queue.jobs())
 
 
 def test_a_closed_copy_on_the_primary_ends_its_syncs_before_one_fails(site):
-    service = site.services["a"]
+    primary = site.services["a"].primary
     site.settle()
-    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    primary.settings = dataclasses.replace(primary.settings, shared="/srv/mail")
     del site.placement[NAME]
-    assert service.sync(NAME, "s1", "b", compare=True), "the directory alone may be out of date"
-    stores.close(service.settings.root, NAME)
-    assert not service.sync(NAME, "s1", "b", compare=True)
+    assert primary.sync(NAME, "s1", "b", compare=True), "the directory alone may be out of date"
+    stores.close(primary.settings.root, NAME)
+    assert not primary.sync(NAME, "s1", "b", compare=True)
 
 
 @pytest.mark.parametrize("closed_on", ["a", "b"])
 def test_syncs_of_a_mailbox_end_once_it_is_back_on_the_shared_store(site, monkeypatch, closed_on):
-    service = site.services["a"]
-    link = service.links["b"]
+    primary = site.services["a"].primary
+    link = primary.links["b"]
     site.settle()
-    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    primary.settings = dataclasses.replace(primary.settings, shared="/srv/mail")
     stores.close(site.services[closed_on].settings.root, NAME)
     # The tests run as root, which the mode of a closed copy does not stop.
-    monkeypatch.setattr(site.services[closed_on].store, "use", mock.Mock(side_effect=PermissionError))
-    service.enqueue(NAME, "s1", compare=True)
+    monkeypatch.setattr(site.services[closed_on].primary.store, "use", mock.Mock(side_effect=PermissionError))
+    primary.enqueue(NAME, "s1", compare=True)
     until(lambda: NAME in link.bad)
     del site.placement[NAME]
     until(lambda: not link.queue.jobs() and not link.bad)

@@ -431,12 +431,12 @@ def test_the_file_of_an_interrupted_expunge_is_removed_after_a_handover(pair, sw
     path.write_bytes(content)
     primary.sync(replica)
     if sweep_first:
-        service = mock.MagicMock()
-        service.settings.root = primary.root
-        service.seats.states = {"seat01": mock.Mock()}
-        service.has_moved.return_value = False
-        service.store.use.return_value.__enter__.return_value = primary.mailbox
-        peer_api._token(service, replica.node, "seat01", NAME)
+        node = mock.MagicMock()
+        node.settings.root = primary.root
+        node.table.states = {"seat01": mock.Mock()}
+        node.store.use.return_value.__enter__.return_value = primary.mailbox
+        with mock.patch.object(peer_api, "_authorize"):
+            peer_api._token(node, replica.node, "seat01", NAME)
         assert not primary.mailbox.served
     replica.open(primary.floor).append("INBOX", M3)
     primary.requests.clear()

@@ -13,15 +13,13 @@ import socketserver
 import threading
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ha_mail.mailboxes import NAME
 from ha_mail.store.replicator import disk, peer_api, wire
 from ha_mail.store.replicator.election import SERVING
 from ha_mail.store.replicator.home import Home, Listing
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
+from ha_mail.store.replicator.primary import Primary
 
 MAX_REQUEST_BYTES = 1 << 20
 IDLE_SECONDS = 60
@@ -43,17 +41,17 @@ def _stamp(home: Home) -> list[str] | None:
     return [Listing(listing.folders, {}).digest(), Listing({}, listing.files).digest()]
 
 
-def stamps(service: Service, seat: str, mailboxes: list[str]) -> dict[str, Any]:
+def stamps(primary: Primary, seat: str, mailboxes: list[str]) -> dict[str, Any]:
     """The last unplanned promotion, and for each mailbox a stamp of its folders and one of its small files."""
     return {
-        "promotion": service.seats.states[seat].floor,
-        "stamps": [_stamp(Home(f"{service.settings.root}/{_checked(name)}")) for name in mailboxes],
+        "promotion": primary.table.states[seat].floor,
+        "stamps": [_stamp(Home(f"{primary.settings.root}/{_checked(name)}")) for name in mailboxes],
     }
 
 
-def stored(service: Service, _seat: str) -> list[str]:
+def stored(primary: Primary, _seat: str) -> list[str]:
     """The mailboxes on this disk, whatever the directory says."""
-    root = service.settings.root
+    root = primary.settings.root
     names = (
         f"{domain}/{name}"
         for domain in disk.names(root)
@@ -63,10 +61,10 @@ def stored(service: Service, _seat: str) -> list[str]:
     return [name for name in names if NAME.fullmatch(name)]
 
 
-def deletions(service: Service, _seat: str, mailbox: str) -> dict[str, list[str]]:
+def deletions(primary: Primary, _seat: str, mailbox: str) -> dict[str, list[str]]:
     """``{message GUID: GUIDs of the folders from which it was expunged or moved, the latest first}``."""
     found: dict[str, list[str]] = {}
-    with service.store.use(mailbox) as copy, copy.locked():
+    with primary.store.use(mailbox) as copy, copy.locked():
         tombstones = copy.catalog.tombstones() if os.path.isdir(copy.home.state) else {}
     for name in sorted(tombstones, key=tombstones.__getitem__, reverse=True):
         if key := KEY.fullmatch(name):
@@ -74,15 +72,15 @@ def deletions(service: Service, _seat: str, mailbox: str) -> dict[str, list[str]
     return found
 
 
-def end_sessions(service: Service, _seat: str, mailbox: str) -> None:
+def end_sessions(primary: Primary, _seat: str, mailbox: str) -> None:
     """Before a restore replaces the folders of a mailbox."""
-    service.sessions.end_mailbox(_checked(mailbox))
+    primary.sessions.end_mailbox(_checked(mailbox))
 
 
-def confirm(service: Service, seat: str, mailbox: str) -> dict[str, Any]:
+def confirm(primary: Primary, seat: str, mailbox: str) -> dict[str, Any]:
     """Sync a mailbox to the other holder. ``{confirmed, reason}``; without a reason it is worth asking again."""
-    for link in service.targets(seat):
-        if link.name not in service.settings.seats[seat]:
+    for link in primary.targets(seat):
+        if link.name not in primary.settings.seats[seat]:
             continue
         waiter = threading.Event()
         link.queue.add(_checked(mailbox), seat, compare=True, waiter=waiter)
@@ -92,15 +90,15 @@ def confirm(service: Service, seat: str, mailbox: str) -> dict[str, Any]:
     return {"confirmed": True, "reason": ""}
 
 
-def count(service: Service, seat: str, mailbox: str) -> int:
+def count(primary: Primary, seat: str, mailbox: str) -> int:
     """The number of messages that the other holder has."""
-    [link] = (link for link in service.targets(seat) if link.name in service.settings.seats[seat])
-    return int(service.call(link, _checked(mailbox), seat, ("count", {}, []))[0])
+    [link] = (link for link in primary.targets(seat) if link.name in primary.settings.seats[seat])
+    return int(primary.call(link, _checked(mailbox), seat, ("count", {}, []))[0])
 
 
-def replay(service: Service, seat: str, since: float, mailbox: str = "") -> None:
+def replay(primary: Primary, seat: str, since: float, mailbox: str = "") -> None:
     """Have the queue journal repeat the deliveries that a restored mailbox lacks."""
-    service.replays.add(f"restore-{os.urandom(6).hex()}", seat, since, mailbox)
+    primary.replays.add(f"restore-{os.urandom(6).hex()}", seat, since, mailbox)
 
 
 OPERATIONS: dict[str, Callable[..., Any]] = {
@@ -108,14 +106,14 @@ OPERATIONS: dict[str, Callable[..., Any]] = {
 }
 
 
-def answer(service: Service, operation: str, seat: str, arguments: dict[str, Any]) -> Any:
+def answer(primary: Primary, operation: str, seat: str, arguments: dict[str, Any]) -> Any:
     """Carry out one request."""
-    if seat not in service.seats.states or service.seats.states[seat].role not in SERVING:
-        raise wire.Unavailable(f"{service.settings.node} does not serve {seat}")
-    return OPERATIONS[operation](service, seat, **arguments)
+    if seat not in primary.table.states or primary.table.states[seat].role not in SERVING:
+        raise wire.Unavailable(f"{primary.settings.node} does not serve {seat}")
+    return OPERATIONS[operation](primary, seat, **arguments)
 
 
-def server(service: Service) -> socketserver.BaseServer:
+def server(primary: Primary) -> socketserver.BaseServer:
     """A server that is ready to run."""
 
     class Handler(socketserver.StreamRequestHandler):
@@ -125,9 +123,9 @@ def server(service: Service) -> socketserver.BaseServer:
             with contextlib.suppress(OSError):
                 while line := self.rfile.readline(MAX_REQUEST_BYTES):
                     try:
-                        reply = {"result": answer(service, **json.loads(line))}
+                        reply = {"result": answer(primary, **json.loads(line))}
                     except Exception as error:  # the backup host reports it
                         reply = {"error": f"{type(error).__name__}: {error}"}
                     self.wfile.write(json.dumps(reply).encode() + b"\n")
 
-    return peer_api.listen(f"{service.settings.run}/backups", Handler)
+    return peer_api.listen(f"{primary.settings.run}/backups", Handler)

@@ -4,26 +4,23 @@ from __future__ import annotations
 
 import os
 import time
-from typing import TYPE_CHECKING
 
 from ha_mail import Problem, log
+from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import CLAIMING, SERVING
-from ha_mail.store.replicator.seats import FORCE_SECONDS
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
+from ha_mail.store.replicator.seats import FORCE_SECONDS, Seats
 
 
 def _since(complete_until: float) -> str:
     return time.strftime("%F %T %Z", time.localtime(complete_until))
 
 
-def consequences(service: Service, seat: str) -> list[str]:
+def consequences(seats: Seats, placement: Placement, seat: str) -> list[str]:
     """What users would miss if this node served a seat now."""
-    settings, state = service.settings, service.seats.states[seat]
-    heard = service.membership.heard(time.monotonic())
-    if service.placement.refresh(0):
-        mailboxes = service.placement.of_seat(seat)
+    settings, state = seats.settings, seats.table.states[seat]
+    heard = seats.membership.heard(time.monotonic())
+    if placement.refresh(0):
+        mailboxes = placement.of_seat(seat)
         absent = [name for name in mailboxes if not os.path.isdir(f"{settings.root}/{name}")]
         lines = [f"{settings.node} has {len(mailboxes) - len(absent)} of the {len(mailboxes)} mailboxes of {seat}."]
         if absent:
@@ -48,20 +45,20 @@ def consequences(service: Service, seat: str) -> list[str]:
     return [*lines, "Mail that the queue journal still has is delivered again. Anything else needs a backup."]
 
 
-def promote(service: Service, seat: str, force: bool) -> list[str]:
+def promote(seats: Seats, placement: Placement, seat: str, force: bool) -> list[str]:
     """Describe a forced promotion, and with ``force`` carry it out."""
-    settings, seats = service.settings, service.seats
+    settings = seats.settings
     held = [name for name, holders in settings.seats.items() if settings.node in holders]
     if seat not in held:
         raise Problem(f"found {seat!r}, expected a seat of which {settings.node} is a holder: {', '.join(held)}.")
-    if not service.site.is_open:
-        raise Problem(f"this site is {service.site.mode}, expected the active one. Use mail.ha.switch_site.")
-    if seats.states[seat].role in SERVING:
+    if not seats.site.is_open:
+        raise Problem(f"this site is {seats.site.mode}, expected the active one. Use mail.ha.switch_site.")
+    if seats.table.states[seat].role in SERVING:
         raise Problem(f"{settings.node} serves {seat} already.")
-    for name, member in service.membership.heard(time.monotonic()).items():
+    for name, member in seats.membership.heard(time.monotonic()).items():
         if seat in member.states and member.states[seat].role in CLAIMING:
             raise Problem(f"{name} is the primary of {seat} and answers, so nothing has to be forced.")
-    lines = consequences(service, seat)
+    lines = consequences(seats, placement, seat)
     if force:
         log.warning(f"{seat}: an administrator forces the promotion of this node")
         seats.forced_until[seat] = time.monotonic() + FORCE_SECONDS
@@ -74,16 +71,16 @@ def promote(service: Service, seat: str, force: bool) -> list[str]:
     return lines
 
 
-def serve_empty(service: Service, force: bool) -> list[str]:
+def serve_empty(seats: Seats, placement: Placement, force: bool) -> list[str]:
     """The seats that prefer this node and that no disk has a copy of. With ``force`` it serves them, for a restore.
 
     :raises Problem: a seat is not served, and a node has or may have a copy of it
     """
-    settings, seats = service.settings, service.seats
-    heard, empty = service.membership.heard(time.monotonic()), []
+    settings = seats.settings
+    heard, empty = seats.membership.heard(time.monotonic()), []
     for seat, holders in settings.seats.items():
         states = {name: heard[name].states.get(seat) if name in heard else None for name in settings.keepers(seat)}
-        states[settings.node] = seats.states[seat]
+        states[settings.node] = seats.table.states[seat]
         if holders[0] != settings.node or any(
             state and state.filled for name, state in states.items() if name in holders
         ):
@@ -96,7 +93,7 @@ def serve_empty(service: Service, force: bool) -> list[str]:
         if filled := [name for name, state in states.items() if state and state.filled]:
             raise Problem(f'{filled[0]} has a copy of {seat}; run "replicator give-back {seat}" there first.')
         for name in settings.far:
-            if (theirs := service.membership.members[name].states.get(seat)) and theirs.filled:
+            if (theirs := seats.membership.members[name].states.get(seat)) and theirs.filled:
                 raise Problem(
                     f"{name} at the other site has a copy of {seat} from {_since(theirs.complete_until)}. Use it with "
                     "mail.ha.switch_site, or do without it with promote-seat.yml."
@@ -105,7 +102,7 @@ def serve_empty(service: Service, force: bool) -> list[str]:
     for seat in empty if force else ():
         seats.awaiting_restore.add(seat)
         try:
-            promote(service, seat, force=True)
+            promote(seats, placement, seat, force=True)
         finally:
             seats.awaiting_restore.discard(seat)
     return empty

@@ -11,14 +11,13 @@ import hmac
 import json
 import socket
 import socketserver
-from typing import TYPE_CHECKING, BinaryIO
+from typing import BinaryIO
 
 from ha_mail import Problem, log
 from ha_mail.mailboxes import NAME
 from ha_mail.store.replicator import status, wire
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
+from ha_mail.store.replicator.primary import Primary
+from ha_mail.store.replicator.seats import Seats
 
 MAX_LINE_BYTES, MAX_HEADERS = 1024, 50
 IDLE_SECONDS = 30
@@ -42,20 +41,20 @@ def _read_request(stream: BinaryIO) -> tuple[str, str, bytes] | None:
     return start[0].decode(), start[1].decode(), stream.read(length)
 
 
-def _post(service: Service, path: str, body: bytes) -> Response:
+def _post(primary: Primary, seats: Seats, secret: str, path: str, body: bytes) -> Response:
     fields = body.decode(errors="replace").split()
-    if len(fields) != 3 or not hmac.compare_digest(fields[0].encode(), service.secret.encode()):
+    if len(fields) != 3 or not hmac.compare_digest(fields[0].encode(), secret.encode()):
         return 403, "expected a request of Dovecot's hook"
-    _secret, seat, mailbox = fields
-    if seat not in service.seats.states or not NAME.fullmatch(mailbox):
+    seat, mailbox = fields[1:]
+    if seat not in primary.table.states or not NAME.fullmatch(mailbox):
         return 503, f"found the seat {seat} and the mailbox {mailbox}, expected ones of this site"
     try:
         if path != "/open":
-            service.changed(mailbox, seat, wait=path == "/committed")
-        elif service.seats.wait_until_serving(seat, PROMOTION_WAIT_SECONDS):
-            service.open(mailbox, seat)
+            primary.changed(mailbox, seat, wait=path == "/committed")
+        elif seats.wait_until_serving(seat, PROMOTION_WAIT_SECONDS):
+            primary.open(mailbox, seat)
         else:
-            return 503, f"{seat} is not served here: {service.seats.states[seat].refused or 'this node is a replica'}"
+            return 503, f"{seat} is not served here: {primary.table.states[seat].refused or 'this node is a replica'}"
     except wire.Unavailable as error:
         return 503, str(error)
     except Exception as error:  # one bad mailbox must not stop the others
@@ -64,15 +63,15 @@ def _post(service: Service, path: str, body: bytes) -> Response:
     return 200, ""
 
 
-def _get(service: Service, path: str) -> Response:
+def _get(primary: Primary, seats: Seats, path: str) -> Response:
     if path == "/":
-        return 200, json.dumps(status.collect(service))
+        return 200, json.dumps(status.collect(primary, seats))
     if path == "/metrics":
-        return 200, status.metrics(status.collect(service))
+        return 200, status.metrics(status.collect(primary, seats))
     return 404, "there are / and /metrics\n"
 
 
-def server(service: Service) -> socketserver.TCPServer:
+def server(primary: Primary, seats: Seats, secret: str) -> socketserver.TCPServer:
     """A server that is ready to run.
 
     :raises Problem: the port is taken, which also keeps a second service from starting
@@ -86,7 +85,9 @@ def server(service: Service) -> socketserver.TCPServer:
             with contextlib.suppress(OSError, ValueError):
                 while request := _read_request(self.rfile):  # type: ignore[arg-type]
                     method, path, body = request
-                    code, text = _post(service, path, body) if method == "POST" else _get(service, path)
+                    code, text = (
+                        _post(primary, seats, secret, path, body) if method == "POST" else _get(primary, seats, path)
+                    )
                     kind = "application/json" if path == "/" else "text/plain; version=0.0.4"
                     content = text.encode(errors="replace")
                     self.wfile.write(
@@ -99,7 +100,7 @@ def server(service: Service) -> socketserver.TCPServer:
         allow_reuse_address = daemon_threads = True
         request_queue_size = socket.SOMAXCONN
 
-    port = service.settings.port
+    port = primary.settings.port
     try:
         return Server(("127.0.0.1", port), Handler)
     except OSError as error:

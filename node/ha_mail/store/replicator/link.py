@@ -10,19 +10,18 @@ import sqlite3
 import threading
 import time
 import traceback
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from ha_mail import log
 from ha_mail.store.replicator import wire
+from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import SENDING, SERVING, Role
 from ha_mail.store.replicator.home import Home
 from ha_mail.store.replicator.mailbox import sync_token
-from ha_mail.store.replicator.membership import NEVER, Member
+from ha_mail.store.replicator.membership import NEVER, Member, Membership
 from ha_mail.store.replicator.observe import Busy
+from ha_mail.store.replicator.seat_table import SeatTable
 from ha_mail.store.replicator.sync_queue import Job, SyncQueue
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
 
 # A copy with an older change outstanding is not in sync, and gets no planned handover.
 MAX_LAG_SECONDS = 5.0
@@ -61,9 +60,18 @@ class CatchUp:
 class Link:
     """To one node, for all seats of which this node is the primary and that one keeps a copy."""
 
-    def __init__(self, service: Service, member: Member) -> None:
-        self.service, self.member, self.name = service, member, member.name
-        self.workers = service.settings.workers * (FAR_WORKERS_FACTOR if member.far else 1)
+    def __init__(
+        self,
+        member: Member,
+        membership: Membership,
+        table: SeatTable,
+        placement: Placement,
+        sync: Callable[[str, str, str, bool], bool],
+    ) -> None:
+        """:param sync: ``Primary.sync``"""
+        self.member, self.name, self.settings = member, member.name, membership.settings
+        self._membership, self._table, self._placement, self._sync = membership, table, placement, sync
+        self.workers = self.settings.workers * (FAR_WORKERS_FACTOR if member.far else 1)
         self.queue = SyncQueue(max(1, self.workers // 2))
         self.ready: set[str] = set()  # seats for which the node accepts our syncs now
         self.catch_ups: dict[str, CatchUp] = {}
@@ -79,15 +87,15 @@ class Link:
     def is_up(self, now: float) -> bool:
         """Whether the node answers."""
         seconds = FAR_DOWN_SECONDS if self.member.far else DOWN_SECONDS
-        return self.member.is_direct(now, max(seconds, self.service.settings.sync_timeout_seconds))
+        return self.member.is_direct(now, max(seconds, self.settings.sync_timeout_seconds))
 
     def update(self, now: float) -> None:
         """Follow the election and the heartbeats. Called by the loop of the seats."""
-        states, theirs, up = self.service.seats.states, self.member.states, self.is_up(now)
+        states, theirs, up = self._table.states, self.member.states, self.is_up(now)
         owed = {
             seat
             for seat, state in states.items()
-            if state.role in (*SENDING, Role.SUSPECT) and self.name in self.service.keepers(seat)
+            if state.role in (*SENDING, Role.SUSPECT) and self.name in self._membership.keepers(seat)
         }
         ready = {
             seat
@@ -138,7 +146,7 @@ class Link:
 
     def synced_at(self, seat: str) -> float:
         """For a seat that has caught up: its last sync, or that of a closing seat, behind which its jobs may wait."""
-        catch_ups, states = self.catch_ups, self.service.seats.states
+        catch_ups, states = self.catch_ups, self._table.states
         if seat not in catch_ups or not catch_ups[seat].finished_at:
             return NEVER
         closing = [name for name in catch_ups if states[name].role is Role.CLOSING]
@@ -157,13 +165,13 @@ class Link:
 
     def replicate(self, mailbox: str, seat: str, wait: bool) -> bool:
         """Queue a change, and with ``wait`` return whether the node got it in time."""
-        timeout, state = self.service.settings.sync_timeout_seconds, self.service.seats.states[seat]
-        wait = wait and timeout > 0 and self.name in self.service.settings.seats[seat]
+        timeout, state = self.settings.sync_timeout_seconds, self._table.states[seat]
+        wait = wait and timeout > 0 and self.name in self.settings.seats[seat]
         # A suspect, and a primary whose epoch the node is about to hear of, can send again within moments.
         reachable = (
             seat in self.ready
             or self.member.is_direct(time.monotonic())
-            or (state.role is Role.SUSPECT and time.monotonic() - self.service.membership.awake_since < timeout)
+            or (state.role is Role.SUSPECT and time.monotonic() - self._membership.awake_since < timeout)
         )
         if not wait or not reachable or self.degraded or mailbox in self._slow or mailbox in self.bad:
             self.queue.add(mailbox, seat)
@@ -182,16 +190,16 @@ class Link:
             log.warning(f"degraded: {self.name} did not confirm writes within {timeout:g} s, so they stop waiting")
         return False
 
-    def work(self) -> None:
+    def work(self, stopping: threading.Event) -> None:
         """One worker."""
-        while not self.service.stopping.is_set():
+        while not stopping.is_set():
             job = self.queue.take(self.ready, 0.1 if self._last_error else 1)
             if job:
                 self._run(job)
 
     def _run(self, job: Job) -> None:
         try:
-            if not self.service.sync(job.mailbox, job.seat, self.name, job.compare) and job.waiters:
+            if not self._sync(job.mailbox, job.seat, self.name, job.compare) and job.waiters:
                 # Dovecot knows of a move that our list lacks. The list queues the mailbox again when it has it.
                 if time.time() - job.since < MAX_LAG_SECONDS:
                     raise wire.Unavailable(f"the directory has {job.mailbox} at another seat than {job.seat}")
@@ -216,19 +224,19 @@ class Link:
     def _progress(self, job: Job) -> None:
         for seat, catch_up in self.catch_ups.items():
             # An account that gets another seat takes its job along, and must not hold back the former seat.
-            has_left = self.service.placement.seats.get(job.mailbox) != seat
+            has_left = self._placement.seats.get(job.mailbox) != seat
             if job.compare if seat == job.seat else has_left:
                 catch_up.backlog.discard(job.mailbox)
             self._finish(seat, catch_up)
-        if self.service.seats.states[job.seat].role is Role.CLOSING:
-            self.service.seats.wake.set()
+        if self._table.states[job.seat].role is Role.CLOSING:
+            self._table.wake.set()
 
     def _finish(self, seat: str, catch_up: CatchUp) -> None:
         if catch_up.listed and not catch_up.backlog and not catch_up.finished_at:
             catch_up.finished_at = time.time()
             self.degraded, self._slow = False, set()
             log.notice(f"{seat}: {catch_up.total} mailboxes are in sync on {self.name}")
-            self.service.seats.wake.set()
+            self._table.wake.set()
 
     def _failed(self, job: Job, error: Exception) -> None:
         self.failed += 1
@@ -254,9 +262,9 @@ class Link:
                 self._progress(job)
             self.queue.retry(job, min(0.1 * 3 ** min(job.failures, 10), 60))
 
-    def sweep(self) -> None:
+    def sweep(self, stopping: threading.Event) -> None:
         """Find the mailboxes that differ: those whose files changed on either side since their last sync."""
-        while not self.service.stopping.is_set():
+        while not stopping.is_set():
             self._sweep_now.wait(1)
             self._sweep_now.clear()
             for seat, catch_up in self.catch_ups.items():
@@ -267,7 +275,7 @@ class Link:
                         log.warning(f"{seat}: the comparison with {self.name} failed, and is repeated: {error}")
 
     def _sweep_seat(self, seat: str, catch_up: CatchUp) -> None:
-        started, placement = time.monotonic(), self.service.placement
+        started, placement = time.monotonic(), self._placement
         if not placement.refresh(60 if catch_up.listed else 2):
             return
         mailboxes = placement.of_seat(seat)
@@ -278,7 +286,7 @@ class Link:
             if self.catch_ups.get(seat) is not catch_up:
                 return
             busy = {job.mailbox for job in self.queue.jobs()} if catch_up.listed else set()
-            ours = [sync_token(Home(f"{self.service.settings.root}/{name}"), self.name) for name in batch]
+            ours = [sync_token(Home(f"{self.settings.root}/{name}"), self.name) for name in batch]
             theirs = self.member.client.call("tokens", {"mailboxes": batch, "seat": seat})[0]
             for name, our_token, their_token in zip(batch, ours, theirs, strict=True):
                 if (not our_token or our_token != their_token) and name not in busy:

@@ -76,6 +76,11 @@ class Membership:
         self._disconnected_at: float | None = None
         self._reconnecting_until = NEVER
 
+    def keepers(self, seat: str) -> list[str]:
+        """The nodes of both sites that keep a seat. A far node counts until it has said otherwise."""
+        far = [name for name in self.settings.far if seat in self.members[name].report.get("keeps", (seat,))]
+        return self.settings.keepers(seat) + far
+
     def publish(self, report: Report, urgent: bool) -> None:
         """Set what the others hear from now on."""
         self.report = report

@@ -4,64 +4,62 @@ from __future__ import annotations
 
 import os
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ha_mail import Problem
 from ha_mail.store.replicator import disk, opening, quarantine
 from ha_mail.store.replicator.catalog import Row
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import authority_of, observe
+from ha_mail.store.replicator.primary import Primary
 from ha_mail.store.replicator.quarantine import Kept
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
 
 PRIMARY_WAIT_SECONDS = 10
 VERIFY_BATCH = 50
 
 
-def push(service: Service, mailbox: str, seat: str, target: str) -> None:
+def push(primary: Primary, mailbox: str, seat: str, target: str) -> None:
     """On the primary: make any node's copy of a mailbox equal to ours, after taking over what only that one has."""
-    service.placement.refresh(0)
-    if service.has_moved(mailbox, seat):
-        raise Problem(f"{service.settings.node} has {mailbox} at another seat than {seat}; its database lags")
-    if target != service.settings.node:
-        service.sync(mailbox, seat, target, compare=True)
+    primary.placement.refresh(0)
+    if primary.has_moved(mailbox, seat):
+        raise Problem(f"{primary.settings.node} has {mailbox} at another seat than {seat}; its database lags")
+    if target != primary.settings.node:
+        primary.sync(mailbox, seat, target, compare=True)
 
 
-def _ask_primary_to_push(service: Service, mailbox: str, seat: str, target: str) -> None:
+def _ask_primary_to_push(primary: Primary, mailbox: str, seat: str, target: str) -> None:
     deadline = time.monotonic() + PRIMARY_WAIT_SECONDS
-    while not (primary := service.seats.primary_of(seat)):
+    while not (node := primary.primary_of(seat)):
         if time.monotonic() > deadline:
             raise Problem(
-                f"{mailbox} is on {' and '.join(service.settings.seats[seat])}, and neither answers as the "
+                f"{mailbox} is on {' and '.join(primary.settings.seats[seat])}, and neither answers as the "
                 f"primary of {seat}. Run this again when \"replicator status\" shows one"
             )
         time.sleep(0.2)
     arguments = {"mailbox": mailbox, "seat": seat, "target": target}
-    if primary == service.settings.node:
-        push(service, **arguments)
+    if node == primary.settings.node:
+        push(primary, **arguments)
     else:
-        service.links[primary].member.client.call("push", arguments, timeout=None)
+        primary.links[node].member.client.call("push", arguments, timeout=None)
 
 
-def take(service: Service, mailbox: str, new_seat: str) -> bool:
+def take(primary: Primary, mailbox: str, new_seat: str) -> bool:
     """Get a mailbox from its primary before the directory gives it a seat of this node; whether that was needed."""
-    if service.settings.node not in service.settings.seats.get(new_seat, []):
+    if primary.settings.node not in primary.settings.seats.get(new_seat, []):
         return False
-    if not service.placement.refresh(0):
+    if not primary.placement.refresh(0):
         raise Problem(f"no database answers, so the present seat of {mailbox} is not known")
-    seat = service.placement.seats.get(mailbox, new_seat)
-    if seat == new_seat or seat not in service.settings.seats:
+    seat = primary.placement.seats.get(mailbox, new_seat)
+    if seat == new_seat or seat not in primary.settings.seats:
         return False
-    _ask_primary_to_push(service, mailbox, seat, service.settings.node)
+    _ask_primary_to_push(primary, mailbox, seat, primary.settings.node)
     return True
 
 
-def hand_in(service: Service, mailbox: str, seat: str) -> None:
+def hand_in(primary: Primary, mailbox: str, seat: str) -> None:
     """Give the holders what only this copy has: messages, deletions, folders and Sieve scripts."""
-    for target in (service.settings.node, *service.settings.seats[seat]):
-        _ask_primary_to_push(service, mailbox, seat, target)
+    for target in (primary.settings.node, *primary.settings.seats[seat]):
+        _ask_primary_to_push(primary, mailbox, seat, target)
 
 
 def _inventory(copy: Mailbox) -> tuple[list[Kept], str]:
@@ -87,30 +85,30 @@ def _inventory(copy: Mailbox) -> tuple[list[Kept], str]:
         return entries + quarantine.entries(copy.home), copy.home.scan().digest()
 
 
-def _lacking(service: Service, mailbox: str, holder: str, entries: list[Kept]) -> int:
+def _lacking(primary: Primary, mailbox: str, holder: str, entries: list[Kept]) -> int:
     requests: list[dict[str, Any]] = [
         {"mailbox": mailbox, "entries": entries[start : start + VERIFY_BATCH]}
         for start in range(0, len(entries), VERIFY_BATCH)
     ]
-    return sum(service.links[holder].member.client.call("lacking", request)[0] for request in requests)
+    return sum(primary.links[holder].member.client.call("lacking", request)[0] for request in requests)
 
 
-def retire(service: Service, mailbox: str, seat: str) -> bool:
+def retire(primary: Primary, mailbox: str, seat: str) -> bool:
     """Rename this node's copy away once both holders have read each of its messages; whether there was one."""
-    settings = service.settings
-    service.placement.refresh(0)
+    settings = primary.settings
+    primary.placement.refresh(0)
     if seat not in settings.seats or settings.node in settings.keepers(seat):
         return False
-    with service.store.use(mailbox) as copy:
+    with primary.store.use(mailbox) as copy:
         if not os.path.isdir(copy.home.path):
             return False
-        if service.seats.primary_of(seat) == settings.node:
+        if primary.primary_of(seat) == settings.node:
             raise Problem(f"{settings.node} is still the primary of {seat}, so {mailbox} stays here")
-        service.sessions.end_mailbox(mailbox)
-        hand_in(service, mailbox, seat)
+        primary.sessions.end_mailbox(mailbox)
+        hand_in(primary, mailbox, seat)
         entries, digest = _inventory(copy)
         for holder in settings.seats[seat]:
-            if count := _lacking(service, mailbox, holder, entries):
+            if count := _lacking(primary, mailbox, holder, entries):
                 raise Problem(
                     f"{holder} lacks {count} of the {len(entries)} messages that {mailbox} has on "
                     f"{settings.node}, so it stays here. Run \"replicator scrub\" on the primary of {seat}"

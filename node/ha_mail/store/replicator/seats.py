@@ -10,15 +10,13 @@ import dataclasses
 import os
 import threading
 import time
-from typing import TYPE_CHECKING
 
 from ha_mail import daemon, files, log
 from ha_mail.store.replicator import election, membership, sessions
 from ha_mail.store.replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, Standing, State, View
+from ha_mail.store.replicator.membership import Member
+from ha_mail.store.replicator.primary import Primary
 from ha_mail.store.replicator.seat_store import SeatStore
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
 
 TICK_SECONDS, IDLE_TICK_SECONDS, SAVE_SECONDS = 0.05, 0.3, 30
 # keepalived and its checks need time after a boot, during which the node must not count as unhealthy.
@@ -51,19 +49,22 @@ def set_weight(directory: str, seat: str, weight: int) -> None:
 
 
 class Seats:
-    """``states`` is replaced as a whole, so other threads read it without a lock."""
+    """The only writer of the seat table."""
 
-    def __init__(self, service: Service, mark: str) -> None:
-        self.service, self.settings = service, service.settings
+    def __init__(self, primary: Primary, mark: str, secret: str) -> None:
+        """:param secret: what the hook has to present"""
+        self.settings, self.table, self.membership = primary.settings, primary.table, primary.membership
+        self.site, self.links = primary.site, primary.links
+        self._sessions, self._replays, self._enqueue = primary.sessions, primary.replays, primary.enqueue
+        self._secret, self._instance = secret, os.urandom(6).hex()
         self.store = SeatStore(self.settings, mark)
-        self.states = {seat: self._resume(seat, state) for seat, state in self.store.load().items()}
-        self.changed, self.wake, self._save_now = threading.Condition(), threading.Event(), threading.Event()
-        self.draining: set[str] = set()  # seats that may still have sessions although their gate is closed
+        self.table.states = {seat: self._resume(seat, state) for seat, state in self.store.load().items()}
+        self.changed, self._save_now = threading.Condition(), threading.Event()
         self.forced_until: dict[str, float] = {}
         # Promoted for a restore, which asks for the replay when the mailboxes are back.
         self.awaiting_restore: set[str] = set()
         self.connected = True
-        self._admitting = {seat for seat, state in self.states.items() if self._admits(state)}
+        self._admitting = {seat for seat, state in self.table.states.items() if self._admits(state)}
         self._stored: dict[str, State] = {}
         self._report_number, self._shape = 0, object()
         self._vrrp: dict[str, tuple[str, float]] = {}
@@ -73,13 +74,13 @@ class Seats:
 
     def _admits(self, state: State) -> bool:
         """During a switch of sites a primary sends its last changes, and has no sessions."""
-        return state.role in SERVING and self.service.site.is_open
+        return state.role in SERVING and self.site.is_open
 
     def _resume(self, seat: str, state: State) -> State:
         """A restart of this service alone ends no session and moves no address."""
         with contextlib.suppress(ValueError):
             state = dataclasses.replace(state, weight=int(files.read_word(f"{self.settings.copies}/{seat}")))
-        gate = self.service.sessions.gate(seat)
+        gate = self._sessions.gate(seat)
         if gate and state.own and state.filled and gate[1] == read_vrrp(self.settings.vrrp, seat)[1]:
             return dataclasses.replace(
                 state,
@@ -94,9 +95,9 @@ class Seats:
 
     def inputs(self, seat: str, now: float) -> Inputs:
         """What this node knows about a seat."""
-        settings, nodes, links = self.settings, self.service.membership, self.service.links
+        settings, nodes, links = self.settings, self.membership, self.links
         holders, (vrrp, master_since) = tuple(settings.seats[seat]), self._vrrp.get(seat, ("", 0.0))
-        views, site = {}, self.service.site
+        views, site = {}, self.site
         for name, member in nodes.heard(now).items():
             if (state := member.states.get(seat)) and (not member.far or site.standing is Standing.FOLLOWING):
                 instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
@@ -105,12 +106,12 @@ class Seats:
                     state,
                     direct,
                     member.asked_at,
-                    direct and instance == self.service.instance,
-                    complete_until if instance == self.service.instance else 0,
+                    direct and instance == self._instance,
+                    complete_until if instance == self._instance else 0,
                 )
-        sending = self.states[seat].role in SENDING
+        sending = self.table.states[seat].role in SENDING
         in_sync = frozenset(name for name, link in links.items() if sending and link.is_in_sync(seat))
-        closed = self.states[seat].role is Role.CLOSING and seat not in self.draining
+        closed = self.table.states[seat].role is Role.CLOSING and seat not in self.table.draining
         return Inputs(
             node=settings.node,
             holders=holders,
@@ -136,21 +137,21 @@ class Seats:
 
     def start(self) -> None:
         """Close what an earlier process left open, and publish the first report."""
-        for seat in self.states.keys() - self._admitting:
+        for seat in self.table.states.keys() - self._admitting:
             self._close_gate(seat)
         self._publish()
 
-    def run(self) -> None:
+    def run(self, stopping: threading.Event) -> None:
         """Until the service stops."""
         last, ticked, announced, vrrp_changed_ns = time.monotonic(), 0.0, 0.0, 0
         watchdog = daemon.Watchdog()
-        while not self.service.stopping.is_set():
-            woken = self.wake.is_set()
-            self.wake.clear()
+        while not stopping.is_set():
+            woken = self.table.wake.is_set()
+            self.table.wake.clear()
             now = time.monotonic()
             if now - last > membership.SILENCE_SECONDS:
                 log.warning(f"this process did not run for {now - last:.1f} s")
-                self.service.membership.awake_since = now
+                self.membership.awake_since = now
             last = now
             vrrp_before, vrrp_changed_ns = vrrp_changed_ns, _changed_ns(self.settings.vrrp)
             # File times are coarse, so a recent one may hide a further change.
@@ -160,33 +161,45 @@ class Seats:
                 self._tick(now)
             if now - announced >= 1:
                 announced = now
-                self.service.sessions.announce(
-                    self.settings.port, self.service.secret, self.settings.sync_timeout_seconds
-                )
+                self._sessions.announce(self.settings.port, self._secret, self.settings.sync_timeout_seconds)
             watchdog.feed()
-            self.wake.wait(TICK_SECONDS)
+            self.table.wake.wait(TICK_SECONDS)
+
+    def heard(self, member: Member) -> None:
+        """Most heartbeats change nothing, and can wait for the next tick."""
+        if not self.is_steady() or any(
+            theirs.epoch != state.epoch
+            or (
+                state.role is Role.PRIMARY
+                and seat not in self.links[member.name].ready
+                and member.name in self.membership.keepers(seat)
+            )
+            for seat, state in self.table.states.items()
+            if (theirs := member.states.get(seat))
+        ):
+            self.table.wake.set()
 
     def is_steady(self) -> bool:
         """Whether no election or handover is under way here."""
-        elects = self.service.site.standing is Standing.LEADING
+        elects = self.site.standing is Standing.LEADING
         return all(
             state.role is Role.PRIMARY or (state.role is Role.REPLICA and not (elects and state.master_since))
-            for state in self.states.values()
+            for state in self.table.states.values()
         )
 
     def _tick(self, now: float) -> None:
-        self.service.site.refresh()
-        self.connected = self.service.membership.is_connected(now)
-        self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.states}
-        before = self.states
+        self.site.refresh()
+        self.connected = self.membership.is_connected(now)
+        self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.table.states}
+        before = self.table.states
         after = {seat: election.step(state, self.inputs(seat, now)) for seat, state in before.items()}
         for seat, state in after.items():
             if seat in self._admitting and not self._admits(state):
-                self.draining.add(seat)
-        self.states = after
+                self.table.draining.add(seat)
+        self.table.states = after
         for seat, state in after.items():
             self._carry_out(seat, before[seat], state)
-        for link in self.service.links.values():
+        for link in self.links.values():
             link.update(now)
         self._publish()
 
@@ -196,7 +209,7 @@ class Seats:
             self._close_gate(seat)
         elif self._admits(new) and seat not in self._admitting:
             self._admitting.add(seat)
-            self.service.sessions.set_gate(seat, (new.term, new.master_since))
+            self._sessions.set_gate(seat, (new.term, new.master_since))
             self.forced_until.pop(seat, None)
         unplanned = new.floor != old.floor or old.role is Role.SUSPECT
         if (
@@ -206,7 +219,7 @@ class Seats:
             and old.epoch != NO_EPOCH
             and seat not in self.awaiting_restore
         ):
-            self.service.replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
+            self._replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
         if (new.epoch, new.filled) != (old.epoch, old.filled):
             self._save_now.set()
         tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
@@ -221,72 +234,72 @@ class Seats:
                 log.notice(f"{seat}: primary after {how}, epoch {new.epoch[0]}")
             elif new.role not in (Role.PROMOTING, Role.STARTING):
                 log.notice(f"{seat}: {new.role}" + (f", handed over to {new.successor}" if new.successor else ""))
-            self.wake.set()
+            self.table.wake.set()
             with self.changed:
                 self.changed.notify_all()
 
     def _close_gate(self, seat: str) -> None:
-        self.draining.add(seat)
-        self.service.sessions.set_gate(seat, None)
-        running = [session for session in self.service.sessions.running() if session.seat == seat]
+        self.table.draining.add(seat)
+        self._sessions.set_gate(seat, None)
+        running = [session for session in self._sessions.running() if session.seat == seat]
 
         def drain() -> None:
             while not sessions.end(running, 10):
                 log.warning(f"{seat}: sessions do not end; does the mail disk hang?")
             for session in running:
-                self.service.enqueue(session.mailbox, seat)
-            self.draining.discard(seat)
-            self.wake.set()
+                self._enqueue(session.mailbox, seat)
+            self.table.draining.discard(seat)
+            self.table.wake.set()
 
         daemon.spawn(drain)
 
     def _publish(self) -> None:
-        service, self._report_number = self.service, self._report_number + 1
+        self._report_number += 1
         copies = {
-            seat: {name: copy for name, link in service.links.items() if (copy := link.confirmation(seat))}
-            for seat, state in self.states.items()
+            seat: {name: copy for name, link in self.links.items() if (copy := link.confirmation(seat))}
+            for seat, state in self.table.states.items()
             if state.role in SENDING
         }
         shape = (
             [
                 (state.role, state.epoch, state.filled, state.master_since, list(copies.get(seat, ())))
-                for seat, state in self.states.items()
+                for seat, state in self.table.states.items()
             ],
-            service.replays.digest,
+            self._replays.digest,
         )
         urgent, self._shape = shape != self._shape, shape
-        service.membership.publish(
+        self.membership.publish(
             {
-                "instance": service.instance,
+                "instance": self._instance,
                 "number": self._report_number,
-                "replays": service.replays.digest,
-                "seats": {seat: membership.encode(state) for seat, state in self.states.items()},
+                "replays": self._replays.digest,
+                "seats": {seat: membership.encode(state) for seat, state in self.table.states.items()},
                 "copies": copies,
-                **service.site.report(),
+                **self.site.report(),
             },
             urgent,
         )
 
-    def save(self) -> None:
+    def save(self, stopping: threading.Event) -> None:
         """Store the state when it changes, and stop the service if the mail disk is another one."""
         saved_at, failing = membership.NEVER, False
         while True:
             requested = self._save_now.wait(1) or failing
             self._save_now.clear()
-            if self.service.stopping.is_set():
+            if stopping.is_set():
                 return
             try:
                 if files.read_word(self.settings.mark) != self.store.mark:
                     log.error(f"{self.settings.mark} has changed, so the mail disk is another one; restarting")
-                    for seat in self.states:
-                        self.service.sessions.set_gate(seat, None)
-                    self.service.stopping.set()  # systemd starts it again
+                    for seat in self.table.states:
+                        self._sessions.set_gate(seat, None)
+                    stopping.set()  # systemd starts it again
                     return
                 if requested or time.monotonic() - saved_at > SAVE_SECONDS:
-                    states = self.states
+                    states = self.table.states
                     self.store.save(states)
                     self._stored, saved_at = states, time.monotonic()
-                    self.wake.set()
+                    self.table.wake.set()
                     if requested:
                         self.store.save_epochs(states)
                 failing = False
@@ -298,27 +311,14 @@ class Seats:
     def wait_until_serving(self, seat: str, timeout_seconds: float) -> bool:
         """For a session that arrives with the address, a moment before the promotion."""
         with self.changed:
-            return self.changed.wait_for(lambda: self._admits(self.states[seat]), timeout_seconds)
+            return self.changed.wait_for(lambda: self._admits(self.table.states[seat]), timeout_seconds)
 
     def is_flushed(self, seat: str) -> bool:
         """Whether this primary has no session, and the other site has every change."""
-        links = [link for link in self.service.targets(seat) if link.member.far]
+        links = [self.links[name] for name in self.membership.keepers(seat) if name in self.settings.far]
         return (
-            self.states[seat].role is Role.PRIMARY
-            and seat not in self._admitting | self.draining
+            self.table.states[seat].role is Role.PRIMARY
+            and seat not in self._admitting | self.table.draining
             and bool(links)
             and all(link.is_in_sync(seat) and link.is_idle(seat) and not link.has_bad_mailbox(seat) for link in links)
-        )
-
-    def primary_of(self, seat: str) -> str:
-        """The node that is primary, as far as this one knows."""
-        if self.states[seat].role is Role.PRIMARY:
-            return self.settings.node
-        return next(
-            (
-                name
-                for name, member in self.service.membership.heard(time.monotonic()).items()
-                if member.states.get(seat, State()).role is Role.PRIMARY
-            ),
-            "",
         )

@@ -10,12 +10,9 @@ from __future__ import annotations
 import contextlib
 import socket
 import socketserver
-from typing import TYPE_CHECKING
 
 from ha_mail import Problem, log
-
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
+from ha_mail.store.replicator.primary import Primary
 
 # The hook has the same port on 127.0.0.1.
 ADDRESS = "127.0.0.2"
@@ -23,17 +20,17 @@ MAX_LINE_BYTES = 256
 IDLE_SECONDS = 30
 
 
-def _replicate(service: Service, pid: bytes) -> None:
+def _replicate(primary: Primary, pid: bytes) -> None:
     """A session on a shared store has no file, and does not wait."""
-    for session in service.sessions.running(("sieve",)):
-        if b"%d" % session.pid == pid and session.seat in service.seats.states:
+    for session in primary.sessions.running(("sieve",)):
+        if b"%d" % session.pid == pid and session.seat in primary.table.states:
             try:
-                service.changed(session.mailbox, session.seat, wait=True)
+                primary.changed(session.mailbox, session.seat, wait=True)
             except Exception as error:  # one bad mailbox must not stop the others
                 log.error(f"{session.mailbox}: a Sieve change was not replicated: {type(error).__name__}: {error}")
 
 
-def server(service: Service) -> socketserver.TCPServer:
+def server(primary: Primary) -> socketserver.TCPServer:
     """A server that is ready to run.
 
     :raises Problem: the port is taken
@@ -52,7 +49,7 @@ def server(service: Service) -> socketserver.TCPServer:
             with contextlib.suppress(OSError):
                 pid = self.reply(b"+OK ha-mail-replicator")
                 self.reply(b"+OK")  # to USER; Dovecot allows more time for the answer to PASS
-                _replicate(service, pid)
+                _replicate(primary, pid)
                 self.reply(b"+OK")
                 self.reply(b"-ERR no capabilities")
 
@@ -60,7 +57,7 @@ def server(service: Service) -> socketserver.TCPServer:
         allow_reuse_address = daemon_threads = True
         request_queue_size = socket.SOMAXCONN
 
-    port = service.settings.port
+    port = primary.settings.port
     try:
         return Server((ADDRESS, port), Handler)
     except OSError as error:

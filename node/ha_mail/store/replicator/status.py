@@ -11,8 +11,9 @@ from ha_mail.metrics import Gauges
 from ha_mail.site import Mode
 from ha_mail.store.replicator.election import RECEIVING, SERVING, WEIGHT_HOLD_SECONDS, Standing, State
 
-if TYPE_CHECKING:
-    from ha_mail.store.replicator.service import Service
+if TYPE_CHECKING:  # the command line formats a status without loading the service
+    from ha_mail.store.replicator.primary import Primary
+    from ha_mail.store.replicator.seats import Seats
 
 Status = dict[str, Any]
 SAME, BEHIND, NEW = "the same", "behind", "new"
@@ -20,33 +21,33 @@ SAME, BEHIND, NEW = "the same", "behind", "new"
 SETTLED_SECONDS = 1.0
 
 
-def _refusal(service: Service, seat: str, state: State, primary: str) -> str:
-    if state.role in SERVING or primary or service.site.standing is not Standing.LEADING:
+def _refusal(primary: Primary, seat: str, state: State, served_by: str) -> str:
+    if state.role in SERVING or served_by or primary.site.standing is not Standing.LEADING:
         return ""
-    if state.filled or service.settings.node not in service.settings.seats[seat]:
+    if state.filled or primary.settings.node not in primary.settings.seats[seat]:
         return state.refused
-    heard = service.membership.heard(time.monotonic())
-    if any(name in heard and heard[name].states.get(seat, State()).filled for name in service.settings.seats[seat]):
+    heard = primary.membership.heard(time.monotonic())
+    if any(name in heard and heard[name].states.get(seat, State()).filled for name in primary.settings.seats[seat]):
         return ""
     return "this disk never had a complete copy, and no holder that has one answers"
 
 
-def _seat(service: Service, seat: str) -> Status:
-    settings, state, primary = service.settings, service.seats.states[seat], service.seats.primary_of(seat)
+def _seat(primary: Primary, seat: str) -> Status:
+    settings, state, served_by = primary.settings, primary.table.states[seat], primary.primary_of(seat)
     others = [name for name in settings.seats[seat] if name != settings.node]
-    links = [service.links[name] for name in others if name in service.links]
+    links = [primary.links[name] for name in others if name in primary.links]
     sending = state.role not in RECEIVING
-    confirmed = bool(primary) and time.monotonic() - state.confirmed_at < WEIGHT_HOLD_SECONDS / 2
+    confirmed = bool(served_by) and time.monotonic() - state.confirmed_at < WEIGHT_HOLD_SECONDS / 2
     catch_up = links[0].catch_ups.get(seat) if links else None
     return {
         "peer": others[0] if others else "",
         "serving": state.role in SERVING,
         "role": state.role,
-        "primary": primary,
+        "primary": served_by,
         "copy": NEW if not state.filled else SAME if sending or confirmed else BEHIND,
         "epoch": state.epoch[0],
         "complete_until": state.complete_until,
-        "refused": _refusal(service, seat, state, primary),
+        "refused": _refusal(primary, seat, state, served_by),
         "degraded": sending and any(link.degraded or not link.is_in_sync(seat) for link in links),
         "done": catch_up.checked - len(catch_up.backlog) if catch_up else 0,
         "of": catch_up.total if catch_up else 0,
@@ -54,10 +55,12 @@ def _seat(service: Service, seat: str) -> Status:
     }
 
 
-def _far(service: Service, name: str) -> Status:
+def _far(primary: Primary, name: str) -> Status:
     """The progress of the copies that this node's primaries keep on a node of the other site."""
-    link, states = service.links[name], service.seats.states
-    owed = {seat for seat, state in states.items() if state.role in SERVING and name in service.keepers(seat)}
+    link, states = primary.links[name], primary.table.states
+    owed = {
+        seat for seat, state in states.items() if state.role in SERVING and name in primary.membership.keepers(seat)
+    }
     catch_ups = list(link.catch_ups.values())
     return {
         **link.status(owed),
@@ -68,36 +71,36 @@ def _far(service: Service, name: str) -> Status:
     }
 
 
-def collect(service: Service) -> Status:
+def collect(primary: Primary, seats: Seats) -> Status:
     """All of it."""
-    settings, states = service.settings, service.seats.states
+    settings, states = primary.settings, primary.table.states
     own = [
         seat
         for seat, holders in settings.seats.items()
         if settings.node in holders or states[seat].role not in RECEIVING
     ]
     peers, further = {}, {}
-    for name, link in service.links.items():
+    for name, link in primary.links.items():
         if shared := {seat for seat in own if name in settings.seats[seat]}:
             peers[name] = link.status(shared)
         if extra := {seat for seat in own if name in settings.further.get(seat, [])}:
             behind = [seat for seat in extra if states[seat].role in SERVING and not link.is_in_sync(seat)]
             further[name] = {**link.status(extra), "unchecked": len(behind), "last": []}
     different: dict[str, list[str]] = {}
-    for name, link in service.links.items():
+    for name, link in primary.links.items():
         for mailbox, reason in () if link.member.far else link.bad.copy().items():
             different.setdefault(mailbox, []).append(f"to {name}: {reason}")
     return {
         "node": settings.node,
-        "cut_off": not service.seats.connected,
+        "cut_off": not seats.connected,
         "different": different,
         "peers": peers,
         "further": further,
-        "site": service.site.mode,
-        "far": {name: _far(service, name) for name in settings.far},
-        "flushed": [seat for seat in states if settings.far and service.seats.is_flushed(seat)],
-        "seats": {seat: _seat(service, seat) for seat in own},
-        "counters": {key: service.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")},
+        "site": primary.site.mode,
+        "far": {name: _far(primary, name) for name in settings.far},
+        "flushed": [seat for seat in states if settings.far and seats.is_flushed(seat)],
+        "seats": {seat: _seat(primary, seat) for seat in own},
+        "counters": {key: primary.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")},
     }
 
 

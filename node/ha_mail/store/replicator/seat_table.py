@@ -1,0 +1,19 @@
+"""The present result of the election, which the loop of the seats writes and all other threads read."""
+
+from __future__ import annotations
+
+import dataclasses
+import threading
+
+from ha_mail.store.replicator.election import State
+
+
+@dataclasses.dataclass
+class SeatTable:
+    """``states`` is replaced as a whole, so it is read without a lock."""
+
+    states: dict[str, State] = dataclasses.field(default_factory=dict)
+    # Seats that may still have sessions although their gate is closed.
+    draining: set[str] = dataclasses.field(default_factory=set)
+    # Asks the loop for a tick.
+    wake: threading.Event = dataclasses.field(default_factory=threading.Event)
