@@ -31,6 +31,14 @@ CREATE TABLE settings (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
 PRAGMA user_version = {FORMAT};
 COMMIT;
 """
+# The folders of this copy, and for each peer as they were at the last sync. The format number is unchanged, so that
+# the previous release opens the catalog after a rollback: it finds no folder and no peer, and derives both again.
+FOLDER_SCHEMA = """
+CREATE TABLE IF NOT EXISTS folders (copy TEXT, guid TEXT, name BLOB, uidvalidity INTEGER, log_sequence INTEGER,
+    log_offset INTEGER, log_checksum INTEGER, stamp TEXT, serial INTEGER, PRIMARY KEY (copy, guid)) WITHOUT ROWID;
+"""
+HERE = ""
+FOLDER_COLUMNS = "guid, name, uidvalidity, log_sequence, log_offset, log_checksum, stamp"
 COLUMNS = "folder, uid, guid, id, checksum"
 # Marks the id of a message that was stored again on purpose after its deletion, as a restore does.
 RESTORED = "restored:"
@@ -95,6 +103,28 @@ class Catalog:
         elif version != FORMAT:
             raise sqlite3.OperationalError(f"{self.path}: found format {version}, expected {FORMAT}; upgrade this node")
         self.serial: int = self.get("serial", 0)
+        self.database.executescript(FOLDER_SCHEMA)
+        if (folders := self.get("folders")) is not None:
+            self._migrate(folders)
+
+    def _migrate(self, stored: dict[str, list[Any]]) -> None:
+        """Take over what the previous release wrote, before the upgrade or during a rollback."""
+        folders = {
+            guid: Folder(name, uidvalidity, Position(*position), stamp)
+            for guid, (name, uidvalidity, position, stamp) in stored.items()
+        }
+        # A folder that went during a rollback, unnoticed, stays until an observation has dealt with its messages.
+        gone = {guid: one for guid, one in self.folders().items() if guid not in folders and self.uids(guid)}
+        peers = self.database.execute("SELECT key, value FROM settings WHERE key LIKE 'peer %'").fetchall()
+        with self.transaction():
+            self.set_folders(folders | gone)
+            self.database.execute("DELETE FROM settings WHERE key = 'folders' OR key LIKE 'peer %'")
+            for key, value in peers:
+                peer, base = key.removeprefix("peer "), json.loads(value)
+                if "folders" in base:
+                    theirs = base.pop("folders").items()
+                    self.set_folders({guid: Folder(name, 0, Position(*at), "") for guid, (name, at) in theirs}, peer)
+                    self.set_base(peer, base)
 
     def close(self) -> None:
         """Release the files."""
@@ -134,6 +164,14 @@ class Catalog:
         """Store such a value."""
         self.database.execute("INSERT OR REPLACE INTO settings VALUES (?, ?)", (key, json.dumps(value)))
 
+    def base(self, peer: str) -> dict[str, Any]:
+        """The ``token``, ``digest`` and ``serial`` of the last sync with a peer; empty if a delta is impossible."""
+        return dict(self.get(f"peer base {peer}", {}))
+
+    def set_base(self, peer: str, base: dict[str, Any]) -> None:
+        """Record a sync, in one transaction with the peer's folders."""
+        self.set(f"peer base {peer}", base)
+
     def has_peers(self) -> bool:
         """Whether any copy could be updated by a delta."""
         return self.database.execute("SELECT 1 FROM settings WHERE key LIKE 'peer %'").fetchone() is not None
@@ -143,12 +181,33 @@ class Catalog:
         self.database.execute("DELETE FROM settings WHERE key LIKE 'peer %'")
         self.set("generation", self.serial)
 
-    def folders(self) -> dict[str, Folder]:
-        """By GUID."""
+    def _folders(self, source: str, *values: object) -> dict[str, Folder]:
+        found = self.database.execute(f"SELECT {FOLDER_COLUMNS} FROM {source}", values)
         return {
-            guid: Folder(name, uidvalidity, Position(*position), stamp)
-            for guid, (name, uidvalidity, position, stamp) in self.get("folders", {}).items()
+            guid: Folder(os.fsdecode(name), uidvalidity, Position(sequence, offset, checksum), stamp)
+            for guid, name, uidvalidity, sequence, offset, checksum, stamp in found
         }
+
+    def folders(self, copy: str = HERE) -> dict[str, Folder]:
+        """By GUID."""
+        return self._folders("folders WHERE copy = ?", copy)
+
+    def update_folders(self, folders: dict[str, Folder], copy: str = HERE) -> None:
+        """Add or replace folders. Names are stored as bytes, because they need not be valid UTF-8."""
+        self.database.executemany(
+            "INSERT OR REPLACE INTO folders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            (
+                (copy, guid, os.fsencode(one.name), one.uidvalidity, *one.position, one.stamp, self.serial)
+                for guid, one in folders.items()
+            ),
+        )
+
+    def set_folders(self, folders: dict[str, Folder], copy: str = HERE) -> None:
+        """Replace all folders. Only those that differ are written."""
+        before = self.folders(copy)
+        gone = before.keys() - folders.keys()
+        self.database.executemany("DELETE FROM folders WHERE copy = ? AND guid = ?", ((copy, guid) for guid in gone))
+        self.update_folders({guid: one for guid, one in folders.items() if before.get(guid) != one}, copy)
 
     def rows(self, condition: str, *values: object) -> list[Row]:
         """Messages that meet a condition, which is always a literal of ours."""

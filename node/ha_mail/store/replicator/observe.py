@@ -111,7 +111,7 @@ class _Pass:
                     self._update_messages(guid, *changed[guid])
                 if self.authority is not Authority.REPLICA or self.first:
                     self._update_registers(listing, deletions)
-                self.catalog.set("folders", self.folders)
+                self.catalog.set_folders(self.folders)
                 self.catalog.set("files", listing.files)
                 self.catalog.set("observed", time.time())
                 if self.lost:

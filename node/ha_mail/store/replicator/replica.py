@@ -162,7 +162,7 @@ class Replica:
     def apply(self, arguments: Arguments, contents: list[bytes]) -> Reply:
         """Become equal to the primary. New messages are durable before anything is removed."""
         mailbox, catalog = self.mailbox, self.mailbox.catalog
-        last = catalog.get(f"peer {self.sender}", {})
+        last = catalog.base(self.sender)
         expected = arguments.get("digest") or (last.get("digest") if last.get("token") == arguments["base"] else None)
         if expected != self.home.scan().digest():
             return {"stale": True}, []
@@ -319,17 +319,10 @@ class Replica:
             for guid, one in wanted.items()
         }
         with catalog.transaction():
-            catalog.set("folders", folders)
+            catalog.set_folders(folders)
             catalog.set("files", listing.files)
-            catalog.set(
-                f"peer {self.sender}",
-                {
-                    "token": token,
-                    "digest": listing.digest(),
-                    "serial": catalog.serial,
-                    "folders": {guid: (folder.name, folder.position) for guid, folder in folders.items()},
-                },
-            )
+            catalog.set_folders(folders, self.sender)
+            catalog.set_base(self.sender, {"token": token, "digest": listing.digest(), "serial": catalog.serial})
         mailbox.missing, mailbox.unreadable = set(), {}
         mailbox.mark_synced(self.sender, token, listing.digest())
 

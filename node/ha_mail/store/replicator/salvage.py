@@ -239,7 +239,7 @@ class Editor:
         self._create_folders([name for guid, name in changes.items() if name and guid not in names])
         gone = {guid for guid, name in changes.items() if name is None or guid not in names}
         with self.catalog.transaction():
-            self.catalog.set("folders", {guid: one for guid, one in self.catalog.folders().items() if guid not in gone})
+            self.catalog.set_folders({guid: one for guid, one in self.catalog.folders().items() if guid not in gone})
             self.catalog.set_registers({FOLDER + guid: Register(None, time.time()) for guid in gone})
         self._observe()
         return set(changes)

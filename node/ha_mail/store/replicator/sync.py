@@ -16,7 +16,7 @@ from typing import Any
 
 from ha_mail import log
 from ha_mail.store.replicator import disk, index, message, opening, quarantine, scrub
-from ha_mail.store.replicator.catalog import Register, Row
+from ha_mail.store.replicator.catalog import Folder, Register, Row
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail.store.replicator.index import Position
 from ha_mail.store.replicator.mailbox import Mailbox
@@ -64,6 +64,7 @@ class Request:
     arguments: Arguments
     contents: list[bytes]
     record: dict[str, Any]
+    folders: dict[str, Folder]
     generation: int
     empty: bool = False
 
@@ -71,6 +72,11 @@ class Request:
         """Add a binary part."""
         self.arguments["parts"].append((kind, name, file))
         self.contents.append(content)
+
+
+def _layout(folders: dict[str, Folder]) -> dict[str, tuple[str, Position]]:
+    """What two copies of these folders have in common."""
+    return {guid: (folder.name, folder.position) for guid, folder in folders.items()}
 
 
 class Sync:
@@ -347,15 +353,16 @@ class Sync:
             catalog = self.mailbox.catalog
             if catalog.get("generation", 0) != request.generation:
                 return False
-            if request.record != catalog.get(f"peer {self.peer}"):
+            if request.record != catalog.base(self.peer):
                 with catalog.transaction():
-                    catalog.set(f"peer {self.peer}", request.record)
+                    catalog.set_folders(request.folders, self.peer)
+                    catalog.set_base(self.peer, request.record)
             self.mailbox.mark_synced(self.peer, request.record["token"], request.record["digest"])
             return not (remote and quarantine.release(self.mailbox))
 
     def _build(self, remote: Remote | None) -> Request | None:
         mailbox, catalog = self.mailbox, self.mailbox.catalog
-        last, generation = catalog.get(f"peer {self.peer}"), catalog.get("generation", 0)
+        last, generation = catalog.base(self.peer), catalog.get("generation", 0)
         if mailbox.missing or mailbox.unreadable or (remote.generation != generation if remote else not last):
             return None
         folders, serial = catalog.folders(), remote.serial if remote else last["serial"]
@@ -370,22 +377,17 @@ class Sync:
             files = {name: self.home.read_file(name) for name in mailbox.listing.files.keys() | remote.files.keys()}
             files = {name: content for name, content in files.items() if content != remote.files.get(name)}
         else:
-            positions = {guid: position for guid, (_name, position) in last["folders"].items()}
+            synced = catalog.folders(self.peer)
+            positions = {guid: folder.position for guid, folder in synced.items()}
             files = {
                 key.removeprefix(FILE): self.home.read_file(key.removeprefix(FILE))
                 for key in registers
                 if key.startswith(FILE)
             }
         token = os.urandom(8).hex()
-        record = {
-            "token": token,
-            "digest": mailbox.listing.digest(),
-            "serial": catalog.serial,
-            "folders": {guid: [folder.name, list(folder.position)] for guid, folder in folders.items()},
-        }
-        if not remote and not (added or tombstones or registers) and record["folders"] == last["folders"]:
-            unchanged = {**last, "digest": record["digest"]}
-            return Request({}, [], unchanged, generation, empty=True)
+        record = {"token": token, "digest": mailbox.listing.digest(), "serial": catalog.serial}
+        if not remote and not (added or tombstones or registers) and _layout(folders) == _layout(synced):
+            return Request({}, [], {**last, "digest": record["digest"]}, folders, generation, empty=True)
         request = Request(
             {
                 "base": "" if remote else last["token"],
@@ -403,6 +405,7 @@ class Sync:
             },
             [],
             record,
+            folders,
             generation,
         )
         for guid, folder in folders.items():
@@ -444,7 +447,7 @@ class Sync:
     def _attach_messages(self, request: Request, rows: Iterable[Row], moved: set[str]) -> None:
         """Only messages that are new to the mailbox: for a COPY or a MOVE the other side links its own file."""
         budget, seen = INLINE_BYTES, set(moved)
-        serial = self.mailbox.catalog.get(f"peer {self.peer}")["serial"]
+        serial = self.mailbox.catalog.base(self.peer)["serial"]
         for row in rows:
             if row.guid in seen or self.mailbox.catalog.rows("guid = ? AND +serial <= ? LIMIT 1", row.guid, serial):
                 continue
