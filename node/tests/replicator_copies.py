@@ -65,8 +65,12 @@ class Copy:
 
         return Sync(self.mailbox, other.node, call, Host(lambda: None, lambda: None))
 
-    def sync(self, other, compare=False):
-        self.syncing(other).run(compare)
+    def sync(self, other, compare=False, named=None):
+        self.syncing(other).run(compare, named)
+
+    def named(self, *names):
+        """As Dovecot's hook reports them."""
+        return frozenset((name, index.read(self.home.folder(name)).uidvalidity) for name in names)
 
     def create(self, name):
         if name not in self.folders():

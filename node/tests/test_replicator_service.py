@@ -19,6 +19,7 @@ from replicator_copies import NAME, Copy
 from ha_mail import Problem, daemon
 from ha_mail.store.replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail.store.replicator.election import Role
+from ha_mail.store.replicator.home import Home
 from ha_mail.store.replicator.link import CatchUp, Link
 from ha_mail.store.replicator.seat_table import SeatTable
 from ha_mail.store.replicator.service import Service
@@ -75,11 +76,12 @@ class Site:
             )
         )
 
-    def hook(self, node, path, seat="s1", secret=None):
+    def hook(self, node, path, seat="s1", secret=None, folder=None):
         service = self.services[node]
         body = f"{secret or service.secret} {seat} {NAME}".encode()
         try:
-            return urllib.request.urlopen(f"http://127.0.0.1:{service.settings.port}/{path}", body, 60).status
+            url, headers = f"http://127.0.0.1:{service.settings.port}/{path}", {"X-Folder": folder} if folder else {}
+            return urllib.request.urlopen(urllib.request.Request(url, body, headers), timeout=60).status
         except urllib.error.HTTPError as error:
             return error.code
 
@@ -125,6 +127,21 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.hook("b", "open") == 200
     assert site.copies["b"].contents() == site.copies["a"].contents()
     assert site.copies["b"].append("INBOX") == 3
+
+
+def test_the_hook_names_a_folder_and_any_other_header_means_a_scan(site):
+    primary, stored = site.copies["a"], "R&-D/&U,BTFw- Entw&APw-rfe"
+    primary.create(stored)
+    site.hook("a", "committed")
+    site.settle()
+    [(_name, uidvalidity)] = primary.named(stored)
+    name = "R&D/台北 Entwürfe".encode().hex()
+    for header in (f"{uidvalidity} {name}", f"{uidvalidity + 1} {name}", f"{uidvalidity} 2e2e", "1 ff", "nonsense"):
+        primary.append(stored)
+        with mock.patch.object(Home, "scan", autospec=True, side_effect=Home.scan) as scan:
+            assert site.hook("a", "committed", folder=header) == 200
+        assert scan.called == (header != f"{uidvalidity} {name}")
+        assert site.copies["b"].contents() == primary.contents()
 
 
 def test_the_election_hears_of_each_sync_after_the_catch_up(site):

@@ -479,7 +479,8 @@ class History:
 
     FOLDERS = ("INBOX", "A", "A/B", "-C")
 
-    def __init__(self, root, seed, monkeypatch):
+    def __init__(self, root, seed, monkeypatch, naming=False):
+        self.naming = naming
         self.random, self.steps_left = random.Random(seed), None
         self.copies = [Copy(root, node) for node in "abc"]
         self.primary, self.promotions = self.copies[0].open("0"), 0
@@ -518,6 +519,9 @@ class History:
             guid = f"{len(self.stored):032x}"
             copy.append(folder, guid, queue_id=choose(["", f"Q{guid}"]))
             self.stored.add(guid)
+            if self.naming:
+                self.acknowledge(folder)
+                return
         elif action == "expunge":
             name, uid, guid = choose(messages)
             copy.expunge(name, uid)
@@ -532,6 +536,16 @@ class History:
             copy.delete(folder)
             self.expunged |= set(contents[folder].values())
         copy.observe()
+
+    def acknowledge(self, folder):
+        """As the service does for a hook that names the folder."""
+        copy, named = self.primary, self.primary.named(folder)
+        other = next(other for other in self.copies if other is not copy)
+        if self.interrupted(lambda: copy.sync(other, named=named)):
+            copy.sync(other, named=named)
+        assert other.contents()[folder].keys() == copy.contents()[folder].keys()
+        if sync_token(copy.home, other.node) == sync_token(other.home, copy.node) is not None:
+            assert other.folders() == copy.folders()
 
     def promote(self):
         self.primary, self.promotions = self.random.choice(self.copies), self.promotions + 1
@@ -574,9 +588,10 @@ class History:
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("SEEDS", "12"))))
-def test_random_histories_converge_and_lose_nothing(tmp_path, monkeypatch, seed):
+@pytest.mark.parametrize("naming", [False, True])
+def test_random_histories_converge_and_lose_nothing(tmp_path, monkeypatch, seed, naming):
     monkeypatch.setattr(sync.log, "notice", lambda _text: None)
-    history = History(tmp_path, seed, monkeypatch)
+    history = History(tmp_path, seed, monkeypatch, naming)
     history.run()
     first, *others = history.copies
     counts = collections.Counter(first.guids())

@@ -16,7 +16,7 @@ for peer, (template, *names) in json.load(sys.stdin):
         for name in names:
             clone = Mailbox("/srv/mail", name)
             shutil.copytree(f"{work}/home", clone.home.path)
-            clone.mark_synced(peer, "cloned", clone.home.scan().digest())
+            clone.mark_synced(peer, "cloned", clone.home.scan().fingerprint())
 """
 # For a primary: ADDRESS MESSAGES. An import is much faster than one `doveadm save` for each message. The file names
 # become GUIDs, and must differ between imports: a backup takes messages with the same GUID for copies.

@@ -36,8 +36,13 @@ COMMIT;
 FOLDER_SCHEMA = """
 CREATE TABLE IF NOT EXISTS folders (copy TEXT, guid TEXT, name BLOB, uidvalidity INTEGER, log_sequence INTEGER,
     log_offset INTEGER, log_checksum INTEGER, stamp TEXT, serial INTEGER, PRIMARY KEY (copy, guid)) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS folders_by_name ON folders (name) WHERE copy = '';
+CREATE INDEX IF NOT EXISTS folders_by_serial ON folders (serial) WHERE copy = '';
+CREATE INDEX IF NOT EXISTS registers_by_serial ON registers (serial);
 """
 HERE = ""
+# The setting with the serial of the last removal of a folder.
+FOLDER_REMOVED = "folder removed"
 FOLDER_COLUMNS = "guid, name, uidvalidity, log_sequence, log_offset, log_checksum, stamp"
 COLUMNS = "folder, uid, guid, id, checksum"
 # Marks the id of a message that was stored again on purpose after its deletion, as a restore does.
@@ -165,7 +170,10 @@ class Catalog:
         self.database.execute("INSERT OR REPLACE INTO settings VALUES (?, ?)", (key, json.dumps(value)))
 
     def base(self, peer: str) -> dict[str, Any]:
-        """The ``token``, ``digest`` and ``serial`` of the last sync with a peer; empty if a delta is impossible."""
+        """The ``token``, ``digest`` and ``serial`` of the last sync with a peer; empty if a delta is impossible.
+
+        ``extends`` is true if the peer said that it knows the request of that name.
+        """
         return dict(self.get(f"peer base {peer}", {}))
 
     def set_base(self, peer: str, base: dict[str, Any]) -> None:
@@ -192,8 +200,30 @@ class Catalog:
         """By GUID."""
         return self._folders("folders WHERE copy = ?", copy)
 
-    def update_folders(self, folders: dict[str, Folder], copy: str = HERE) -> None:
-        """Add or replace folders. Names are stored as bytes, because they need not be valid UTF-8."""
+    def folder(self, guid: str, copy: str = HERE) -> Folder | None:
+        """One folder."""
+        return self._folders("folders WHERE copy = ? AND guid = ?", copy, guid).get(guid)
+
+    def folders_named(self, name: str) -> dict[str, Folder]:
+        """At most one, unless the mailbox is damaged."""
+        return self._folders("folders INDEXED BY folders_by_name WHERE copy = '' AND name = ?", os.fsencode(name))
+
+    def changed_folders(self, after_serial: int) -> dict[str, Folder] | None:
+        """Those that were added or changed; None if one was removed."""
+        if self.get(FOLDER_REMOVED, -1) > after_serial:
+            return None
+        return self._folders("folders INDEXED BY folders_by_serial WHERE copy = '' AND serial > ?", after_serial)
+
+    def advance_folders(self, folders: dict[str, Folder], copy: str = HERE) -> None:
+        """Update folders that exist under these names."""
+        self.database.executemany(
+            "UPDATE folders SET uidvalidity = ?, log_sequence = ?, log_offset = ?, log_checksum = ?, stamp = ?, "
+            "serial = ? WHERE copy = ? AND guid = ?",
+            ((one.uidvalidity, *one.position, one.stamp, self.serial, copy, guid) for guid, one in folders.items()),
+        )
+
+    def _insert_folders(self, folders: dict[str, Folder], copy: str) -> None:
+        """Names are stored as bytes, because they need not be valid UTF-8."""
         self.database.executemany(
             "INSERT OR REPLACE INTO folders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
             (
@@ -207,7 +237,12 @@ class Catalog:
         before = self.folders(copy)
         gone = before.keys() - folders.keys()
         self.database.executemany("DELETE FROM folders WHERE copy = ? AND guid = ?", ((copy, guid) for guid in gone))
-        self.update_folders({guid: one for guid, one in folders.items() if before.get(guid) != one}, copy)
+        if gone and copy == HERE:
+            self.set(FOLDER_REMOVED, self.serial)
+        changed = {guid: one for guid, one in folders.items() if before.get(guid) != one}
+        in_place = {guid: one for guid, one in changed.items() if guid in before and before[guid].name == one.name}
+        self.advance_folders(in_place, copy)
+        self._insert_folders({guid: one for guid, one in changed.items() if guid not in in_place}, copy)
 
     def rows(self, condition: str, *values: object) -> list[Row]:
         """Messages that meet a condition, which is always a literal of ours."""
@@ -270,6 +305,11 @@ class Catalog:
         """By key. Keys are stored as JSON, because file names need not be valid UTF-8."""
         found = self.database.execute("SELECT key, value, at FROM registers WHERE serial > ?", (after_serial,))
         return {json.loads(key): Register(json.loads(value), at) for key, value, at in found}
+
+    def has_new_deletions_or_registers(self, after_serial: int) -> bool:
+        """Whether there is any, without reading them."""
+        query = "SELECT 1 FROM tombstones WHERE serial > ? UNION ALL SELECT 1 FROM registers WHERE serial > ? LIMIT 1"
+        return self.database.execute(query, (after_serial, after_serial)).fetchone() is not None
 
     def set_registers(self, registers: dict[str, Register]) -> None:
         """Store registers."""

@@ -15,7 +15,7 @@ from ha_mail.site import Mode
 from ha_mail.store.replicator.election import Standing
 from ha_mail.store.replicator.settings import Settings
 
-# Requests that carry message files in bulk. New mail of up to 1 MB travels inside "apply", which is never delayed.
+# Requests that carry message files in bulk. New mail of up to 1 MB travels undelayed, in "apply" or "extend".
 BULK_OPERATIONS = ("stage", "fetch")
 BURST_SECONDS = 0.25
 

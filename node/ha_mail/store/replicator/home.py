@@ -35,6 +35,9 @@ MAX_KEPT_NAME_CHARACTERS = 50
 MOVING_PREFIX = "ha-mail-moving-"
 LINK = b"\0link\0"
 
+# The folders, as (name, UIDVALIDITY), that have all the changes that were reported. None: any part may have changed.
+Named = frozenset[tuple[str, int]] | None
+
 
 class Listing(NamedTuple):
     """A stamp for each folder and small file, which changes whenever that does."""
@@ -43,9 +46,34 @@ class Listing(NamedTuple):
     files: dict[str, str]
 
     def digest(self) -> str:
-        """One stamp for the mailbox."""
+        """One stamp for the mailbox. Backups store it."""
         text = ascii((sorted(self.folders.items()), sorted(self.files.items())))
         return hashlib.blake2b(text.encode(), digest_size=12).hexdigest()
+
+    def fingerprint(self) -> str:
+        """Like the digest, but :func:`restamp` can follow the change of one folder without a scan."""
+        value = 0
+        for kind, stamps in (("folder", self.folders), ("file", self.files)):
+            for name, stamp in stamps.items():
+                value ^= _hash(kind, name, stamp)
+        return f"{value:024x}"
+
+    def matches(self, recorded: str | None) -> bool:
+        """Whether nothing has changed since a sync. The previous release recorded the digest."""
+        return recorded == self.fingerprint() or recorded == self.digest()
+
+
+def _hash(kind: str, name: str, stamp: str) -> int:
+    return int.from_bytes(hashlib.blake2b(os.fsencode(f"{kind}\0{name}\0{stamp}"), digest_size=12).digest())
+
+
+def restamp(fingerprint: str, folder: str, old: str, new: str) -> str:
+    """The fingerprint of a listing after the stamp of one folder has changed."""
+    return f"{int(fingerprint, 16) ^ _hash('folder', folder, old) ^ _hash('folder', folder, new):024x}"
+
+
+def _folder_stamp(directory: str) -> str:
+    return " ".join(_stamp(directory + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}"))
 
 
 def _stamp(path: str) -> str:
@@ -90,6 +118,10 @@ class Home:
         """The UIDs of the message files in a folder."""
         return {int(found[1]) for found in map(MESSAGE_FILE.fullmatch, disk.names(self.folder(folder))) if found}
 
+    def stamp(self, folder: str) -> str:
+        """What a scan would list for one folder."""
+        return _folder_stamp(self.folder(folder))
+
     def scan(self) -> Listing:
         """List folders and small files. The cost does not depend on the number of messages."""
         listing, parents = Listing({}, {}), [""]
@@ -99,9 +131,7 @@ class Home:
                 if len(os.fsencode(entry.path)) > MAX_PATH_BYTES:
                     continue
                 if entry.name == MESSAGES and parent:
-                    listing.folders[parent[:-1]] = " ".join(
-                        _stamp(entry.path + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}")
-                    )
+                    listing.folders[parent[:-1]] = _folder_stamp(entry.path)
                 elif entry.name != MESSAGES and entry.is_dir(follow_symlinks=False):
                     parents.append(f"{parent}{entry.name}/")
         for parent in FILE_DIRECTORIES:

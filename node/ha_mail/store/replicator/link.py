@@ -16,7 +16,7 @@ from ha_mail import log
 from ha_mail.store.replicator import wire
 from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import SENDING, SERVING, Role
-from ha_mail.store.replicator.home import Home
+from ha_mail.store.replicator.home import Home, Named
 from ha_mail.store.replicator.mailbox import sync_token
 from ha_mail.store.replicator.membership import NEVER, Member, Membership
 from ha_mail.store.replicator.observe import Busy
@@ -66,7 +66,7 @@ class Link:
         membership: Membership,
         table: SeatTable,
         placement: Placement,
-        sync: Callable[[str, str, str, bool], bool],
+        sync: Callable[[str, str, str, bool, Named], bool],
     ) -> None:
         """:param sync: ``Primary.sync``"""
         self.member, self.name, self.settings = member, member.name, membership.settings
@@ -163,7 +163,7 @@ class Link:
         """Whether a mailbox of the seat is stale on the node, although that counts as in sync."""
         return self._bad_count[seat] > 0
 
-    def replicate(self, mailbox: str, seat: str, wait: bool) -> bool:
+    def replicate(self, mailbox: str, seat: str, wait: bool, named: Named = None) -> bool:
         """Queue a change, and with ``wait`` return whether the node got it in time."""
         timeout, state = self.settings.sync_timeout_seconds, self._table.states[seat]
         wait = wait and timeout > 0 and self.name in self.settings.seats[seat]
@@ -174,11 +174,11 @@ class Link:
             or (state.role is Role.SUSPECT and time.monotonic() - self._membership.awake_since < timeout)
         )
         if not wait or not reachable or self.degraded or mailbox in self._slow or mailbox in self.bad:
-            self.queue.add(mailbox, seat)
+            self.queue.add(mailbox, seat, named=named)
             self.unprotected_writes += wait
             return False
         waiter, copied = threading.Event(), self.copied
-        self.queue.add(mailbox, seat, waiter=waiter)
+        self.queue.add(mailbox, seat, waiter=waiter, named=named)
         if waiter.wait(timeout):
             return True
         self.timeouts += 1
@@ -199,7 +199,7 @@ class Link:
 
     def _run(self, job: Job) -> None:
         try:
-            if not self._sync(job.mailbox, job.seat, self.name, job.compare) and job.waiters:
+            if not self._sync(job.mailbox, job.seat, self.name, job.compare, job.named) and job.waiters:
                 # Dovecot knows of a move that our list lacks. The list queues the mailbox again when it has it.
                 if time.time() - job.since < MAX_LAG_SECONDS:
                     raise wire.Unavailable(f"the directory has {job.mailbox} at another seat than {job.seat}")
@@ -285,14 +285,16 @@ class Link:
         while batch := list(itertools.islice(remaining, SWEEP_BATCH)):
             if self.catch_ups.get(seat) is not catch_up:
                 return
-            busy = {job.mailbox for job in self.queue.jobs()} if catch_up.listed else set()
+            jobs = self.queue.jobs() if catch_up.listed else []
+            busy, scanning = {job.mailbox for job in jobs}, {job.mailbox for job in jobs if not job.named}
             ours = [sync_token(Home(f"{self.settings.root}/{name}"), self.name) for name in batch]
             theirs = self.member.client.call("tokens", {"mailboxes": batch, "seat": seat})[0]
             for name, our_token, their_token in zip(batch, ours, theirs, strict=True):
-                if (not our_token or our_token != their_token) and name not in busy:
+                if (not our_token or our_token != their_token) and name not in scanning:
                     if not catch_up.listed:
                         catch_up.backlog.add(name)
-                    self.queue.add(name, seat, compare=True)
+                    # A change that is on its way explains a difference, so a scan is enough.
+                    self.queue.add(name, seat, compare=name not in busy)
             catch_up.checked += 0 if catch_up.listed else len(batch)
         catch_up.listed = True
         pause = (time.monotonic() - started) * len(self.catch_ups) / RESWEEP_SHARE

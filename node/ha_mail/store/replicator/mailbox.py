@@ -105,7 +105,7 @@ def sync_token(home: Home, peer: str) -> str | None:
         return ABSENT
     try:
         mark = disk.read_json(f"{home.state}/synced.{peer}")
-        unchanged = mark and not disk.names(f"{home.state}/kept") and mark[1] == home.scan().digest()
+        unchanged = mark and not disk.names(f"{home.state}/kept") and home.scan().matches(mark[1])
     except OSError:
         return None  # the sync of this one mailbox reports it
     return str(mark[0]) if unchanged else None

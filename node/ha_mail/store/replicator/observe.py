@@ -14,7 +14,7 @@ import time
 
 from ha_mail.store.replicator import disk, index, index_writer, message
 from ha_mail.store.replicator.catalog import ARRIVING, RESTORED, Folder, Register, Row
-from ha_mail.store.replicator.home import SUBSCRIPTIONS, Listing
+from ha_mail.store.replicator.home import SUBSCRIPTIONS, Listing, Named
 from ha_mail.store.replicator.mailbox import Mailbox
 
 # How long a folder may look damaged or gone because Dovecot is in the middle of creating, renaming or deleting it.
@@ -77,6 +77,12 @@ def observe(mailbox: Mailbox, authority: Authority, full: bool = False) -> None:
     raise Busy(f"messages were expunged during each of {MAX_PASSES} reads")
 
 
+def observe_named(mailbox: Mailbox, named: Named) -> None:
+    """On the primary: read only the named folders if they have just new messages and flags, and otherwise all."""
+    if not (named and _NamedPass(mailbox).read(named)):
+        observe(mailbox, Authority.PRIMARY)
+
+
 class _Pass:
     """One scan of the mailbox."""
 
@@ -85,7 +91,7 @@ class _Pass:
         self.buried = buried
         self.mailbox, self.catalog, self.home = mailbox, mailbox.catalog, mailbox.home
         self.authority, self.full, self.wait = authority, full, wait
-        self.before = self.catalog.folders()
+        self.before: dict[str, Folder] = {}
         self.observed_at = self.catalog.get("observed")
         # A copy from before the catalog may differ from its peer in any way. Both are united, by plain keys.
         self.first = self.observed_at is None
@@ -96,7 +102,7 @@ class _Pass:
         self.deleted = self.lost = self.needs_another = False
 
     def run(self) -> None:
-        listing = self.home.scan()
+        self.before, listing = self.catalog.folders(), self.home.scan()
         changed = self._read_folders(listing)
         gone = self.before.keys() - self.folders.keys()
         deletions = self._deletions(gone)
@@ -220,10 +226,14 @@ class _Pass:
                     return [first._replace(id=f"{delivery} {first.folder}"), row._replace(id=delivery)]
         return [row]
 
+    def _folder(self, guid: str) -> Folder | None:
+        return self.folders.get(guid)
+
     def _stat(self, row: Row) -> os.stat_result | None:
+        folder = self._folder(row.folder)
         try:
-            return os.stat(self.home.message(self.folders[row.folder].name, row.uid))
-        except (KeyError, FileNotFoundError):
+            return os.stat(self.home.message(folder.name, row.uid)) if folder else None
+        except FileNotFoundError:
             return None
 
     def _source_of(self, row: Row) -> Row:
@@ -316,3 +326,37 @@ class _Pass:
         # A former primary finds its last changes late. They must not win over what users did since.
         at = time.time() if self.authority is Authority.PRIMARY else self.observed_at
         return float(max(at, previous.at + 0.001 if previous else 0))
+
+
+class _NamedPass(_Pass):
+    """Reads the new records of some logs. It takes no expunge, because only a scan finds the target of a MOVE."""
+
+    def __init__(self, mailbox: Mailbox) -> None:
+        super().__init__(mailbox, Authority.PRIMARY, full=False, buried={}, wait=False)
+
+    def _folder(self, guid: str) -> Folder | None:
+        return self.catalog.folder(guid)
+
+    def read(self, named: frozenset[tuple[str, int]]) -> bool:
+        """False if the mailbox has to be scanned."""
+        if self.first or self.mailbox.missing or self.mailbox.unreadable:
+            return False
+        changed = {}
+        for name, uidvalidity in sorted(named, key=lambda entry: (entry[0] != "INBOX", entry)):
+            found = list(self.catalog.folders_named(name).items())
+            if len(found) != 1 or found[0][1].uidvalidity != uidvalidity:
+                return False
+            (guid, known), stamp = found[0], self.home.stamp(name)
+            changes = index.read_changes(self.home.folder(name), known.position)
+            if not changes or changes.expunged or changes.marked_deleted or changes.uidvalidity not in (0, uidvalidity):
+                return False
+            if (changes.position, stamp) != (known.position, known.stamp):
+                self.folders[guid], changed[guid] = Folder(name, uidvalidity, changes.position, stamp), changes
+        if changed:
+            with self.catalog.transaction():
+                for guid, changes in changed.items():
+                    self._update_messages(guid, changes, whole=False)
+                self.catalog.advance_folders(self.folders)
+                if self.lost or self.mailbox.missing:
+                    self.mailbox.forget_peers()
+        return not self.needs_another

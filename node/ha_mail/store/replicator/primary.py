@@ -17,10 +17,11 @@ from ha_mail.store.replicator import (
 from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import RECEIVING, SENDING, SERVING, Role, State
 from ha_mail.store.replicator.far import FarSite
+from ha_mail.store.replicator.home import Named
 from ha_mail.store.replicator.link import Link
 from ha_mail.store.replicator.mailbox import ABSENT, Mailbox, Store
 from ha_mail.store.replicator.membership import Membership
-from ha_mail.store.replicator.observe import Authority, observe
+from ha_mail.store.replicator.observe import observe_named
 from ha_mail.store.replicator.replays import Replays
 from ha_mail.store.replicator.replica import Reply
 from ha_mail.store.replicator.seat_table import SeatTable
@@ -65,7 +66,7 @@ class Primary:
             for link in self.targets(seat):
                 link.queue.add(mailbox, seat, compare)
 
-    def changed(self, mailbox: str, seat: str, wait: bool) -> None:
+    def changed(self, mailbox: str, seat: str, wait: bool, named: Named = None) -> None:
         """Dovecot has committed a change, and answers its client when this returns."""
         if self.table.states[seat].role in RECEIVING:
             primary = self.primary_of(seat)
@@ -74,12 +75,12 @@ class Primary:
                     self.links[primary].member.client.call("touched", {"mailbox": mailbox, "seat": seat}, timeout=1)
             return
         targets = self.targets(seat)
-        confirmed = [link.replicate(mailbox, seat, wait) for link in targets]
+        confirmed = [link.replicate(mailbox, seat, wait, named) for link in targets]
         if wait and not any(confirmed):
             # The tombstones have to be on this disk at least.
             with self.store.use(mailbox) as copy, copy.locked():
                 self._prepare(copy, seat, (*SERVING, Role.CLOSING))
-                observe(copy, Authority.PRIMARY)
+                observe_named(copy, named)
 
     def open(self, mailbox: str, seat: str) -> None:
         """Prepare a mailbox for sessions."""
@@ -152,7 +153,7 @@ class Primary:
         suspect = mailbox in self.links[peer].bad or stores.is_closed(f"{self.settings.root}/{mailbox}")
         return suspect and self.placement.refresh(0) and mailbox not in self.placement.seats
 
-    def sync(self, mailbox: str, seat: str, peer: str, compare: bool) -> bool:
+    def sync(self, mailbox: str, seat: str, peer: str, compare: bool, named: Named = None) -> bool:
         """Bring one copy of a mailbox up to date; False if the mailbox belongs to another seat or store."""
         if self.has_moved(mailbox, seat) or self._is_on_shared_store(mailbox, peer):
             return False
@@ -161,5 +162,5 @@ class Primary:
         )[0] == [ABSENT]:
             return True
         with self.syncing(mailbox, seat, peer) as sync:
-            sync.run(compare)
+            sync.run(compare, named)
         return True

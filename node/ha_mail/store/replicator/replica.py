@@ -12,7 +12,7 @@ from typing import Any
 
 from ha_mail.store.replicator import disk, index, index_writer, opening, quarantine, scrub
 from ha_mail.store.replicator.catalog import ARRIVING, Folder, Register, Row
-from ha_mail.store.replicator.home import MOVING_PREFIX
+from ha_mail.store.replicator.home import MOVING_PREFIX, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, Incoming, name_of
 from ha_mail.store.replicator.index import Position
 from ha_mail.store.replicator.mailbox import Mailbox
@@ -21,7 +21,20 @@ from ha_mail.store.replicator.observe import authority_of, observe
 Arguments = dict[str, Any]
 Reply = tuple[Any, list[bytes]]
 DELIVERY_ID = re.compile(r"d:\S+")
-OPERATIONS = ("describe", "rows", "tombstones", "kept", "fetch", "flags", "count", "stage", "apply", "verify", "purge")
+OPERATIONS = (
+    "describe",
+    "rows",
+    "tombstones",
+    "kept",
+    "fetch",
+    "flags",
+    "count",
+    "stage",
+    "apply",
+    "extend",
+    "verify",
+    "purge",
+)
 
 
 def digest_of(values: Iterable[object]) -> str:
@@ -41,6 +54,10 @@ def rows_digest(mailbox: Mailbox, folder: str) -> str:
 def tombstones_digest(mailbox: Mailbox) -> str:
     """Of all tombstones."""
     return digest_of(mailbox.catalog.database.execute("SELECT id FROM tombstones ORDER BY id"))
+
+
+def _folder(entry: dict[str, Any], stamp: str) -> Folder:
+    return Folder(entry["name"], entry["uidvalidity"], Position(*entry["position"]), stamp)
 
 
 class Replica:
@@ -84,7 +101,7 @@ class Replica:
         listing = self.home.scan()
         files = {name: content for name in listing.files if (content := self.home.read_file(name)) is not None}
         return {
-            "digest": listing.digest(),
+            "digest": listing.fingerprint(),
             "registers": catalog.registers(),
             "tombstones": tombstones_digest(mailbox),
             "files": list(files),
@@ -164,23 +181,17 @@ class Replica:
         mailbox, catalog = self.mailbox, self.mailbox.catalog
         last = catalog.base(self.sender)
         expected = arguments.get("digest") or (last.get("digest") if last.get("token") == arguments["base"] else None)
-        if expected != self.home.scan().digest():
+        if not self.home.scan().matches(expected):
             return {"stale": True}, []
-        parts = dict(zip(map(tuple, arguments["parts"]), contents, strict=True))
-        inline = {name: content for (kind, name, _file), content in parts.items() if kind == "message"}
-        if inline:
-            self.incoming.store([(name, 0, True) for name in inline], list(inline.values()))
+        parts = self._receive(arguments, contents)
 
         names, wanted = self._names(), arguments["folders"]
         added = [Row(*row) for row in arguments["add"]]
         damaged = set(map(tuple, arguments["damaged"]))
         present = {row[:2]: catalog.row(row.folder, row.uid) for row in added}
         new = [row for row in added if row[:2] in damaged or not (old := present[row[:2]]) or old.guid != row.guid]
-        needed = {
-            name_of(row): row[:2] for row in new if not self.incoming.has(row) and not self._link_twin(row, names)
-        }
-        if needed:
-            return {"need": list(needed.values())}, []
+        if needed := self._needed(new):
+            return {"need": needed}, []
 
         if mailbox.served:
             # A handover ends sessions that wait between recording an expunge and removing its file.
@@ -190,12 +201,7 @@ class Replica:
         self._announce(added, {guid: folder["name"] for guid, folder in wanted.items() if guid not in names})
         self._arrange_folders(names, {guid: folder["name"] for guid, folder in wanted.items()})
         self._link_messages(new, names, damaged)
-        for guid, folder in wanted.items():
-            self._write_index(
-                self.home.folder(names[guid]),
-                folder,
-                {file: parts["index", guid, file] for file in folder.get("files", [])},
-            )
+        self._write_indexes(wanted, parts)
         for name in arguments["files"]:
             self.home.write_file(name, parts.get(("file", name, "")))
         self.home.drop_list_index()
@@ -217,7 +223,58 @@ class Replica:
             self.home.remove_folder(names[guid])
         self.incoming.clear()
         self._finish(wanted, arguments["token"])
-        return {"kept": quarantine.release(mailbox)}, []
+        return {"kept": quarantine.release(mailbox), "extends": True}, []
+
+    def extend(self, arguments: Arguments, contents: list[bytes]) -> Reply:
+        """An apply that only adds to the folders that it lists. No other folder is looked at."""
+        mailbox, catalog, wanted = self.mailbox, self.mailbox.catalog, arguments["folders"]
+        last = catalog.base(self.sender)
+        before = {
+            guid: known
+            for guid, one in wanted.items()
+            if (known := catalog.folder(guid))
+            and (known.name, known.stamp) == (one["name"], self.home.stamp(known.name))
+        }
+        # A copy that served, or that was observed since its last sync, may have changes in any folder.
+        unchanged = last.get("token") == arguments["base"] and last["serial"] == catalog.serial and not mailbox.served
+        added = [Row(*row) for row in arguments["add"]]
+        if not unchanged or before.keys() != wanted.keys() or any(catalog.row(row.folder, row.uid) for row in added):
+            return {"stale": True}, []
+        parts = self._receive(arguments, contents)
+        if needed := self._needed(added):
+            return {"need": needed}, []
+
+        self._announce(added, {})
+        self._link_messages(added, {guid: folder.name for guid, folder in before.items()}, set())
+        self._write_indexes(wanted, parts)
+        self.home.drop_list_index()
+        self.incoming.clear()
+        folders, digest = {}, last["digest"]
+        for guid, one in wanted.items():
+            folders[guid] = _folder(one, self.home.stamp(one["name"]))
+            digest = restamp(digest, one["name"], before[guid].stamp, folders[guid].stamp)
+        # No other peer has to be forgotten: the last apply did that, and the serial shows that none was added.
+        with catalog.transaction():
+            catalog.set(ARRIVING, {})
+            catalog.add(added)
+            catalog.advance_folders(folders)
+            catalog.advance_folders(folders, self.sender)
+            catalog.set_base(self.sender, {"token": arguments["token"], "digest": digest, "serial": catalog.serial})
+        mailbox.mark_synced(self.sender, arguments["token"], digest)
+        return {"kept": quarantine.release(mailbox), "extends": True}, []
+
+    def _receive(self, arguments: Arguments, contents: list[bytes]) -> dict[tuple[str, ...], bytes]:
+        """Store the messages that came with a request, and return all its parts."""
+        parts = dict(zip(map(tuple, arguments["parts"]), contents, strict=True))
+        inline = {name: content for (kind, name, _file), content in parts.items() if kind == "message"}
+        if inline:
+            self.incoming.store([(name, 0, True) for name in inline], list(inline.values()))
+        return parts
+
+    def _needed(self, new: list[Row]) -> list[tuple[str, int]]:
+        """The messages whose files have to be staged first."""
+        needed = {name_of(row): row[:2] for row in new if not self.incoming.has(row) and not self._link_twin(row)}
+        return list(needed.values())
 
     def _discard(self, path: str, preserve: bool) -> None:
         """If the primary has lost a file, the source of a MOVE here may be the last good copy of it."""
@@ -237,12 +294,12 @@ class Replica:
                 catalog.set(ARRIVING, {"ids": ids, "folders": {name: guid for guid, name in new_folders.items()}})
             catalog.flush()
 
-    def _link_twin(self, row: Row, names: dict[str, str]) -> bool:
+    def _link_twin(self, row: Row) -> bool:
         twins = self.mailbox.catalog.rows("guid = ? AND +checksum = ? LIMIT 3", row.guid, row.checksum)
         return any(
-            self.incoming.link(self.home.message(names[twin.folder], twin.uid), row)
+            self.incoming.link(self.home.message(folder.name, twin.uid), row)
             for twin in twins
-            if twin.folder in names
+            if (folder := self.mailbox.catalog.folder(twin.folder))
         )
 
     def _dropped(
@@ -297,9 +354,12 @@ class Replica:
         for folder in {row.folder for row in rows}:
             disk.sync(self.home.folder(names[folder]))
 
+    def _write_indexes(self, wanted: dict[str, dict[str, Any]], parts: dict[tuple[str, ...], bytes]) -> None:
+        for guid, folder in wanted.items():
+            if files := {file: parts["index", guid, file] for file in folder.get("files", [])}:
+                self._write_index(self.home.folder(folder["name"]), folder, files)
+
     def _write_index(self, directory: str, folder: dict[str, Any], files: dict[str, bytes]) -> None:
-        if not files:
-            return
         if "start" not in folder:
             index_writer.install(directory, files)
             return
@@ -314,17 +374,15 @@ class Replica:
 
     def _finish(self, wanted: dict[str, dict[str, Any]], token: str) -> None:
         mailbox, catalog, listing = self.mailbox, self.mailbox.catalog, self.home.scan()
-        folders = {
-            guid: Folder(one["name"], one["uidvalidity"], Position(*one["position"]), listing.folders[one["name"]])
-            for guid, one in wanted.items()
-        }
+        folders = {guid: _folder(one, listing.folders[one["name"]]) for guid, one in wanted.items()}
+        digest = listing.fingerprint()
         with catalog.transaction():
             catalog.set_folders(folders)
             catalog.set("files", listing.files)
             catalog.set_folders(folders, self.sender)
-            catalog.set_base(self.sender, {"token": token, "digest": listing.digest(), "serial": catalog.serial})
+            catalog.set_base(self.sender, {"token": token, "digest": digest, "serial": catalog.serial})
         mailbox.missing, mailbox.unreadable = set(), {}
-        mailbox.mark_synced(self.sender, token, listing.digest())
+        mailbox.mark_synced(self.sender, token, digest)
 
 
 def lacking(mailbox: Mailbox, entries: list[quarantine.Kept]) -> int:

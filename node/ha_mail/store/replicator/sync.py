@@ -1,7 +1,8 @@
 """The sending side: makes one other copy of a mailbox equal to the primary's.
 
 Usually one request carries what changed since the last sync. If either copy changed in another way, the copies are
-compared, and the primary first takes over what only the other one has.
+compared, and the primary first takes over what only the other one has. If Dovecot named the folders that changed, and
+they only have new messages and flags, neither side looks at any other folder.
 """
 
 from __future__ import annotations
@@ -17,10 +18,11 @@ from typing import Any
 from ha_mail import log
 from ha_mail.store.replicator import disk, index, message, opening, quarantine, scrub
 from ha_mail.store.replicator.catalog import Folder, Register, Row
+from ha_mail.store.replicator.home import Named, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail.store.replicator.index import Position
 from ha_mail.store.replicator.mailbox import Mailbox
-from ha_mail.store.replicator.observe import FILE, FOLDER, Authority, Busy, observe
+from ha_mail.store.replicator.observe import FILE, FOLDER, Authority, Busy, observe, observe_named
 from ha_mail.store.replicator.quarantine import Kept
 from ha_mail.store.replicator.replica import Arguments, Reply, rows_digest, tombstones_digest
 from ha_mail.store.replicator.salvage import LOST_AT, Editor
@@ -67,6 +69,7 @@ class Request:
     folders: dict[str, Folder]
     generation: int
     empty: bool = False
+    partial: bool = False  # an extend: it has only the folders that changed
 
     def attach(self, kind: str, name: str, file: str, content: bytes) -> None:
         """Add a binary part."""
@@ -88,12 +91,15 @@ class Sync:
         self.damaged_here: set[Place] = set()
         self.damaged_there: set[Place] = set()
         self.deep = False
+        self.named: Named = None
         self.salvaged = self.repaired = 0
         self.lost: list[str] = []  # ids of messages of which neither copy has a usable file
 
-    def run(self, compare: bool = False) -> None:
-        """Return when the other copy has every change that was committed before the call."""
+    def run(self, compare: bool = False, named: Named = None) -> None:
+        """Return when the other copy has every change that was committed before the call, in the named folders."""
         with self.mailbox.peer_locks[self.peer]:
+            if named and not compare and self._extend(named):
+                return
             reason = ""
             for _attempt in range(MAX_ATTEMPTS):
                 try:
@@ -104,6 +110,18 @@ class Sync:
                     # A user moved or deleted what was being read. If it repeats, a comparison finds the damage.
                     compare, reason = compare or bool(reason), str(error)
             raise Busy(f"no sync in {MAX_ATTEMPTS} attempts: {reason}")
+
+    def _extend(self, named: Named) -> bool:
+        """False if anything is unusual, so that both copies have to be scanned."""
+        self.named = named
+        try:
+            with self._locked():
+                request = self._build_extension()
+            return request is not None and self._deliver(request)
+        except (Busy, FileNotFoundError, index.Unreadable):
+            return False
+        finally:
+            self.named = None
 
     def scrub(self, pause: Callable[[int], None]) -> None:
         """Read every message on both copies, and repair what is damaged.
@@ -144,7 +162,10 @@ class Sync:
     def _locked(self, full: bool = False) -> Iterator[None]:
         with self.mailbox.locked():
             self.host.prepare()
-            observe(self.mailbox, Authority.PRIMARY, full)
+            if self.named:
+                observe_named(self.mailbox, self.named)
+            else:
+                observe(self.mailbox, Authority.PRIMARY, full)
             yield
 
     def _ask_flags(self, folder: str) -> Any:
@@ -336,14 +357,16 @@ class Sync:
         """Send the changes; False if the copies have to be compared."""
         with self._locked():
             request = self._build(remote)
-        if request is None:
-            return False
-        reply = {"kept": 0}
+        return request is not None and self._deliver(request, compared=remote is not None)
+
+    def _deliver(self, request: Request, compared: bool = False) -> bool:
+        reply, operation = {"kept": 0}, "extend" if request.partial else "apply"
         if not request.empty:
-            reply = self.call("apply", request.arguments, request.contents)[0]
+            reply = self.call(operation, request.arguments, request.contents)[0]
             if "need" in reply:
                 self._stage(reply["need"])
-                reply = self.call("apply", request.arguments, request.contents)[0]
+                reply = self.call(operation, request.arguments, request.contents)[0]
+            request.record["extends"] = reply.get("extends", False)
         if reply.get("kept", 1):
             return False
         self.repaired += len(self.damaged_there)
@@ -355,10 +378,11 @@ class Sync:
                 return False
             if request.record != catalog.base(self.peer):
                 with catalog.transaction():
-                    catalog.set_folders(request.folders, self.peer)
+                    store = catalog.advance_folders if request.partial else catalog.set_folders
+                    store(request.folders, self.peer)
                     catalog.set_base(self.peer, request.record)
             self.mailbox.mark_synced(self.peer, request.record["token"], request.record["digest"])
-            return not (remote and quarantine.release(self.mailbox))
+            return not (compared and quarantine.release(self.mailbox))
 
     def _build(self, remote: Remote | None) -> Request | None:
         mailbox, catalog = self.mailbox, self.mailbox.catalog
@@ -385,7 +409,7 @@ class Sync:
                 if key.startswith(FILE)
             }
         token = os.urandom(8).hex()
-        record = {"token": token, "digest": mailbox.listing.digest(), "serial": catalog.serial}
+        record = {"token": token, "digest": mailbox.listing.fingerprint(), "serial": catalog.serial}
         if not remote and not (added or tombstones or registers) and _layout(folders) == _layout(synced):
             return Request({}, [], {**last, "digest": record["digest"]}, folders, generation, empty=True)
         request = Request(
@@ -408,18 +432,53 @@ class Sync:
             folders,
             generation,
         )
-        for guid, folder in folders.items():
-            entry = {"name": folder.name, "uidvalidity": folder.uidvalidity, "position": folder.position}
-            theirs = Position(*positions[guid]) if guid in positions and not self.deep else None
-            if theirs != folder.position:
-                self._attach_index(request, guid, entry, theirs)
-            request.arguments["folders"][guid] = entry
+        for guid in folders:
+            self._attach_folder(
+                request, guid, Position(*positions[guid]) if guid in positions and not self.deep else None
+            )
         for name, content in files.items():
             if content is not None:
                 request.attach("file", name, "", content)
         if not remote:
             self._attach_messages(request, added.values(), {guid for _folder, _uid, guid in dropped})
         return request
+
+    def _build_extension(self) -> Request | None:
+        """None unless the peer lacks nothing but messages and log records of folders that it has."""
+        mailbox, catalog = self.mailbox, self.mailbox.catalog
+        last, generation = catalog.base(self.peer), catalog.get("generation", 0)
+        if mailbox.missing or mailbox.unreadable or not last.get("extends"):
+            return None
+        folders = catalog.changed_folders(last["serial"])
+        if folders is None or catalog.has_new_deletions_or_registers(last["serial"]):
+            return None
+        added, digest, positions = catalog.rows("serial > ?", last["serial"]), last["digest"], {}
+        for guid, folder in folders.items():
+            synced = catalog.folder(guid, self.peer)
+            if not synced or synced.name != folder.name:
+                return None
+            digest = restamp(digest, folder.name, synced.stamp, folder.stamp)
+            if synced.position != folder.position:
+                positions[guid] = synced.position
+        if any(row.folder not in positions for row in added):
+            return None
+        if not positions:
+            return Request({}, [], {**last, "digest": digest}, folders, generation, empty=True, partial=True)
+        token = os.urandom(8).hex()
+        arguments: Arguments = {"base": last["token"], "token": token, "folders": {}, "add": added, "parts": []}
+        record = {"token": token, "digest": digest, "serial": catalog.serial}
+        request = Request(arguments, [], record, folders, generation, partial=True)
+        for guid, theirs in positions.items():
+            self._attach_folder(request, guid, theirs)
+        self._attach_messages(request, added, set())
+        return request
+
+    def _attach_folder(self, request: Request, guid: str, theirs: Position | None) -> None:
+        folder = request.folders[guid]
+        entry = {"name": folder.name, "uidvalidity": folder.uidvalidity, "position": folder.position}
+        if theirs != folder.position:
+            self._attach_index(request, guid, entry, theirs)
+        request.arguments["folders"][guid] = entry
 
     def _add_differences(self, remote: Remote, added: dict[Any, Row], dropped: set[tuple[str, int, str]]) -> None:
         catalog = self.mailbox.catalog
@@ -467,13 +526,13 @@ class Sync:
         vanished = None
         for start in range(0, len(places), CHUNK_FILES):
             with self._locked():
-                folders = self.mailbox.catalog.folders()
                 rows = [self.mailbox.catalog.row(*place) for place in places[start : start + CHUNK_FILES]]
+                folders = {row.folder: self.mailbox.catalog.folder(row.folder) for row in rows if row}
             for row in rows:
                 try:
-                    if not row:
+                    if not row or not (folder := folders[row.folder]):
                         raise FileNotFoundError("a message was removed before it was sent")
-                    path = self.home.message(folders[row.folder].name, row.uid)
+                    path = self.home.message(folder.name, row.uid)
                     self._check(row, path)
                     with open(path, "rb") as file:
                         size = os.fstat(file.fileno()).st_size

@@ -7,6 +7,8 @@ import itertools
 import threading
 import time
 
+from ha_mail.store.replicator.home import Named
+
 
 @dataclasses.dataclass
 class Job:
@@ -16,6 +18,7 @@ class Job:
     seat: str
     since: float  # wall clock; of the oldest change
     compare: bool = False  # found by a sweep, not reported by Dovecot
+    named: Named = None
     failures: int = 0
     not_before: float = 0  # monotonic clock
     waiters: list[threading.Event] = dataclasses.field(default_factory=list)
@@ -31,11 +34,15 @@ class SyncQueue:
         self._background: dict[str, Job] = {}
         self._running: dict[str, Job] = {}
 
-    def add(self, mailbox: str, seat: str, compare: bool = False, waiter: threading.Event | None = None) -> None:
+    def add(
+        self, mailbox: str, seat: str, compare: bool = False, waiter: threading.Event | None = None, named: Named = None
+    ) -> None:
         """The waiter is set after a sync that began after this call."""
         with self._changed:
             reported = not compare or mailbox in self._reported
-            job = self._reported.get(mailbox) or self._background.pop(mailbox, None) or Job(mailbox, seat, time.time())
+            job = self._reported.get(mailbox) or self._background.pop(mailbox, None)
+            job = job or Job(mailbox, seat, time.time(), named=named)
+            job.named = job.named | named if job.named and named else None
             job.seat, job.compare = seat, job.compare or compare
             job.waiters += [waiter] if waiter else []
             (self._reported if reported else self._background)[mailbox] = job
@@ -78,6 +85,7 @@ class SyncQueue:
             if newer:
                 job.seat, job.compare = newer.seat, job.compare or newer.compare
                 job.waiters += newer.waiters
+            job.named = None
             job.waiters = job.waiters[-100:]  # older ones have timed out
             job.not_before = time.monotonic() + delay_seconds
             (self._background if job.compare and not job.waiters else self._reported)[job.mailbox] = job
