@@ -11,7 +11,7 @@ import dataclasses
 import enum
 import math
 from collections.abc import Mapping
-from dataclasses import replace
+from typing import Any
 
 # Added to the VRRP priority. BEHIND leaves the lowest priority, so that the address comes only if the other holder
 # is gone. FAULT is keepalived's state in which the node never has it.
@@ -82,7 +82,15 @@ class State:
     confirmed_at: float = 0
 
 
-@dataclasses.dataclass(frozen=True)
+def replace(state: State, **changes: Any) -> State:
+    """As in ``dataclasses``, at a tenth of the cost: every tick needs it several times for each seat."""
+    changed = object.__new__(State)
+    changed.__dict__.update(state.__dict__, **changes)
+    return changed
+
+
+# These two are not frozen, because that would make them several times slower to build.
+@dataclasses.dataclass(slots=True)
 class View:
     """The recent state of another node."""
 
@@ -93,7 +101,7 @@ class View:
     complete_until: float = 0  # what it says about our copy
 
 
-@dataclasses.dataclass(frozen=True)
+@dataclasses.dataclass(slots=True)
 class Inputs:
     """What a node knows at one moment."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import operator
 import threading
 import time
 from collections.abc import Callable
@@ -10,27 +11,28 @@ from typing import Any
 
 from ha_mail import sockets
 from ha_mail.store.replicator import wire
-from ha_mail.store.replicator.election import Role, State
+from ha_mail.store.replicator.election import Role, State, replace
 from ha_mail.store.replicator.settings import Settings
 
 HEARTBEAT_SECONDS, HEARTBEAT_TIMEOUT_SECONDS = 0.3, 2.0
 # Shorter than VRRP's takeover: when the address arrives, it is already known whether the other holder is silent.
 SILENCE_SECONDS = 1.0
-WITNESS_TIMEOUT_SECONDS = 0.3
+WITNESS_PAUSE_SECONDS, WITNESS_TIMEOUT_SECONDS = 0.15, 0.3
 SHARED_FIELDS = ("role", "epoch", "own", "filled", "complete_until", "floor", "successor", "eligible", "master_since")
 NEVER = float("-inf")
+_BLANK, _shared = State(), operator.attrgetter(*SHARED_FIELDS)
 
 Report = dict[str, Any]  # instance, number, seats {seat: SHARED_FIELDS}, copies {seat: {node: [instance, time]}}, ...
 
 
 def encode(state: State) -> list[Any]:
     """A state for a report."""
-    return [getattr(state, field) for field in SHARED_FIELDS]
+    return list(_shared(state))
 
 
 def _decode(values: list[Any]) -> State:
     fields = dict(zip(SHARED_FIELDS, values, strict=False))
-    return State(**{**fields, "role": Role(fields["role"]), "epoch": tuple(fields["epoch"])})
+    return replace(_BLANK, **{**fields, "role": Role(fields["role"]), "epoch": tuple(fields["epoch"])})
 
 
 @dataclasses.dataclass
@@ -94,7 +96,11 @@ class Membership:
                 if member.far and not self._is_linked(report):
                     member.states = {}
                 elif report["seats"] != member.report.get("seats") or not member.states:
-                    member.states = {seat: _decode(values) for seat, values in report["seats"].items()}
+                    known = member.report["seats"] if member.states else {}
+                    member.states = {
+                        seat: member.states[seat] if values == known.get(seat) else _decode(values)
+                        for seat, values in report["seats"].items()
+                    }
                 member.report = report
             member.heard_at, member.asked_at = max(member.heard_at, heard_at), max(member.asked_at, asked_at)
 
@@ -139,11 +145,13 @@ class Membership:
 
     def ask_witnesses(self, stopping: threading.Event) -> None:
         """While no mail server answers, find out whether any other node does."""
-        witnesses = list(self.settings.witnesses)
-        while witnesses and not stopping.wait(0.15):
+        witnesses, pause_seconds = list(self.settings.witnesses), WITNESS_PAUSE_SECONDS
+        while witnesses and not stopping.wait(pause_seconds):
             asked_at = time.monotonic()
-            if any(member.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS) for member in self._near):
+            answered_at = max((member.answered_at for member in self._near), default=NEVER)
+            if (pause_seconds := answered_at + 1.5 * HEARTBEAT_SECONDS - asked_at) > 0:
                 continue
+            pause_seconds = WITNESS_PAUSE_SECONDS
             if sockets.answers(witnesses[0], WITNESS_TIMEOUT_SECONDS):
                 self._witnessed_at = asked_at
             else:

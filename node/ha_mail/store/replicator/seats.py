@@ -63,11 +63,13 @@ class Seats:
         self.forced_until: dict[str, float] = {}
         # Promoted for a restore, which asks for the replay when the mailboxes are back.
         self.awaiting_restore: set[str] = set()
-        self.connected = True
+        self.connected, self._steady = True, False
         self._admitting = {seat for seat, state in self.table.states.items() if self._admits(state)}
         self._stored: dict[str, State] = {}
         self._report_number, self._shape = 0, object()
         self._vrrp: dict[str, tuple[str, float]] = {}
+        # The nodes that were heard, those that are silent, and the last answer of a witness; the same for all seats.
+        self._contact: tuple[dict[str, Member], frozenset[str], float] = {}, frozenset(), membership.NEVER
         self._booted_at = membership.NEVER
         with contextlib.suppress(FileNotFoundError):
             self._booted_at = time.monotonic() - (time.time() - os.stat(f"{self.settings.run}/booted").st_mtime)
@@ -95,10 +97,11 @@ class Seats:
 
     def inputs(self, seat: str, now: float) -> Inputs:
         """What this node knows about a seat."""
-        settings, nodes, links = self.settings, self.membership, self.links
+        settings, links = self.settings, self.links
         holders, (vrrp, master_since) = tuple(settings.seats[seat]), self._vrrp.get(seat, ("", 0.0))
+        heard, silent, witnessed_at = self._contact
         views, site = {}, self.site
-        for name, member in nodes.heard(now).items():
+        for name, member in heard.items():
             if (state := member.states.get(seat)) and (not member.far or site.standing is Standing.FOLLOWING):
                 instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
                 direct = member.is_direct(now)
@@ -118,14 +121,14 @@ class Seats:
             now=now,
             wall=time.time(),
             views=views,
-            silent=nodes.silent(now) & set(holders),
+            silent=silent.intersection(holders),
             master_since=master_since,
             healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
             connected=self.connected,
-            witnessed_at=nodes.witnessed_at(),
+            witnessed_at=witnessed_at,
             booting=now - self._booted_at < settings.boot_wait_seconds,
             keeper=settings.node in settings.keepers(seat),
-            stored_epoch=self._stored.get(seat, State()).epoch,
+            stored_epoch=self._stored[seat].epoch if seat in self._stored else NO_EPOCH,
             in_sync=in_sync,
             flushed=frozenset(name for name in in_sync if closed and links[name].is_idle(seat)),
             synced_at=max((links[name].synced_at(seat) for name in holders if name in links), default=membership.NEVER),
@@ -156,8 +159,11 @@ class Seats:
             vrrp_before, vrrp_changed_ns = vrrp_changed_ns, _changed_ns(self.settings.vrrp)
             # File times are coarse, so a recent one may hide a further change.
             moving = vrrp_before != vrrp_changed_ns or time.time_ns() - vrrp_changed_ns < 200_000_000
-            if woken or moving or now - ticked >= IDLE_TICK_SECONDS or not self.is_steady():
+            if woken or moving or now - ticked >= IDLE_TICK_SECONDS or not self._steady:
                 ticked = now
+                # keepalived's files are replaced by renaming, which changes the time of their directory.
+                if woken or moving or not self._steady:
+                    self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.table.states}
                 self._tick(now)
             if now - announced >= 1:
                 announced = now
@@ -167,7 +173,7 @@ class Seats:
 
     def heard(self, member: Member) -> None:
         """Most heartbeats change nothing, and can wait for the next tick."""
-        if not self.is_steady() or any(
+        if not self._steady or any(
             theirs.epoch != state.epoch
             or (
                 state.role is Role.PRIMARY
@@ -179,7 +185,7 @@ class Seats:
         ):
             self.table.wake.set()
 
-    def is_steady(self) -> bool:
+    def _is_steady(self) -> bool:
         """Whether no election or handover is under way here."""
         elects = self.site.standing is Standing.LEADING
         return all(
@@ -190,13 +196,14 @@ class Seats:
     def _tick(self, now: float) -> None:
         self.site.refresh()
         self.connected = self.membership.is_connected(now)
-        self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.table.states}
+        self._contact = self.membership.heard(now), self.membership.silent(now), self.membership.witnessed_at()
         before = self.table.states
         after = {seat: election.step(state, self.inputs(seat, now)) for seat, state in before.items()}
         for seat, state in after.items():
             if seat in self._admitting and not self._admits(state):
                 self.table.draining.add(seat)
         self.table.states = after
+        self._steady = self._is_steady()
         for seat, state in after.items():
             self._carry_out(seat, before[seat], state)
         for link in self.links.values():

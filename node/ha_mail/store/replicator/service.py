@@ -98,7 +98,7 @@ class Service:
         ]
         self.seats.start()
         for server in servers:
-            daemon.spawn(server.serve_forever)
+            daemon.spawn(server.serve_forever, None)  # without polling for a shutdown
         for work in (self.seats.run, self.seats.save, self.membership.ask_witnesses):
             daemon.spawn(work, self.stopping)
         for chore in (self._follow_directory, self._exchange_replays, self._watch_sessions):

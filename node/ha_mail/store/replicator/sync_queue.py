@@ -9,6 +9,9 @@ import time
 
 from ha_mail.store.replicator.home import Named
 
+# Nothing is due in an empty queue, and a new job wakes a worker.
+EMPTY_WAIT_SECONDS = 30
+
 
 @dataclasses.dataclass
 class Job:
@@ -49,7 +52,7 @@ class SyncQueue:
             self._changed.notify()
 
     def take(self, seats: set[str], timeout_seconds: float) -> Job | None:
-        """The next job of one of these seats; None if there was none in time."""
+        """The next job of one of these seats; None if there was none in time. An empty queue waits longer."""
         with self._changed:
             for may_wait in (True, False):
                 now, comparing = time.monotonic(), sum(job.compare for job in self._running.values())
@@ -63,17 +66,22 @@ class SyncQueue:
                             and (comparing <= self._max_comparisons or not job.compare)
                         ):
                             self._running[job.mailbox] = jobs.pop(job.mailbox)
+                            self._pass_on()
                             return job
                 if may_wait:
-                    self._changed.wait(timeout_seconds)
+                    self._changed.wait(timeout_seconds if self._reported or self._background else EMPTY_WAIT_SECONDS)
         return None
+
+    def _pass_on(self) -> None:
+        """While jobs wait, another worker has to watch them."""
+        if self._reported or self._background:
+            self._changed.notify()
 
     def done(self, job: Job) -> None:
         """The job succeeded."""
         with self._changed:
             del self._running[job.mailbox]
-            if self._reported or self._background:
-                self._changed.notify()
+            self._pass_on()
         for waiter in job.waiters:
             waiter.set()
 
@@ -89,6 +97,7 @@ class SyncQueue:
             job.waiters = job.waiters[-100:]  # older ones have timed out
             job.not_before = time.monotonic() + delay_seconds
             (self._background if job.compare and not job.waiters else self._reported)[job.mailbox] = job
+            self._pass_on()
 
     def discard(self, seats: set[str]) -> None:
         """This node is not the primary of these seats any more; the next one compares them."""

@@ -19,6 +19,7 @@ PREFIX = struct.Struct(">4sI")
 MAX_IDLE_SECONDS = 120
 # A request may have to read a whole mailbox. A dead peer is noticed by the heartbeat, which aborts the request.
 REQUEST_TIMEOUT_SECONDS = 1800
+_encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 class Unavailable(Exception):
@@ -31,7 +32,7 @@ class Failed(Exception):
 
 def send(connection: socket.socket, header: dict[str, Any], contents: list[bytes]) -> None:
     """Write one frame."""
-    text = json.dumps({**header, "sizes": [len(content) for content in contents]}, separators=(",", ":")).encode()
+    text = _encode({**header, "sizes": [len(content) for content in contents]}).encode()
     connection.sendall(b"".join([PREFIX.pack(MAGIC, len(text)), text, *contents]))
 
 
