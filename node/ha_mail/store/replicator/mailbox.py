@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import json
 import os
 import sqlite3
 import threading
@@ -89,7 +90,10 @@ class Mailbox:
 
     def mark_synced(self, peer: str, token: str, digest: str) -> None:
         """Note what the files looked like when they were equal to those of a peer. Losing the note costs a sync."""
-        disk.write_json(f"{self.home.state}/synced.{peer}", [token, digest], durable=False)
+        # In place, because ext4 writes a file to the disk at once if it is renamed over another, or emptied first.
+        with open(os.open(f"{self.home.state}/synced.{peer}", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+            file.write(json.dumps([token, digest]).encode())
+            file.truncate()
 
 
 def _inode(path: str) -> int:
