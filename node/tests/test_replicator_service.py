@@ -144,6 +144,19 @@ def test_the_hook_names_a_folder_and_any_other_header_means_a_scan(site):
         assert site.copies["b"].contents() == primary.contents()
 
 
+def test_a_logout_causes_a_sync_only_if_something_has_changed(site):
+    service = site.services["a"]
+    site.settle()
+    with mock.patch.object(service.primary, "enqueue") as enqueue:
+        service.primary.session_ended(NAME, "s1")
+    assert not enqueue.called
+    service.primary.links["b"].catch_ups["s1"].next_sweep = float("inf")
+    site.copies["a"].append("INBOX")
+    disk.write(f"{service.settings.run}/logout", b"")
+    os.rename(f"{service.settings.run}/logout", f"{service.settings.run}/ended/s1,{NAME.replace('/', ':')}")
+    until(lambda: len(site.copies["b"].guids()) == 2)
+
+
 def test_the_election_hears_of_each_sync_after_the_catch_up(site):
     began = time.monotonic()
     site.copies["a"].append("INBOX")

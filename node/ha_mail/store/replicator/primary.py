@@ -17,9 +17,9 @@ from ha_mail.store.replicator import (
 from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import RECEIVING, SENDING, SERVING, Role, State
 from ha_mail.store.replicator.far import FarSite
-from ha_mail.store.replicator.home import Named
+from ha_mail.store.replicator.home import Home, Named
 from ha_mail.store.replicator.link import Link
-from ha_mail.store.replicator.mailbox import ABSENT, Mailbox, Store
+from ha_mail.store.replicator.mailbox import ABSENT, Mailbox, Store, sync_token
 from ha_mail.store.replicator.membership import Membership
 from ha_mail.store.replicator.observe import observe_named
 from ha_mail.store.replicator.replays import Replays
@@ -65,6 +65,12 @@ class Primary:
         if seat in self.table.states and self.table.states[seat].role not in RECEIVING:
             for link in self.targets(seat):
                 link.queue.add(mailbox, seat, compare)
+
+    def session_ended(self, mailbox: str, seat: str) -> None:
+        """Most sessions leave nothing to sync, which the stamps show without opening the catalog."""
+        home = Home(f"{self.settings.root}/{mailbox}")
+        if not all(sync_token(home, link.name) for link in self.targets(seat)):
+            self.enqueue(mailbox, seat)
 
     def changed(self, mailbox: str, seat: str, wait: bool, named: Named = None) -> None:
         """Dovecot has committed a change, and answers its client when this returns."""

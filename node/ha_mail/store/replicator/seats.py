@@ -255,6 +255,8 @@ class Seats:
                 log.warning(f"{seat}: sessions do not end; does the mail disk hang?")
             for session in running:
                 self._enqueue(session.mailbox, seat)
+            for mailbox, its_seat in self._sessions.take_ended():
+                self._enqueue(mailbox, its_seat)
             self.table.draining.discard(seat)
             self.table.wake.set()
 

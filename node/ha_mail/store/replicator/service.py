@@ -29,7 +29,7 @@ from ha_mail.store.replicator.sessions import Sessions
 from ha_mail.store.replicator.settings import Settings
 
 PLACEMENT_SECONDS = 20
-DEAD_SESSIONS_SECONDS = 10
+DEAD_SESSIONS_SECONDS, LOGOUTS_SECONDS = 10, 1
 
 
 class Service:
@@ -88,6 +88,11 @@ class Service:
                     disk.remove(session.path)
                     self.primary.enqueue(session.mailbox, session.seat)
 
+    def _follow_logouts(self) -> None:
+        while not self.stopping.wait(LOGOUTS_SECONDS):
+            for mailbox, seat in self.sessions.take_ended():
+                self.primary.session_ended(mailbox, seat)
+
     def start(self) -> None:
         """Start all threads."""
         servers = [
@@ -101,7 +106,7 @@ class Service:
             daemon.spawn(server.serve_forever, None)  # without polling for a shutdown
         for work in (self.seats.run, self.seats.save, self.membership.ask_witnesses):
             daemon.spawn(work, self.stopping)
-        for chore in (self._follow_directory, self._exchange_replays, self._watch_sessions):
+        for chore in (self._follow_directory, self._exchange_replays, self._watch_sessions, self._follow_logouts):
             daemon.spawn(chore)
         daemon.spawn(scrubber.run, self.primary, self.stopping)
         for link in self.primary.links.values():

@@ -4,6 +4,7 @@
     gates/SEAT         while this node serves the seat: its term, and since when it has the address
     opened/MAILBOX     the term for which the mailbox was opened
     sessions/, sieve/  a file for each session, named PID,SEAT,MAILBOX,ID
+    ended/SEAT,MAILBOX an IMAP or POP3 session has ended, and may have made changes that have no event
 
 A session creates its file before it checks the gate, and the service closes the gate before it reads the files.
 """
@@ -14,6 +15,7 @@ import contextlib
 import os
 import signal
 import time
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from ha_mail.store.replicator import disk
@@ -47,7 +49,7 @@ class Sessions:
 
     def __init__(self, run: str) -> None:
         self.run = run
-        for name in (*DIRECTORIES, "opened", "gates"):
+        for name in (*DIRECTORIES, "opened", "gates", "ended"):
             os.makedirs(f"{run}/{name}", 0o700, exist_ok=True)
 
     def announce(self, port: int, secret: str, timeout_seconds: float) -> None:
@@ -92,6 +94,13 @@ class Sessions:
                     path = f"{self.run}/{directory}/{name}"
                     found.append(Session(path, int(fields[0]), fields[1], fields[2].replace(":", "/")))
         return found
+
+    def take_ended(self) -> Iterator[tuple[str, str]]:
+        """``(mailbox, seat)`` wherever a session has ended since the last call."""
+        for name in disk.names(f"{self.run}/ended"):
+            disk.remove(f"{self.run}/ended/{name}")
+            seat, _, mailbox = name.partition(",")
+            yield mailbox.replace(":", "/"), seat
 
     def end_mailbox(self, mailbox: str) -> None:
         """End the sessions of a mailbox, and make new ones ask the service."""
