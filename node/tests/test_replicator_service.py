@@ -7,8 +7,8 @@ import poplib
 import shutil
 import socket
 import tempfile
+import threading
 import time
-import types
 import urllib.error
 import urllib.request
 from unittest import mock
@@ -16,10 +16,12 @@ from unittest import mock
 import pytest
 from replicator_copies import NAME, Copy
 
-from ha_mail import Problem
+from ha_mail import Problem, daemon
 from ha_mail.store.replicator import disk, election, forcing, membership, moving, sieve_barrier, status, stores
 from ha_mail.store.replicator.election import Role
+from ha_mail.store.replicator.home import Home
 from ha_mail.store.replicator.link import CatchUp, Link
+from ha_mail.store.replicator.seat_table import SeatTable
 from ha_mail.store.replicator.service import Service
 from ha_mail.store.replicator.settings import Settings
 
@@ -65,16 +67,21 @@ class Site:
         for node in sorted(SEATS[seat], key=lambda node: node == master):
             state = "MASTER" if node == master else "BACKUP"
             disk.write(f"{self.root}/{node}.vrrp/{seat}", f"{state} 254 {time.time():.6f}\n".encode(), durable=False)
-        until(lambda: self.services[master].seats.states[seat].role is Role.PRIMARY)
+        until(lambda: self.services[master].seats.table.states[seat].role is Role.PRIMARY)
 
     def settle(self):
-        until(lambda: not any(status.outstanding(status.collect(one)) for one in self.services.values()))
+        until(
+            lambda: (
+                not any(status.outstanding(status.collect(one.primary, one.seats)) for one in self.services.values())
+            )
+        )
 
-    def hook(self, node, path, seat="s1", secret=None):
+    def hook(self, node, path, seat="s1", secret=None, folder=None):
         service = self.services[node]
         body = f"{secret or service.secret} {seat} {NAME}".encode()
         try:
-            return urllib.request.urlopen(f"http://127.0.0.1:{service.settings.port}/{path}", body, 60).status
+            url, headers = f"http://127.0.0.1:{service.settings.port}/{path}", {"X-Folder": folder} if folder else {}
+            return urllib.request.urlopen(urllib.request.Request(url, body, headers), timeout=60).status
         except urllib.error.HTTPError as error:
             return error.code
 
@@ -86,6 +93,10 @@ def site(monkeypatch):
     monkeypatch.setattr(election, "REFUSAL_SECONDS", 30)
     monkeypatch.setattr(membership, "SILENCE_SECONDS", 30)
     monkeypatch.setattr(membership.Member.is_direct, "__defaults__", (30,))
+    # A thread that outlives its directory must not end the test run.
+    monkeypatch.setattr(
+        daemon, "spawn", lambda work, *rest: threading.Thread(target=work, args=rest, daemon=True).start()
+    )
     root = tempfile.mkdtemp()  # short enough for the paths of sockets
     created = Site(root)
     try:
@@ -108,7 +119,7 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.copies["b"].contents() == site.copies["a"].contents() != {}
     assert (site.hook("b", "open"), site.hook("a", "open", secret="guessed")) == (503, 403)
     with pytest.raises(Problem, match="a is the primary of s1 and answers"):
-        forcing.promote(site.services["b"], "s1", force=True)
+        forcing.promote(site.services["b"].seats, site.services["b"].placement, "s1", force=True)
     site.settle()
     site.copies["a"].append("INBOX")
     site.hook("a", "changed")
@@ -116,6 +127,34 @@ def test_a_write_is_on_the_replica_when_the_hook_returns_and_a_handover_keeps_th
     assert site.hook("b", "open") == 200
     assert site.copies["b"].contents() == site.copies["a"].contents()
     assert site.copies["b"].append("INBOX") == 3
+
+
+def test_the_hook_names_a_folder_and_any_other_header_means_a_scan(site):
+    primary, stored = site.copies["a"], "R&-D/&U,BTFw- Entw&APw-rfe"
+    primary.create(stored)
+    site.hook("a", "committed")
+    site.settle()
+    [(_name, uidvalidity)] = primary.named(stored)
+    name = "R&D/台北 Entwürfe".encode().hex()
+    for header in (f"{uidvalidity} {name}", f"{uidvalidity + 1} {name}", f"{uidvalidity} 2e2e", "1 ff", "nonsense"):
+        primary.append(stored)
+        with mock.patch.object(Home, "scan", autospec=True, side_effect=Home.scan) as scan:
+            assert site.hook("a", "committed", folder=header) == 200
+        assert scan.called == (header != f"{uidvalidity} {name}")
+        assert site.copies["b"].contents() == primary.contents()
+
+
+def test_a_logout_causes_a_sync_only_if_something_has_changed(site):
+    service = site.services["a"]
+    site.settle()
+    with mock.patch.object(service.primary, "enqueue") as enqueue:
+        service.primary.session_ended(NAME, "s1")
+    assert not enqueue.called
+    service.primary.links["b"].catch_ups["s1"].next_sweep = float("inf")
+    site.copies["a"].append("INBOX")
+    disk.write(f"{service.settings.run}/logout", b"")
+    os.rename(f"{service.settings.run}/logout", f"{service.settings.run}/ended/s1,{NAME.replace('/', ':')}")
+    until(lambda: len(site.copies["b"].guids()) == 2)
 
 
 def test_the_election_hears_of_each_sync_after_the_catch_up(site):
@@ -129,7 +168,7 @@ def test_the_election_hears_of_each_sync_after_the_catch_up(site):
 def test_a_seat_that_waits_behind_a_closing_one_is_not_stalled(role, expected):
     states = {"s1": election.State(role), "s2": election.State(Role.CLOSING), "s3": election.State(Role.CLOSING)}
     link = Link.__new__(Link)
-    link.service = types.SimpleNamespace(seats=types.SimpleNamespace(states=states))
+    link._table = SeatTable(states)
     link.catch_ups = {
         "s1": CatchUp((), finished_at=1, synced_at=9),
         "s2": CatchUp((), finished_at=1, synced_at=1),
@@ -150,20 +189,20 @@ def test_a_script_is_on_the_replica_when_the_login_of_its_session_returns(site):
 
 
 def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_message(site):
-    assert [moving.take(site.services[node], NAME, "s2") for node in "abc"] == [False, True, True]
+    assert [moving.take(site.services[node].primary, NAME, "s2") for node in "abc"] == [False, True, True]
     site.copies["a"].append("INBOX")  # after the last fetch, so only the old copy has it
     site.placement[NAME] = "s2"
     for service in site.services.values():
         service.placement.refresh(0)
-    assert [moving.retire(site.services[node], NAME, "s2") for node in "abc"] == [True, False, False]
+    assert [moving.retire(site.services[node].primary, NAME, "s2") for node in "abc"] == [True, False, False]
     assert len(site.copies["c"].guids()) == len(site.copies["b"].guids()) == 2
     assert not os.path.exists(site.copies["a"].home.path)
     assert len(os.listdir(f"{site.root}/a/.replication/retired")) == 1
 
 
 def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_seat(site):
-    service = site.services["a"]
-    link, moved = service.links["b"], "example.org/moved"
+    primary = site.services["a"].primary
+    link, moved = primary.links["b"], "example.org/moved"
     link.catch_ups["s1"].backlog.add(moved)
     link.catch_ups["s1"].finished_at = 0
     with link.queue._changed:  # or the next tick would discard it
@@ -176,32 +215,32 @@ def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_s
 def test_a_change_that_is_queued_after_its_seat_has_left_does_not_wait_forever(site):
     site.give_address("s1", "b")
     site.settle()
-    link = site.services["a"].links["b"]
+    link = site.services["a"].primary.links["b"]
     time.sleep(1.5)  # until no worker waits for the seat any more, which would remove the job too
     link.replicate(NAME, "s1", wait=False)
     until(lambda: not link.queue.jobs())
 
 
 def test_a_closed_copy_on_the_primary_ends_its_syncs_before_one_fails(site):
-    service = site.services["a"]
+    primary = site.services["a"].primary
     site.settle()
-    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    primary.settings = dataclasses.replace(primary.settings, shared="/srv/mail")
     del site.placement[NAME]
-    assert service.sync(NAME, "s1", "b", compare=True), "the directory alone may be out of date"
-    stores.close(service.settings.root, NAME)
-    assert not service.sync(NAME, "s1", "b", compare=True)
+    assert primary.sync(NAME, "s1", "b", compare=True), "the directory alone may be out of date"
+    stores.close(primary.settings.root, NAME)
+    assert not primary.sync(NAME, "s1", "b", compare=True)
 
 
 @pytest.mark.parametrize("closed_on", ["a", "b"])
 def test_syncs_of_a_mailbox_end_once_it_is_back_on_the_shared_store(site, monkeypatch, closed_on):
-    service = site.services["a"]
-    link = service.links["b"]
+    primary = site.services["a"].primary
+    link = primary.links["b"]
     site.settle()
-    service.settings = dataclasses.replace(service.settings, shared="/srv/mail")
+    primary.settings = dataclasses.replace(primary.settings, shared="/srv/mail")
     stores.close(site.services[closed_on].settings.root, NAME)
     # The tests run as root, which the mode of a closed copy does not stop.
-    monkeypatch.setattr(site.services[closed_on].store, "use", mock.Mock(side_effect=PermissionError))
-    service.enqueue(NAME, "s1", compare=True)
+    monkeypatch.setattr(site.services[closed_on].primary.store, "use", mock.Mock(side_effect=PermissionError))
+    primary.enqueue(NAME, "s1", compare=True)
     until(lambda: NAME in link.bad)
     del site.placement[NAME]
     until(lambda: not link.queue.jobs() and not link.bad)

@@ -7,6 +7,11 @@ import itertools
 import threading
 import time
 
+from ha_mail.store.replicator.home import Named
+
+# Nothing is due in an empty queue, and a new job wakes a worker.
+EMPTY_WAIT_SECONDS = 30
+
 
 @dataclasses.dataclass
 class Job:
@@ -16,6 +21,7 @@ class Job:
     seat: str
     since: float  # wall clock; of the oldest change
     compare: bool = False  # found by a sweep, not reported by Dovecot
+    named: Named = None
     failures: int = 0
     not_before: float = 0  # monotonic clock
     waiters: list[threading.Event] = dataclasses.field(default_factory=list)
@@ -31,18 +37,22 @@ class SyncQueue:
         self._background: dict[str, Job] = {}
         self._running: dict[str, Job] = {}
 
-    def add(self, mailbox: str, seat: str, compare: bool = False, waiter: threading.Event | None = None) -> None:
+    def add(
+        self, mailbox: str, seat: str, compare: bool = False, waiter: threading.Event | None = None, named: Named = None
+    ) -> None:
         """The waiter is set after a sync that began after this call."""
         with self._changed:
             reported = not compare or mailbox in self._reported
-            job = self._reported.get(mailbox) or self._background.pop(mailbox, None) or Job(mailbox, seat, time.time())
+            job = self._reported.get(mailbox) or self._background.pop(mailbox, None)
+            job = job or Job(mailbox, seat, time.time(), named=named)
+            job.named = job.named | named if job.named and named else None
             job.seat, job.compare = seat, job.compare or compare
             job.waiters += [waiter] if waiter else []
             (self._reported if reported else self._background)[mailbox] = job
             self._changed.notify()
 
     def take(self, seats: set[str], timeout_seconds: float) -> Job | None:
-        """The next job of one of these seats; None if there was none in time."""
+        """The next job of one of these seats; None if there was none in time. An empty queue waits longer."""
         with self._changed:
             for may_wait in (True, False):
                 now, comparing = time.monotonic(), sum(job.compare for job in self._running.values())
@@ -56,17 +66,22 @@ class SyncQueue:
                             and (comparing <= self._max_comparisons or not job.compare)
                         ):
                             self._running[job.mailbox] = jobs.pop(job.mailbox)
+                            self._pass_on()
                             return job
                 if may_wait:
-                    self._changed.wait(timeout_seconds)
+                    self._changed.wait(timeout_seconds if self._reported or self._background else EMPTY_WAIT_SECONDS)
         return None
+
+    def _pass_on(self) -> None:
+        """While jobs wait, another worker has to watch them."""
+        if self._reported or self._background:
+            self._changed.notify()
 
     def done(self, job: Job) -> None:
         """The job succeeded."""
         with self._changed:
             del self._running[job.mailbox]
-            if self._reported or self._background:
-                self._changed.notify()
+            self._pass_on()
         for waiter in job.waiters:
             waiter.set()
 
@@ -78,9 +93,11 @@ class SyncQueue:
             if newer:
                 job.seat, job.compare = newer.seat, job.compare or newer.compare
                 job.waiters += newer.waiters
+            job.named = None
             job.waiters = job.waiters[-100:]  # older ones have timed out
             job.not_before = time.monotonic() + delay_seconds
             (self._background if job.compare and not job.waiters else self._reported)[job.mailbox] = job
+            self._pass_on()
 
     def discard(self, seats: set[str]) -> None:
         """This node is not the primary of these seats any more; the next one compares them."""
