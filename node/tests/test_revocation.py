@@ -71,6 +71,21 @@ def test_a_session_that_dovecot_does_not_list_is_found_by_its_files(monkeypatch,
     assert imap.returncode == (-signal.SIGTERM if is_closed else 0)
 
 
+def test_a_reused_process_that_outlives_its_session_is_no_failure(monkeypatch, tmp_path):
+    monkeypatch.setattr(revocation, "GRACE_SECONDS", 0)
+    monkeypatch.setattr(revocation, "EXIT_SECONDS", 3)
+    monkeypatch.setattr(replicas, "wait_for", lambda _position: None)
+    command = [sys.executable, "-Sc", SMTPD.replace("smtpd", "imap")]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as imap:
+        imap.stdout.readline()
+        threading.Thread(target=imap.wait).start()
+        # The session ends with its proxy, so the kick finds nobody.
+        listings = iter([json.dumps([{"username": ANNA, "service": "imap", "pid": imap.pid}])])
+        monkeypatch.setattr(revocation.commands, "output", lambda *argv: next(listings, "") if "who" in argv else "")
+        monkeypatch.setattr(revocation.commands, "run", lambda *_argv: None)
+        revocation.revoke([{"address": ANNA, "mailbox": "anna"}], "0/1", str(tmp_path), [])
+
+
 def test_a_lagging_replica_is_a_failure_and_a_dead_one_is_not(monkeypatch, tmp_path):
     (tmp_path / "services").write_text("[mail-any]\nhost=db1,db2\n")
     answers = {"db1": True, "db2": None}

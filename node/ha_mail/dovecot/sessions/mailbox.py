@@ -30,9 +30,11 @@ def close(addresses: Collection[str], homes: tuple[str, ...]) -> set[int]:
     pids = {
         pid for pid, files in running().items() if pid in known or any(one.startswith(homes) for one in files.values())
     }
-    for address in {one["username"] for one in sessions}:
-        commands.run(*doveadm.command("kick", doveadm.user_name(address)))
-    for pid in pids - known:
+    # An IMAP process outlives a session that ends before the kick, such as with its proxy. The signal comes first,
+    # because Dovecot ignores one that it takes for the kick of a session that has ended.
+    for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGTERM)
+    for address in {one["username"] for one in sessions}:
+        commands.run(*doveadm.command("kick", doveadm.user_name(address)))
     return pids
