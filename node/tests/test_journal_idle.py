@@ -1,16 +1,8 @@
 """What the journal leaves out while nothing happens, and what it must not."""
 
-import dataclasses
-import os
-import threading
-import time
-import types
-
-import pytest
 from test_queue_journal import settings
 
-from ha_mail import Problem, commands
-from ha_mail.postfix.journal import exemptions, following, replayer, retention, tending
+from ha_mail.postfix.journal import following
 from ha_mail.postfix.journal.peers import Copies
 from ha_mail.postfix.journal.settings import Member
 
@@ -49,58 +41,3 @@ def test_only_a_peer_without_a_part_in_the_queue_is_asked_less_often(tmp_path, m
     peers[0].there = True
     monkeypatch.setattr(following, "IDLE_SECONDS", 0)
     assert asked() == [1, 1]
-
-
-@pytest.fixture(name="programs")
-def fixture_programs(tmp_path, monkeypatch):
-    """Runs tend() on a node without peers, and returns the programs that it started."""
-    ours, started = dataclasses.replace(settings(tmp_path), keep=100), []
-    (tmp_path / "spool/active").mkdir()
-
-    def run(*command, **_options):
-        started.append(os.path.basename(command[0]))
-        return types.SimpleNamespace(returncode=0, stdout="")
-
-    def programs(expire):
-        started.clear()
-        tending.tend(ours, expire)
-        return started
-
-    monkeypatch.setattr(commands, "run", run)
-    monkeypatch.setattr(retention, "REPLICATOR", __file__)
-    monkeypatch.setattr(tending, "_peers", lambda _settings: [])
-    monkeypatch.setattr(tending.archive_spool, "write_metrics", lambda _settings: None)
-    for name in ("CUT_OFF", "STOPPED"):
-        monkeypatch.setattr(tending, name, str(tmp_path / name))
-    return programs
-
-
-def test_tending_starts_programs_only_with_a_reason(tmp_path, programs):
-    active, replicator = tmp_path / "spool/active", os.path.basename(__file__)
-    assert programs(expire=False) == ["journalctl"]
-    (active / "4dAAAAAA").touch()
-    os.utime(active, (time.time() - 400,) * 2)
-    assert programs(expire=False) == ["journalctl"], "a long delivery may have bounced for one recipient"
-    (active / "4dAAAAAA").unlink()
-    os.utime(active, (time.time() - 400,) * 2)
-    assert programs(expire=False) == []
-    assert programs(expire=True) == [replicator]
-    (tmp_path / exemptions.CONVERSION).write_text('{"started": 1}')
-    assert programs(expire=False) == [replicator], "the first sync has to be noticed soon"
-
-
-def test_the_timer_is_relieved_only_while_tending_works(tmp_path, monkeypatch):
-    marker, stopping, seen = tmp_path / "tending", threading.Event(), []
-
-    def tend(_settings, expire):
-        seen.append((marker.exists(), expire))
-        if len(seen) == 2:
-            raise Problem("no")
-        if len(seen) == 11:
-            stopping.set()
-
-    monkeypatch.setattr(tending, "tend", tend)
-    monkeypatch.setattr(replayer, "FIRST_TEND_SECONDS", 0)
-    monkeypatch.setattr(replayer, "TEND_SECONDS", 0)
-    replayer.keep_tending(settings(tmp_path), marker, stopping)
-    assert seen == [(False, True), (True, False), (False, False), *[(True, False)] * 7, (True, True)]

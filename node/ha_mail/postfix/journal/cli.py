@@ -8,8 +8,7 @@ queue-journal replay-site       for ha-mail-site, after a promotion: deliver wha
 queue-journal dismiss ID...     stop reporting these messages as possibly lost; "all" for every one
 queue-journal moved             for migrate-store.yml: the mailboxes on standard input were copied from the shared store; --back: to it
 queue-journal replayer          replays what vanished from a queue, and the replicator's requests (ha-mail-queue-replay.service)
-queue-journal tend              each minute, usually within the replayer: the same for mailservers that have been silent for long;
-                                stops Postfix while this node is cut off
+queue-journal tend              each minute: the same for mailservers that have been silent for long; stops Postfix while this node is cut off
 queue-journal compare           before Postfix starts: take out of the queue what others have delivered meanwhile
 """
 

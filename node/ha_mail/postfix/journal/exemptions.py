@@ -68,11 +68,6 @@ def note_start(settings: Settings) -> None:
             _write(settings, CONVERSION, {"started": time.time()})
 
 
-def awaits_first_sync(settings: Settings) -> bool:
-    """Whether :func:`note_first_sync` has yet to record its time."""
-    return _read(settings, CONVERSION).keys() == {"started"}
-
-
 def note_first_sync(settings: Settings) -> None:
     """Record when all seats were first in sync. A later time proves nothing: the sync may have followed a loss."""
     conversion, kept = _read(settings, CONVERSION), Kept.of(settings)

@@ -1,18 +1,10 @@
-"""ha-mail-queue-replay.service: replays what peers report as lost from their queues, and the replicator's requests.
-
-It also runs "tend" each minute, which would otherwise be a new process.
-"""
+"""ha-mail-queue-replay.service: replays what peers report as lost from their queues, and the replicator's requests."""
 
 from __future__ import annotations
 
 import contextlib
 import functools
-import itertools
-import os
-import pathlib
-import threading
 import time
-import traceback
 from collections.abc import Callable
 
 from ha_mail import Problem, daemon
@@ -32,23 +24,6 @@ RETRY_SECONDS = (2.0, 60.0)
 TURN_SECONDS = 10.0
 # Deferrals that one pass writes to the log.
 LOGGED_DEFERRALS = 5
-# As ha-mail-queue-tending.timer. After a boot, the peers need time to be heard before their silence counts.
-FIRST_TEND_SECONDS, TEND_SECONDS = 120.0, 60.0
-# The journal service frees a disk that is short of space within seconds, so expiry can wait.
-TENDS_PER_EXPIRY = 10
-
-
-def keep_tending(settings: Settings, marker: pathlib.Path, stopping: threading.Event) -> None:
-    """While the marker exists, systemd skips ha-mail-queue-tending.service. After a failure that unit takes over."""
-    for turn in itertools.count():
-        if stopping.wait(TEND_SECONDS if turn else FIRST_TEND_SECONDS):
-            return
-        try:
-            tending.tend(settings, expire=turn % TENDS_PER_EXPIRY == 0)
-            marker.touch()
-        except Exception:  # replays have to go on
-            traceback.print_exc()
-            marker.unlink(missing_ok=True)
 
 
 class Replayer:
@@ -144,7 +119,4 @@ class Replayer:
             self.step()
             return POLL_SECONDS
 
-        # systemd removes this directory when the process ends. The unit of earlier releases has none.
-        if directory := os.environ.get("RUNTIME_DIRECTORY"):
-            daemon.spawn(keep_tending, self.settings, pathlib.Path(directory, "tending"), threading.Event())
         daemon.run(step)

@@ -1,4 +1,4 @@
-"""What happens now and then, as root: looking after mailservers that are lost, and after this one when it was."""
+"""What happens now and then, as root and for a moment: looking after mailservers that are lost, and after this one when it was."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from typing import Any
 from ha_mail import Problem, commands, sockets
 from ha_mail.postfix.journal import (
     archive_spool,
-    exemptions,
     far,
     links,
     postfix_log,
@@ -161,22 +160,10 @@ def _refill(settings: Settings, node: str) -> list[str]:
     return refused + deferred
 
 
-def _may_have_delivered(settings: Settings, since: float) -> bool:
-    """Each attempt at a delivery moves a file into the active queue, and out of it."""
-    active = f"{settings.postfix}/active"
-    try:
-        return bool(os.listdir(active)) or os.stat(active).st_mtime >= since
-    except OSError:
-        return True
-
-
 def _share_bounces(settings: Settings, peers: list[Peer]) -> None:
     """A sender who got a bounce was told that the message did not arrive, so no replay may deliver it."""
-    since = time.time() - BOUNCE_LOG_SECONDS
-    if not _may_have_delivered(settings, since):
-        return
     try:
-        bounces = postfix_log.bounces(since)
+        bounces = postfix_log.bounces(time.time() - BOUNCE_LOG_SECONDS)
     except Problem as problem:
         print(f"<4>{problem}", flush=True)
         return
@@ -241,11 +228,8 @@ def replay_node(settings: Settings, node: str, gone: bool) -> list[str]:
     return problems + (_refill(settings, node) if gone and settings.keep else [])
 
 
-def tend(settings: Settings, expire: bool = True) -> None:
-    """Each minute.
-
-    :param expire: also delete old copies, which means looking at every one
-    """
+def tend(settings: Settings) -> None:
+    """Each minute."""
     kept = Kept.of(settings)
     with contextlib.suppress(OSError):  # metrics must not hold up a replay
         archive_spool.write_metrics(settings)
@@ -285,9 +269,8 @@ def tend(settings: Settings, expire: bool = True) -> None:
         # Of a queue that this node no longer has, which its peers replay.
         for queue in set(kept.queues("accepted")) - {settings.queue}:
             kept.drop(queue, kept.names(queue, "accepted"), "accepted")
-        if expire or exemptions.awaits_first_sync(settings):
-            kept.tidy(REMEMBERED, retention.needed_since(settings, peers) if settings.keep else time.time())
-            retention.evict(settings)
+        kept.tidy(REMEMBERED, retention.needed_since(settings, peers) if settings.keep else time.time())
+        retention.evict(settings)
 
 
 def compare(settings: Settings) -> None:
