@@ -263,3 +263,15 @@ def test_a_failing_milter_is_found_at_mail_from(program, certificates):
         program.check_milters(failing.number)
     healthy.close()
     failing.close()
+
+
+def test_a_stopped_tunnel_is_a_fault_only_where_one_is_installed(program, monkeypatch, tmp_path):
+    monkeypatch.setattr(program, "TUNNEL_UNIT", str(tmp_path / "unit"))
+    monkeypatch.setattr(program, "TUNNEL_SOCKETS", str(tmp_path / "sockets"))
+    program.check_tunnel()
+    (tmp_path / "unit").touch()
+    with pytest.raises(program.Problem, match="found no socket"):
+        program.check_tunnel()
+    (tmp_path / "sockets").mkdir()
+    (tmp_path / "sockets/192.0.2.201").touch()
+    program.check_tunnel()

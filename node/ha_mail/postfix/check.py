@@ -5,6 +5,7 @@ Exit 0 and one line when healthy, exit 1 and one line for each fault otherwise.
 
 import argparse
 import functools
+import glob
 import os
 import re
 import smtplib
@@ -18,6 +19,7 @@ from ha_mail import Problem, commands, sockets, tls
 # PROXY protocol version 2, command LOCAL: "this is the proxy itself" (specification in HAProxy's doc/proxy-protocol.txt).
 PROXY_LOCAL = b"\r\n\r\n\0\r\nQUIT\n\x20\x00\x00\x00"
 MASTER_PID = "/var/spool/postfix/pid/master.pid"
+TUNNEL_UNIT, TUNNEL_SOCKETS = "/etc/systemd/system/ha-mail-lmtp-tunnel.service", "/run/ha-mail-lmtp"
 REPEATS = "/run/ha-mail-repeats"
 # Debian copies system files into the queue directory, with their owner: that of systemd-resolved's resolv.conf is not
 # root. No service is chrooted, so these copies are never read.
@@ -90,6 +92,15 @@ def check_repeats() -> None:
         raise Problem(f"{REPEATS} answers {answer!r}, expected OK; see: journalctl -u ha-mail-repeats")
 
 
+def check_tunnel() -> None:
+    """systemd removes its sockets when it stops. A connection would test the seat instead of this node."""
+    if os.path.exists(TUNNEL_UNIT) and not glob.glob(f"{TUNNEL_SOCKETS}/*"):
+        raise Problem(
+            f"found no socket in {TUNNEL_SOCKETS}, expected one for each seat, so nothing is delivered; "
+            "see: journalctl -u ha-mail-lmtp-tunnel"
+        )
+
+
 def check_port(port: int, certificate: str, proxied: bool, implicit_tls: bool = False, login: bool = False) -> None:
     """A port serves SMTP, the certificate, and logins or none.
 
@@ -160,6 +171,7 @@ def service_checks(command_line: list[str]) -> list[Callable[[], None]]:
     checks: list[Callable[[], None]] = [
         check_queue_manager,
         check_repeats,
+        check_tunnel,
         lambda: check_port(arguments.health, arguments.certificate, proxied=False),
     ]
     if arguments.milters:
