@@ -1,5 +1,6 @@
 """What keepalived hears of the mail store: mail-store-probe --serve of role mail_store, with a file system in memory for the store."""
 
+import fcntl
 import os
 import pathlib
 import select
@@ -145,6 +146,17 @@ def test_one_child_does_all_writes_and_its_death_is_no_failure(service):
 def test_a_plain_call_works_beside_the_service(service, tmp_path):
     assert service.ask() == "PONG\n"
     assert subprocess.run([sys.executable, "-S", tmp_path / "probe"], timeout=30, check=False).returncode == 0
+    assert service.ask() == "PONG\n"
+
+
+def test_the_service_locks_the_program_that_an_upgrade_has_installed(service, tmp_path):
+    """Plain calls lock that one, and use the same file in the store."""
+    assert service.ask() == "PONG\n"
+    (tmp_path / "new").write_bytes((tmp_path / "probe").read_bytes())
+    (tmp_path / "new").replace(tmp_path / "probe")
+    with open(tmp_path / "probe", "rb") as program:
+        fcntl.flock(program, fcntl.LOCK_EX)
+        assert service.ask().startswith("an earlier probe still hangs")
     assert service.ask() == "PONG\n"
 
 

@@ -137,6 +137,8 @@ class Writer:
         """The reason why the store cannot be written to, or None."""
         if self.child and select.select([self.answers], [], [], 0)[0]:
             self.discard()  # it was killed while idle, which says nothing about the store
+        if self.child and posix.fstat(self.lock).st_ino != posix.stat(sys.argv[0]).st_ino:
+            self.discard()  # an upgrade has replaced the program, and plain calls lock the new one
         if not self.child:
             self.lock = posix.open(sys.argv[0], posix.O_RDONLY)
         if problem := self.locked_probe(started):
