@@ -1,8 +1,10 @@
 """What keepalived hears of the mail store: mail-store-probe --serve of role mail_store, with a file system in memory for the store."""
 
+import errno
 import fcntl
 import os
 import pathlib
+import runpy
 import select
 import shlex
 import signal
@@ -158,6 +160,22 @@ def test_the_service_locks_the_program_that_an_upgrade_has_installed(service, tm
         fcntl.flock(program, fcntl.LOCK_EX)
         assert service.ask().startswith("an earlier probe still hangs")
     assert service.ask() == "PONG\n"
+
+
+@pytest.mark.usefixtures("service")
+def test_a_write_that_needs_the_reserve_leaves_no_file_open(tmp_path, monkeypatch):
+    """The child stays, so an open file would keep the disk from being unmounted."""
+
+    def full_once(*_arguments):
+        monkeypatch.undo()
+        raise OSError(errno.ENOSPC, "full")
+
+    write = runpy.run_path(str(tmp_path / "probe"))["write"]
+    (tmp_path / ".reserve/1").mkdir(parents=True)
+    before = os.listdir("/proc/self/fd")
+    monkeypatch.setattr("posix.write", full_once)
+    assert write(str(tmp_path), str(tmp_path)) is None
+    assert not (tmp_path / ".reserve/1").exists() and os.listdir("/proc/self/fd") == before
 
 
 def test_a_node_whose_disk_hangs_gives_its_seats_up(service):

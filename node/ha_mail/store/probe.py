@@ -99,9 +99,11 @@ def write(path: str, mark: str | None) -> str | None:
             except (FileNotFoundError, PermissionError):
                 return f'{mark} is not there: is the disk of the mailboxes mounted? Where it is a new one, run site.yml with --tags mail_store'
         handle = posix.open(name, posix.O_RDWR | posix.O_CREAT | posix.O_TRUNC | posix.O_NOFOLLOW, 0o600)
-        posix.write(handle, text)
-        posix.fsync(handle)
-        posix.close(handle)
+        try:
+            posix.write(handle, text)
+            posix.fsync(handle)
+        finally:
+            posix.close(handle)  # the child stays if releasing the reserve helps
         handle = posix.open(name, posix.O_RDONLY | posix.O_NOFOLLOW)
         same = posix.read(handle, 100) == text
         posix.close(handle)
