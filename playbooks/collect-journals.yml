@@ -10,7 +10,7 @@
       ansible.builtin.command:
         argv: [journalctl, --output=short-unix, --no-pager, --quiet, "--since=@{{ collect_since }}", "--until=@{{ collect_until }}",
                --identifier=vrrp-notify, --identifier=haproxy, --identifier=patroni, --identifier=systemd,
-               --identifier=Keepalived_vrrp, --identifier=dovecot-health]
+               --identifier=Keepalived_vrrp, --identifier=vrrp-checker, --identifier=dovecot-health]
       register: __collect_journal
       changed_when: false
       ignore_unreachable: true
