@@ -88,7 +88,7 @@ def _moved_addresses(cluster: Cluster, holders: Holders) -> Iterator[str]:
     for (holder, preferred), names in moved.items():
         yield (
             f"{', '.join(names)}: held by {holder}, expected {preferred}, which is preferred. Addresses fail back "
-            'automatically when that node is healthy; look at "journalctl -u keepalived" there.'
+            'automatically when that node is healthy; look at "journalctl -u keepalived -u ha-mail-vrrp-checker" there.'
         )
 
 
