@@ -1,7 +1,10 @@
 """What keepalived hears of the mail store: mail-store-probe --serve of role mail_store, with a file system in memory for the store."""
 
+import errno
+import fcntl
 import os
 import pathlib
+import runpy
 import select
 import shlex
 import signal
@@ -146,6 +149,33 @@ def test_a_plain_call_works_beside_the_service(service, tmp_path):
     assert service.ask() == "PONG\n"
     assert subprocess.run([sys.executable, "-S", tmp_path / "probe"], timeout=30, check=False).returncode == 0
     assert service.ask() == "PONG\n"
+
+
+def test_the_service_locks_the_program_that_an_upgrade_has_installed(service, tmp_path):
+    """Plain calls lock that one, and use the same file in the store."""
+    assert service.ask() == "PONG\n"
+    (tmp_path / "new").write_bytes((tmp_path / "probe").read_bytes())
+    (tmp_path / "new").replace(tmp_path / "probe")
+    with open(tmp_path / "probe", "rb") as program:
+        fcntl.flock(program, fcntl.LOCK_EX)
+        assert service.ask().startswith("an earlier probe still hangs")
+    assert service.ask() == "PONG\n"
+
+
+@pytest.mark.usefixtures("service")
+def test_a_write_that_needs_the_reserve_leaves_no_file_open(tmp_path, monkeypatch):
+    """The child stays, so an open file would keep the disk from being unmounted."""
+
+    def full_once(*_arguments):
+        monkeypatch.undo()
+        raise OSError(errno.ENOSPC, "full")
+
+    write = runpy.run_path(str(tmp_path / "probe"))["write"]
+    (tmp_path / ".reserve/1").mkdir(parents=True)
+    before = os.listdir("/proc/self/fd")
+    monkeypatch.setattr("posix.write", full_once)
+    assert write(str(tmp_path), str(tmp_path)) is None
+    assert not (tmp_path / ".reserve/1").exists() and os.listdir("/proc/self/fd") == before
 
 
 def test_a_node_whose_disk_hangs_gives_its_seats_up(service):

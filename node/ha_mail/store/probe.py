@@ -99,9 +99,11 @@ def write(path: str, mark: str | None) -> str | None:
             except (FileNotFoundError, PermissionError):
                 return f'{mark} is not there: is the disk of the mailboxes mounted? Where it is a new one, run site.yml with --tags mail_store'
         handle = posix.open(name, posix.O_RDWR | posix.O_CREAT | posix.O_TRUNC | posix.O_NOFOLLOW, 0o600)
-        posix.write(handle, text)
-        posix.fsync(handle)
-        posix.close(handle)
+        try:
+            posix.write(handle, text)
+            posix.fsync(handle)
+        finally:
+            posix.close(handle)  # the child stays if releasing the reserve helps
         handle = posix.open(name, posix.O_RDONLY | posix.O_NOFOLLOW)
         same = posix.read(handle, 100) == text
         posix.close(handle)
@@ -137,6 +139,8 @@ class Writer:
         """The reason why the store cannot be written to, or None."""
         if self.child and select.select([self.answers], [], [], 0)[0]:
             self.discard()  # it was killed while idle, which says nothing about the store
+        if self.child and posix.fstat(self.lock).st_ino != posix.stat(sys.argv[0]).st_ino:
+            self.discard()  # an upgrade has replaced the program, and plain calls lock the new one
         if not self.child:
             self.lock = posix.open(sys.argv[0], posix.O_RDONLY)
         if problem := self.locked_probe(started):
