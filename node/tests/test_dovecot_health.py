@@ -2,9 +2,6 @@
 
 import asyncio
 import pathlib
-import signal
-import subprocess
-import sys
 
 import pytest
 
@@ -85,37 +82,6 @@ def test_many_questions_and_one_check(program):
         assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (2, 2)
 
     run(program, scene)
-
-
-MASTER = """
-import socket, sys
-listener = socket.create_server(sys.argv[1], family=socket.AF_UNIX)
-while True:
-    print(flush=True)
-    with listener.accept()[0] as client:
-        client.send(b"PONG")
-"""
-
-
-@pytest.mark.parametrize("fault", [signal.SIGSTOP, signal.SIGKILL])
-def test_an_idle_master_rarely_starts_a_process_but_its_failure_is_seen_at_once(program, monkeypatch, tmp_path, fault):
-    async def scene(_dovecot, ask):
-        monkeypatch.setattr(program, "CHECK", str(tmp_path / "master"))
-        for seconds in (60, 60, 60, 0, 60):
-            monkeypatch.setattr(program, "START_SECONDS", seconds)
-            assert await ask() == b"PONG\n"
-            await asyncio.sleep(MEMORY)
-        master.send_signal(fault)
-        await asyncio.sleep(0.2)
-        assert (await ask()).startswith(b"no process ")
-
-    with subprocess.Popen([sys.executable, "-S", "-c", MASTER, tmp_path / "master"], stdout=subprocess.PIPE) as master:
-        try:
-            master.stdout.readline()
-            run(program, scene)
-        finally:
-            master.kill()
-        assert master.stdout.read().count(b"\n") == 2
 
 
 def test_a_failure_is_not_remembered(program, capfd):

@@ -7,9 +7,6 @@ and Dovecot still proxies to whoever has a store.
 Balancers and keepalived ask several times a second. So there is one check at a time, its success counts for SECONDS after it began, and a
 failure for nothing but those who waited for it. The journal has the reason too.
 
-Starting a process is the expensive half. It is done only every START_SECONDS while the master process that started the
-last one sleeps, which it does when it waits for work. A master that is gone, stopped, busy or blocked is tested at once.
-
 Slow is not dead. A machine whose processors are overloaded, by all the mail that waited for it for instance, answers late, and whoever takes its
 work is overloaded next. So while processes wait for a processor nearly all the time, the last success counts for longer.
 """
@@ -18,7 +15,6 @@ import asyncio
 import collections
 import math
 import socket
-import struct
 import sys
 import time
 
@@ -33,7 +29,6 @@ OVERLOADED = 15  # for so long the last success counts on a machine that is over
 RELOAD = (
     0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
 )
-START_SECONDS = 5
 
 PRESSURE = "/proc/pressure/cpu"
 WAITING = 0.8  # share of the time in which a process waits for a processor, above which the machine is overloaded
@@ -66,31 +61,10 @@ async def connected(path: str) -> tuple[asyncio.StreamReader, asyncio.StreamWrit
             await asyncio.sleep(0.01)
 
 
-class Master:
-    """Dovecot's master process, as known from the last process that it started."""
-
-    def __init__(self) -> None:
-        self.pid = 0
-        self.verified_at = -math.inf
-
-    def is_idle(self) -> bool:
-        """Whether it has recently started a process, and is now sleeping (proc_pid_stat(5))."""
-        if time.monotonic() - self.verified_at >= START_SECONDS:
-            return False
-        try:
-            with open(f"/proc/{self.pid}/stat", "rb") as file:
-                return file.read().rpartition(b") ")[2].startswith(b"S")
-        except OSError:
-            return False
-
-
-async def word(master: Master) -> bytes:
+async def word() -> bytes:
     """What a process says that Dovecot starts for this; nothing where it ended before."""
     reader, writer = await connected(CHECK)
     try:
-        # The peer is the process that created the listening socket (unix(7)).
-        credentials = writer.get_extra_info("socket").getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
-        master.pid = struct.unpack("3i", credentials)[0]
         return (await reader.read(100)).strip()
     except ConnectionResetError:
         return b""
@@ -98,12 +72,12 @@ async def word(master: Master) -> bytes:
         writer.close()
 
 
-async def start(master: Master, deadline: float) -> str:
+async def start(deadline: float) -> str:
     """Have Dovecot start a process; return what is wrong."""
     try:
         async with asyncio.timeout(deadline):
             # When Dovecot reads its configuration anew, it ends its processes with whatever they had to do. The next one answers.
-            answer = await word(master) or await word(master)
+            answer = await word() or await word()
     except TimeoutError:
         return Late(f"no process started within {deadline:g} s")
     except OSError as error:
@@ -183,7 +157,6 @@ class Health:
     def __init__(self, memory: float) -> None:
         self.memory = memory
         self.directory = Directory()
-        self.master = Master()
         self.good_until = -math.inf
         self.process_started_at = -math.inf
         self.told = -math.inf  # when the journal was told last that the processors are overloaded
@@ -234,13 +207,9 @@ class Health:
         return True
 
     async def _start(self, deadline: float) -> str:
-        if self.known or not self.master.is_idle():
-            self.master.verified_at = -math.inf
-            if fault := await start(self.master, deadline):
-                return fault
-            self.master.verified_at = time.monotonic()
-        self.process_started_at = time.monotonic()
-        return ""
+        if not (fault := await start(deadline)):
+            self.process_started_at = time.monotonic()
+        return fault
 
     async def find_out(self) -> str:
         """Check, remember a success, and say what has changed."""
