@@ -146,6 +146,24 @@ def test_etcd_is_judged_from_its_gateway_until_it_has_an_alarm(monkeypatch):
     assert len(runs) == 3
 
 
+def test_an_etcd_that_accepts_no_new_connection_is_left_to_etcdctl(monkeypatch):
+    connected, is_accepting = [], True
+
+    def request(client, _path, _body):
+        if client not in connected and not is_accepting:
+            raise etcd.EtcdError("too many open files")
+        connected.append(client)
+        return {}
+
+    monkeypatch.setattr(etcd.Client, "request", request)
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (int(not is_accepting), "[]", ""))
+    argv = ["etcdctl", "--command-timeout=2s", "--write-out=json", "endpoint", "health"]
+    environment = {"ETCDCTL_ENDPOINTS": "https://a:2379", "ETCDCTL_CERT": "/tls/node.crt"}
+    assert [run(argv, environment)[0] for _ in range(3)] == [0] * 3
+    is_accepting = False
+    assert run(argv, environment)[0] == 1
+
+
 def test_traffic_is_no_change_of_addresses():
     before = netlink.addresses()
     with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()):

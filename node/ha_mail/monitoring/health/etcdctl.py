@@ -28,7 +28,8 @@ class Etcdctl:
         """The output of one of COMMANDS. Raises EtcdError or Problem unless all endpoints answer without an alarm."""
         urls = environment["ETCDCTL_ENDPOINTS"].split(",")
         for url in urls:
-            if url not in self._clients:
+            # A kept connection would hide a member that accepts no new ones. The other commands reuse these.
+            if url not in self._clients or command == ["endpoint", "health"]:
                 directory = os.path.dirname(environment["ETCDCTL_CERT"])
                 self._clients[url] = etcd.Client([urllib.parse.urlsplit(url).netloc], directory)
         answer: object
