@@ -164,6 +164,14 @@ def test_an_etcd_that_accepts_no_new_connection_is_left_to_etcdctl(monkeypatch):
     assert run(argv, environment)[0] == 1
 
 
+def test_a_passing_failure_of_the_firewall_check_is_not_kept(monkeypatch):
+    monkeypatch.setattr(programs, "_firewall", lambda: "unchanged")
+    outputs = ["pending: the table in the kernel is not what was loaded\n", "active\n", "active\n"]
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (0, outputs.pop(0), ""))
+    answers = [run([f"{programs.LIBRARY}host-firewall", "status"])[1] for _ in range(5)]
+    assert answers[1:] == ["active\n"] * 4
+
+
 def test_traffic_is_no_change_of_addresses():
     before = netlink.addresses()
     with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()):

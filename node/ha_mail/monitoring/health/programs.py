@@ -133,7 +133,7 @@ class Programs:
             case ["replicator", "status", "--json"]:
                 shortcut = Shortcut(lambda: _get(f"http://127.0.0.1:{self._ports['replicator']}/"), is_output=True)
             case ["host-firewall", "status"]:
-                shortcut = Shortcut(_firewall, interval=30)
+                shortcut = Shortcut(_firewall, interval=30, good_output="active")
             case ["check-certificates"]:
                 # It fails a day before a certificate expires, so its hourly run finds that in time.
                 shortcut = Shortcut(lambda: _changed_at(f"{tls.DIRECTORY}/*"), interval=60)

@@ -24,11 +24,13 @@ class Shortcut:
     :ivar read: raises if anything is wrong. Otherwise it returns all that the program's result depends on, and the last
         output is reused while that stays equal; or, with ``is_output``, what the program would print.
     :ivar interval: seconds between runs, for a command of the check "node" that costs more than this process sees.
+    :ivar good_output: the only output that is a success, for a program that also exits with 0 after a failure.
     """
 
     read: Callable[[], object]
     is_output: bool = False
     interval: float = 0
+    good_output: str | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -82,7 +84,7 @@ class Shortcuts:
             state = _read(shortcut)
         self._successes[key] = None
         result = self._spawn(argv, environment)
-        if result[0] == 0:
+        if result[0] == 0 and shortcut.good_output in (None, result[1].strip()):
             # After a change during the run, it is unknown which state the output describes.
             is_reusable = not shortcut.is_output and state == _read(shortcut)
             # At random, or all programs of all nodes would run in the same minute.
