@@ -14,7 +14,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health import asking
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import etcd as etcd_check
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_store
-from ha_mail import etcd
+from ha_mail import database, etcd
 from ha_mail.monitoring.health import netlink, programs, shortcuts
 from ha_mail.monitoring.health.shortcuts import Shortcut, Shortcuts
 
@@ -170,6 +170,16 @@ def test_a_passing_failure_of_the_firewall_check_is_not_kept(monkeypatch):
     run = Shortcuts(programs.Programs({}).find, lambda *_: (0, outputs.pop(0), ""))
     answers = [run([f"{programs.LIBRARY}host-firewall", "status"])[1] for _ in range(5)]
     assert answers[1:] == ["active\n"] * 4
+
+
+def test_another_result_of_a_query_is_noticed(monkeypatch):
+    count = 0
+    monkeypatch.setattr(database.Session, "rows", lambda *_: [(count,)])
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (0, str(count), ""))
+    argv = ["psql", "--no-psqlrc", "--quiet", "--tuples-only", "--dbname=port=1 user=mail_reader ", "--command=SELECT"]
+    assert run(argv)[1] == "0"
+    count = 1
+    assert run(argv)[1] == "1"
 
 
 def test_traffic_is_no_change_of_addresses():

@@ -96,14 +96,14 @@ def _clock() -> None:
     check_clock.check()
 
 
-def _query(arguments: list[str], environment: Environment) -> None:
+def _query(arguments: list[str], environment: Environment) -> object:
     """Over a new connection, because that clients can connect is part of the check."""
     options = dict(argument.partition("=")[::2] for argument in arguments)
     password = {"password": environment["PGPASSWORD"]} if environment else {}
     # A thread cannot be killed like psql, so neither a lock nor a server that has lost power may keep it waiting.
     limits = {"options": f"-c statement_timeout={TIMEOUT_SECONDS}s", "keepalives_idle": 1, "keepalives_interval": 1}
     with database.Session(dsn=options["--dbname"], **limits, **password) as session:
-        session.rows(options["--command"])
+        return session.rows(options["--command"])
 
 
 class Programs:
