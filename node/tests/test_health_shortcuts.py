@@ -14,7 +14,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health import asking
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import etcd as etcd_check
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_store
-from ha_mail import etcd
+from ha_mail import database, etcd
 from ha_mail.monitoring.health import netlink, programs, shortcuts
 from ha_mail.monitoring.health.shortcuts import Shortcut, Shortcuts
 
@@ -144,6 +144,42 @@ def test_etcd_is_judged_from_its_gateway_until_it_has_an_alarm(monkeypatch):
     answers["maintenance/status"]["errors"] = ["alarm:NOSPACE"]
     assert check()["problems"]
     assert len(runs) == 3
+
+
+def test_an_etcd_that_accepts_no_new_connection_is_left_to_etcdctl(monkeypatch):
+    connected, is_accepting = [], True
+
+    def request(client, _path, _body):
+        if client not in connected and not is_accepting:
+            raise etcd.EtcdError("too many open files")
+        connected.append(client)
+        return {}
+
+    monkeypatch.setattr(etcd.Client, "request", request)
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (int(not is_accepting), "[]", ""))
+    argv = ["etcdctl", "--command-timeout=2s", "--write-out=json", "endpoint", "health"]
+    environment = {"ETCDCTL_ENDPOINTS": "https://a:2379", "ETCDCTL_CERT": "/tls/node.crt"}
+    assert [run(argv, environment)[0] for _ in range(3)] == [0] * 3
+    is_accepting = False
+    assert run(argv, environment)[0] == 1
+
+
+def test_a_passing_failure_of_the_firewall_check_is_not_kept(monkeypatch):
+    monkeypatch.setattr(programs, "_firewall", lambda: "unchanged")
+    outputs = ["pending: the table in the kernel is not what was loaded\n", "active\n", "active\n"]
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (0, outputs.pop(0), ""))
+    answers = [run([f"{programs.LIBRARY}host-firewall", "status"])[1] for _ in range(5)]
+    assert answers[1:] == ["active\n"] * 4
+
+
+def test_another_result_of_a_query_is_noticed(monkeypatch):
+    count = 0
+    monkeypatch.setattr(database.Session, "rows", lambda *_: [(count,)])
+    run = Shortcuts(programs.Programs({}).find, lambda *_: (0, str(count), ""))
+    argv = ["psql", "--no-psqlrc", "--quiet", "--tuples-only", "--dbname=port=1 user=mail_reader ", "--command=SELECT"]
+    assert run(argv)[1] == "0"
+    count = 1
+    assert run(argv)[1] == "1"
 
 
 def test_traffic_is_no_change_of_addresses():
