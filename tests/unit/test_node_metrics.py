@@ -6,8 +6,8 @@ import re
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# These are scraped by HTTP, or are a monitor's view of the whole site.
-NOT_OF_A_NODES_TEXT_FILE = {"ha_mail", "ha_mail_replicator", "ha_mail_site"}
+# These are scraped by HTTP, are a monitor's view of the whole site, or are only printed on request.
+NOT_OF_A_NODES_TEXT_FILE = {"ha_mail", "ha_mail_backup", "ha_mail_replicator", "ha_mail_site"}
 
 
 def test_the_metrics_of_each_program_reach_prometheus():
