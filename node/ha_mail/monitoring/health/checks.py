@@ -28,8 +28,9 @@ LONGEST = {"vrrp": MIN_INTERVAL, "certificates": MAX_INTERVAL, "maintenance": MA
 RELAXED = {
     "certificates": MAX_INTERVAL,
     "maintenance": MAX_INTERVAL,
-    "etcd": CHECK_INTERVAL,
-    "mail_store": CHECK_INTERVAL,
+    # Less by the timeout of a shortcut, which a hang uses up before the program runs.
+    "etcd": CHECK_INTERVAL - 5,
+    "mail_store": CHECK_INTERVAL - 5,
 }
 MAX_ENTRIES = 20
 Series = dict[tuple[str, ...], float]
