@@ -40,19 +40,23 @@ def test_a_converted_catalog_continues_with_a_delta_and_knows_a_deleted_folder(p
     assert replica.contents() == primary.contents() and replica.folders() == ["INBOX", "Tax\udcff"]
 
 
-def test_the_previous_release_finds_its_format_and_nothing_that_is_outdated(pair):
-    as_previous_release(pair[0], "b", rollback=False)
-    catalog = pair[0].mailbox.catalog
-    assert catalog.database.execute("PRAGMA user_version").fetchone() == (1,)
-    assert catalog.get("folders") is catalog.get("peer b") is None
-
-
-def test_a_folder_whose_deletion_a_rollback_missed_gets_its_tombstones(pair):
+@pytest.mark.parametrize("converted", [False, True])
+def test_the_previous_release_finds_its_format_every_folder_and_nothing_that_is_outdated(pair, converted):
     primary, replica = pair
-    catalog = primary.mailbox.catalog
-    primary.delete("Old")
-    catalog.set("folders", {guid: folder for guid, folder in catalog.folders().items() if folder.name != "Old"})
-    primary.restart()
-    primary.sync(replica)
-    assert primary.folders() == replica.folders() == ["INBOX", "Tax\udcff"]
-    assert len(primary.mailbox.catalog.rows("1")) == 2
+    for change in (
+        lambda: None,
+        lambda: primary.append("New"),
+        lambda: primary.home.rename_folder("New", "Renamed"),
+        lambda: primary.delete("Old"),
+    ):
+        change()
+        primary.sync(replica)
+        for copy, peer in ((primary, "b"), (replica, "a")):
+            if converted:
+                as_previous_release(copy, peer, rollback=False)
+            catalog = copy.mailbox.catalog
+            assert catalog.database.execute("PRAGMA user_version").fetchone() == (1,)
+            assert catalog.get(f"peer {peer}") is None
+            assert catalog.get("folders") == {
+                guid: [one.name, one.uidvalidity, [0, 0, 0], "unread"] for guid, one in catalog.folders().items()
+            }

@@ -32,7 +32,7 @@ PRAGMA user_version = {FORMAT};
 COMMIT;
 """
 # The folders of this copy, and for each peer as they were at the last sync. The format number is unchanged, so that
-# the previous release opens the catalog after a rollback: it finds no folder and no peer, and derives both again.
+# the previous release opens the catalog after a rollback: it finds only the names of the folders, and no peer.
 FOLDER_SCHEMA = """
 CREATE TABLE IF NOT EXISTS folders (copy TEXT, guid TEXT, name BLOB, uidvalidity INTEGER, log_sequence INTEGER,
     log_offset INTEGER, log_checksum INTEGER, stamp TEXT, serial INTEGER, PRIMARY KEY (copy, guid)) WITHOUT ROWID;
@@ -43,6 +43,8 @@ CREATE INDEX IF NOT EXISTS registers_by_serial ON registers (serial);
 HERE = ""
 # The setting with the serial of the last removal of a folder.
 FOLDER_REMOVED = "folder removed"
+# The stamp of every folder in the setting "folders", until the previous release has observed the mailbox.
+UNREAD = "unread"
 FOLDER_COLUMNS = "guid, name, uidvalidity, log_sequence, log_offset, log_checksum, stamp"
 COLUMNS = "folder, uid, guid, id, checksum"
 # Marks the id of a message that was stored again on purpose after its deletion, as a restore does.
@@ -109,8 +111,9 @@ class Catalog:
             raise sqlite3.OperationalError(f"{self.path}: found format {version}, expected {FORMAT}; upgrade this node")
         self.serial: int = self.get("serial", 0)
         self.database.executescript(FOLDER_SCHEMA)
-        if (folders := self.get("folders")) is not None:
-            self._migrate(folders)
+        query = "SELECT value FROM settings WHERE key = 'folders' AND value NOT LIKE ?"
+        if stored := self.database.execute(query, (f'%"{UNREAD}"]}}',)).fetchone():
+            self._migrate(json.loads(stored[0]))
 
     def _migrate(self, stored: dict[str, list[Any]]) -> None:
         """Take over what the previous release wrote, before the upgrade or during a rollback."""
@@ -118,18 +121,25 @@ class Catalog:
             guid: Folder(name, uidvalidity, Position(*position), stamp)
             for guid, (name, uidvalidity, position, stamp) in stored.items()
         }
-        # A folder that went during a rollback, unnoticed, stays until an observation has dealt with its messages.
-        gone = {guid: one for guid, one in self.folders().items() if guid not in folders and self.uids(guid)}
         peers = self.database.execute("SELECT key, value FROM settings WHERE key LIKE 'peer %'").fetchall()
         with self.transaction():
-            self.set_folders(folders | gone)
-            self.database.execute("DELETE FROM settings WHERE key = 'folders' OR key LIKE 'peer %'")
+            self.set_folders(folders)
+            self._list_for_rollback(folders)
+            self.database.execute("DELETE FROM settings WHERE key LIKE 'peer %'")
             for key, value in peers:
                 peer, base = key.removeprefix("peer "), json.loads(value)
                 if "folders" in base:
                     theirs = base.pop("folders").items()
                     self.set_folders({guid: Folder(name, 0, Position(*at), "") for guid, (name, at) in theirs}, peer)
                     self.set_base(peer, base)
+
+    def _list_for_rollback(self, folders: dict[str, Folder]) -> None:
+        """Without this list, the previous release would not notice a folder that is deleted, lost or damaged."""
+        listed = {guid: one._replace(position=Position(0, 0, 0), stamp=UNREAD) for guid, one in folders.items()}
+        if listed:
+            self.set("folders", listed)
+        else:
+            self.database.execute("DELETE FROM settings WHERE key = 'folders'")
 
     def close(self) -> None:
         """Release the files."""
@@ -243,6 +253,8 @@ class Catalog:
         in_place = {guid: one for guid, one in changed.items() if guid in before and before[guid].name == one.name}
         self.advance_folders(in_place, copy)
         self._insert_folders({guid: one for guid, one in changed.items() if guid not in in_place}, copy)
+        if copy == HERE and (gone or len(in_place) < len(changed)):
+            self._list_for_rollback(folders)
 
     def rows(self, condition: str, *values: object) -> list[Row]:
         """Messages that meet a condition, which is always a literal of ours."""
