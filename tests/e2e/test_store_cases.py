@@ -251,6 +251,34 @@ def test_damage_to_the_replica_is_repaired_and_does_not_spread(user):
     )
 
 
+def test_a_move_of_a_damaged_file_keeps_the_good_file_of_the_replica(user):
+    """If a plugin makes Dovecot read the file, Dovecot rewrites it, and the MOVE looks like new mail and an expunge."""
+
+    def file_in(folder):
+        [[uid, _subject]] = user.uids(folder)[1]
+        return f"{user.home}/mail/mailboxes/{folder}/dbox-Mails/u.{uid}"
+
+    def checksum(node, path):
+        return on(node, "sha256sum", path).split()[0]
+
+    user.fill("Work", [])
+    user.append("Work", ["damaged"], 20)
+    source = file_in("Work")
+    until(all_same, 30, "replicated")
+    good = checksum(user.replica, source)
+    user.log_out()
+    # As after a failover: Dovecot reads the file only for what its cache lacks.
+    on(user.primary, "rm", "-f", f"{source.rpartition('/')[0]}/dovecot.index.cache")
+    on(user.primary, "dd", "if=/dev/zero", f"of={source}", "bs=4096", "count=1", "conv=notrunc,fsync")
+    user.imap("select", "Work")
+    user.imap("xatom", "MOVE", "1", "Archive")
+    # No client reads the message before the repair, because that would make Dovecot rewrite it too.
+    on(user.primary, REPLICATOR, "scrub", user.address)
+    target = file_in("Archive")
+    assert checksum(user.primary, target) == checksum(user.replica, target) == good
+    assert user.expect({"INBOX": ["old"], "Archive": ["damaged"]}) == []
+
+
 def test_an_account_changes_its_seat_only_with_all_its_mail(user):
     former_primary, subjects = user.primary, ["old", "one", "three", "two"]
     seat, holders = next((name, pair) for name, pair in seats().items() if former_primary not in pair)
