@@ -5,10 +5,13 @@ Only that one question is wanted. The message itself is read where it lies, in t
 
 from __future__ import annotations
 
+import queue
 import re
 import socket
 import socketserver
 import struct
+import threading
+from typing import Any
 
 from ha_mail.postfix.journal.peers import Copies
 
@@ -18,6 +21,7 @@ VERSION, LEFT_OUT = 6, 0x37F
 # A message of Postfix: the macros of a client and of a step.
 LONGEST = 1_000_000
 ID = re.compile(rb"[0-9A-Za-z]{5,40}")
+MAX_IDLE_THREADS = 8
 ACCEPTED = b"c"
 NO_COPY = b"y451 4.3.0 No second copy of this message can be stored now, try again in a minute\0"
 
@@ -61,13 +65,29 @@ class Conversation(socketserver.StreamRequestHandler):
 class Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
     """On the socket that systemd keeps open, so that nobody is refused while this program starts anew."""
 
-    daemon_threads = True
-
     def __init__(self, descriptor: int, copies: Copies) -> None:
         self.copies = copies
+        self._idle: queue.LifoQueue[queue.SimpleQueue[Any]] = queue.LifoQueue(MAX_IDLE_THREADS)
         super().__init__("", Conversation, bind_and_activate=False)
         self.socket.close()
         self.socket = socket.socket(fileno=descriptor)
+
+    def process_request(self, request: Any, client_address: Any) -> None:
+        """Use an idle thread if there is one: each health check of a load balancer is a connection."""
+        try:
+            self._idle.get_nowait().put(request)
+        except queue.Empty:
+            threading.Thread(target=self._work, args=(request,), daemon=True).start()
+
+    def _work(self, request: Any) -> None:
+        inbox: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        while True:
+            self.process_request_thread(request, "")
+            try:
+                self._idle.put_nowait(inbox)
+            except queue.Full:
+                return
+            request = inbox.get()
 
     def handle_error(self, request: object, client_address: object) -> None:
         """A smtpd that dies in the middle is no news here."""
