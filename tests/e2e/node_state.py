@@ -67,6 +67,9 @@ def paths(path, contents):
         entry = {"mode": stat.filemode(status.st_mode), "uid": status.st_uid, "gid": status.st_gid}
         if stat.S_ISLNK(status.st_mode):
             entry["target"] = os.readlink(path)
+            # systemd reads only the unit's name from such a link; a package may have made it before our unit existed.
+            if os.path.dirname(path).endswith(".wants"):
+                entry["target"] = os.path.basename(entry["target"])
         elif contents and stat.S_ISREG(status.st_mode):
             content = pathlib.Path(path).read_bytes()
             if os.path.dirname(path) == PROGRAMS:

@@ -41,9 +41,5 @@ class Installed:
             and path.is_file()
             and releases.has_mode(path, 0o755)
             and path.read_bytes() == launcher == launchers.render(ROOT, name, files)
-            and all(
-                (ROOT / package).is_dir()
-                for package in {module.partition('/')[0] for module in project.code_of(name, files)}
-                if package in installation.LINKED_PACKAGES
-            )
+            and all((ROOT / package).is_dir() for package in installation.links_for(project.code_of(name, files)))
         )

@@ -66,6 +66,12 @@ def _imported_packages(programs: Iterable[bytes]) -> set[str]:
     return packages | {'ha_mail'} if packages else packages
 
 
+def links_for(modules: Collection[str]) -> set[str]:
+    """The linked packages that belong to these files."""
+    places = {'ha_mail': 'ha_mail/', **SUCCESSORS}
+    return {name for name, place in places.items() if any(path.startswith(place) for path in modules)}
+
+
 def plan(root: Path, requested: list[str], old: project.Files, new: project.Files, intact: bool) -> Plan:
     """Compare a node with the wanted state; ``old`` and ``intact`` come from :func:`releases.read_current`."""
     available = {name.removeprefix('bin/') for name in new if name.startswith('bin/')}
@@ -92,8 +98,7 @@ def plan(root: Path, requested: list[str], old: project.Files, new: project.File
     }
     # A rollback to such a release has written its modules through the links, into the current version.
     pin = linked & _imported_packages(present[name] for name in legacy) if old and old != new else set()
-    paths = {path for files in code.values() for path in files}
-    used = {'ha_mail'} | {name for name, place in SUCCESSORS.items() if any(path.startswith(place) for path in paths)}
+    used = {'ha_mail'} | links_for({path for files in code.values() for path in files})
     link = [name for name in LINKED_PACKAGES if name in used - kept - (linked - pin)]
     return Plan(old != new or not intact, write, invalidate, sorted(managed - available), link, sorted(pin))
 
