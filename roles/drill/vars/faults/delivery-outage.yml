@@ -5,7 +5,7 @@ __drill_nodes: "{{ drill_mailservers | length }}"
 # Long enough for more mail than is stored within the time for which clients are watched afterwards.
 __drill_least: 150
 __drill_ledger: {rate: 2}
-# Nobody may connect to Dovecot's socket, or to those of the seats; a reload makes Postfix connect anew.
+# Nobody may connect to Dovecot's socket, or to those of the seats; a reload makes Postfix reconnect.
 __drill_break: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
   [ -S $socket ] && stat -c %a $socket >$here/mode && chmod 0 $socket /run/ha-mail-lmtp && systemctl reload postfix
