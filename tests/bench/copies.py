@@ -6,6 +6,8 @@
         how long a node takes to be fully redundant again, and the replicators' memory; 2000 and 20 by default
     lab/enter python tests/bench/copies.py large [MESSAGES]
         one mailbox of 50000 messages by default: its first copy while a client keeps writing, APPEND, and a scrub
+    lab/enter python tests/bench/copies.py folders [FOLDERS]
+        APPEND in one mailbox, before and after it gets 2000 more folders
 
 Each makes its own accounts, and removes them with their mail.
 """
@@ -19,7 +21,7 @@ import statistics
 import sys
 import time
 
-from mailboxes import CLONE, IMPORT
+from mailboxes import CLONE, CREATE_FOLDERS, IMPORT
 from nodes import (
     MAILSERVERS,
     REPLICATOR,
@@ -232,6 +234,23 @@ def large(messages=50000):
         print_memory()
 
 
+def folders(count=2000):
+    def median_append():
+        wait_until_settled()
+        before = sync_counts()["unprotected"]
+        median = statistics.median(load("append", APPENDS, site=SITE)["milliseconds"])
+        if unprotected := sync_counts()["unprotected"] - before:
+            sys.exit(f"found {unprotected} writes that did not wait for the replica, expected none")
+        return median
+
+    with accounts_with_clients(1) as (primary, _replica):
+        ordinary = median_append()
+        with replicators_stopped():
+            on(primary, "sh", "-ec", CREATE_FOLDERS, address(0), str(count))
+        many = median_append()
+        print(f"APPEND, median: {ordinary:.1f} ms; with {count} folders {many:.1f} ms, {many / ordinary:.1f} times")
+
+
 def create_mailboxes(count, held):
     """Spread them over these seats, ``{seat: holders}``, each with the same messages on both holders."""
     create_accounts(range(len(held)), list(held))
@@ -304,5 +323,7 @@ if __name__ == "__main__":
             restart(*map(int, numbers))
         case ["large", *numbers] if len(numbers) <= 1 and all(map(str.isdecimal, numbers)):
             large(*map(int, numbers))
+        case ["folders", *numbers] if len(numbers) <= 1 and all(map(str.isdecimal, numbers)):
+            folders(*map(int, numbers))
         case _:
             sys.exit(__doc__)

@@ -32,3 +32,7 @@ chown -R vmail: "$work"
 doveadm -o doveadm_port=0 -o mail_fsync=never import -u "$0" "maildir:$work" "" all
 sync -f /srv/mail
 """
+# For a primary: ADDRESS FOLDERS.
+CREATE_FOLDERS = (
+    'seq -f "folder%g" "$1" | xargs doveadm -o doveadm_port=0 -o mail_fsync=never mailbox create -s -u "$0"'
+)

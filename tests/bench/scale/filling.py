@@ -6,7 +6,7 @@ import json
 import time
 
 from ansible_collections.mail.ha.plugins.module_utils._directory.passwords import make_hash
-from tests.bench.mailboxes import CLONE, IMPORT
+from tests.bench.mailboxes import CLONE, CREATE_FOLDERS, IMPORT
 from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
 from tests.torture import cleanup
 from tests.torture.lab import LabError, in_parallel, wait_until
@@ -14,10 +14,6 @@ from tests.torture.lab import LabError, in_parallel, wait_until
 from .site import LARGE, MANY_FOLDERS, MESSAGES_PER_ACCOUNT, ORDINARY, SOURCE_HOSTS
 
 REPLICATOR_UNIT, BACKUP_TIMER = "ha-mail-replicator", "ha-mail-backup.timer"
-# For a primary: ADDRESS FOLDERS.
-CREATE_FOLDERS = (
-    'seq -f "folder%g" "$1" | xargs doveadm -o doveadm_port=0 -o mail_fsync=never mailbox create -s -u "$0"'
-)
 
 
 @contextlib.contextmanager
