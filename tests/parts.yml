@@ -823,6 +823,12 @@ parts:
                            'plugins/*/*upgrade*']
     bare: true
   upgrade-from-9194cbd: {run: MONITORING=1 tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
+  upgrade-from-53e58ff:
+    run: TRAFFIC=1 OLD_BACKUP=1 ARCHIVE=1 tests/upgrade-from 53e58ff
+    covers: [upgrade, directory, dovecot, mail_store, replicator, postfix, queue_journal, keepalived, node_library,
+             backup, archive, tests/upgrade-from, 'tests/e2e/*snapshot*', tests/e2e/prepare-upgrade.yml,
+             tests/e2e/upgrade_checks.py, 'playbooks/upgrade*', 'plugins/*/*upgrade*']
+    bare: true
 
   # ---- the newest ansible-core, which needs Python 3.13 ----
   newest-playbooks:

@@ -40,7 +40,14 @@
         - outside/mail_user.py
         - outside/mailbox_snapshot.py
         - ../../plugins/module_utils/_health/mail_clients.py
-        - "{{ mail_secrets_dir }}/ca/ca.crt"
+
+    - name: Trust the service's certificate
+      ansible.builtin.import_tasks: ../../playbooks/tasks/trust-service.yml
+      vars:
+        __trust_file: /root/upgrade-from/ca.crt
+        # This playbook has no wiring beside it.
+        __acme_service: "{{ mail_internet | default(false) | bool }}"
+        certificates_authority_dir: "{{ mail_secrets_dir }}/ca"
 
     # Written once, so that the client still uses the old passwords and the old CA after the upgrade.
     - name: Write its settings

@@ -1,4 +1,4 @@
-"""Fill every mailbox of the site, or print all that clients see of them as JSON: mailbox_snapshot.py fill|read"""
+"""Fill every mailbox, print all that clients see as JSON, or empty one: mailbox_snapshot.py fill|read|empty ADDRESS"""
 
 import hashlib
 import json
@@ -51,6 +51,22 @@ def fill():
         user.log_out()
 
 
+def empty(address):
+    """Purge all messages and the filter, so that only a backup has them."""
+    user = User(address, SITE["passwords"][address])
+    # The first pass fills "Recently deleted".
+    for _pass in range(2):
+        for folder in user.view():
+            user.imap("select", f'"{folder}"')
+            user.imap("store", "1:*", "+FLAGS", r"(\Deleted)")
+            user.imap("expunge")
+            user.imap("close")
+    assert not user.view(), f"{address} still has messages"
+    user.log_out()
+    if user.sieve("LISTSCRIPTS")[0]:
+        user.sieve('SETACTIVE ""', 'DELETESCRIPT "rules"')
+
+
 def read_account(address):
     user = User(address, SITE["passwords"][address])
     view = user.everything()
@@ -84,4 +100,4 @@ def read():
 
 
 if __name__ == "__main__":
-    {"fill": fill, "read": read}[sys.argv[1]]()
+    {"fill": fill, "read": read, "empty": empty}[sys.argv[1]](*sys.argv[2:])
