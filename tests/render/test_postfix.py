@@ -147,7 +147,8 @@ def test_postfix_finds_no_fault(site):
 
 def test_every_seat_has_its_class(site):
     _, configuration = site
-    assert configuration.value("smtpd_restriction_classes").removeprefix("srs_valid ") == "quota_seat01 quota_seat_02"
+    classes = configuration.value("smtpd_restriction_classes").removeprefix("srs_valid ").split()
+    assert classes == ["quota_seat01", "quota_seat_02", "account_recipient", "closed_recipient"]
     assert "inet:198.51.100.201:12340" in configuration.value("quota_seat01")
     assert "inet:[2001:db8::202]:12340" in configuration.value("quota_seat_02")
 

@@ -56,10 +56,14 @@ __postfix_common_files:
       (smtpd_restriction_classes); of several people one may be full.
     query: >-
       SELECT CASE WHEN count(destination) = 0 AND NOT ('%u' IN ('postmaster', 'abuse') AND NOT EXISTS
-      (SELECT FROM mail.routes WHERE address = '%u@%d')) THEN '550 5.2.1 This address takes no mail at present'
-      WHEN count(destination) = 1 AND min(seat_name) IN ({{ postfix_seats | map(attribute='name') | map('regex_replace', "^(.*)$", "'\1'") | join(', ') }})
+      (SELECT FROM mail.routes WHERE address = '%u@%d')) THEN 'closed_recipient'
+      WHEN count(destination) <> 1 THEN 'DUNNO'
+      ELSE coalesce(nullif(concat_ws(', ',
+      CASE WHEN min(seat_name) IN ({{ postfix_seats | map(attribute='name') | map('regex_replace', "^(.*)$", "'\1'") | join(', ') }})
       AND (SELECT quota_bytes FROM mail.stored_mailbox(min(r.mailbox))) > 0
-      THEN 'quota_' || replace(min(seat_name), '-', '_') ELSE 'DUNNO' END FROM mail.recipients('%u@%d', 2) r
+      THEN 'quota_' || replace(min(seat_name), '-', '_') END,
+      CASE WHEN min(r.mailbox) = '%u@%d' THEN 'account_recipient' END), ''), 'DUNNO') END
+      FROM mail.recipients('%u@%d', 2) r
   - src: directory.cf.j2
     dest: directory/unreachable.cf
     what: "Addresses of the service that nobody answers for, on the way to their own domain (transport_maps)."
