@@ -11,6 +11,7 @@ MEMORY = 0.5  # seconds for which a success counts
 @pytest.fixture(name="program")
 def fixture_program(load, monkeypatch, tmp_path):
     module = load("node/ha_mail/dovecot/health.py")
+    monkeypatch.setattr(module, "START", str(tmp_path / "health-start"))
     monkeypatch.setattr(module, "DEADLINE", 0.5)
     monkeypatch.setattr(module, "CHECK", str(tmp_path / "health-check"))
     monkeypatch.setattr(module, "AUTH", str(tmp_path / "auth-health"))
@@ -30,6 +31,10 @@ class Dovecot:
         await asyncio.sleep(self.takes)
         writer.write(self.words.pop(0) if self.words else self.word)
         writer.close()
+
+    async def script(self, reader, writer):
+        assert await reader.readuntil(b"\n\n") == b"VERSION\tscript\t4\t0\nnoreply\n\n"
+        await self.start(reader, writer)
 
     async def auth(self, reader, writer):
         self.lookups += 1
@@ -330,3 +335,16 @@ def test_the_kernel_counts_who_waits(program, monkeypatch, tmp_path):
         "some avg10=10.84 avg60=23.58 avg300=38.07 total=6769819955\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=0\n"
     )
     assert program.moment()[1] == 6769.819955
+
+
+def test_the_service_without_a_second_fork_is_used_once_dovecot_has_it(program):
+    async def scene(former, ask):
+        current = Dovecot()
+        current.word = b""
+        async with await asyncio.start_unix_server(current.script, program.START):
+            assert b"without a word" in await ask()
+            current.word = b"PONG"
+            assert await ask() == b"PONG\n"
+        assert (former.started, current.started) == (0, 3)
+
+    run(program, scene)

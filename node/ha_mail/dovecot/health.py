@@ -14,12 +14,17 @@ work is overloaded next. So while processes wait for a processor nearly all the 
 import asyncio
 import collections
 import math
+import os
 import socket
 import sys
 import time
 
 from ha_mail import directory_id
 
+START = "/run/dovecot/health-start"
+# With "noreply", Dovecot's script service executes its program without a fork (src/util/script.c).
+START_REQUEST = b"VERSION\tscript\t4\t0\nnoreply\n\n"
+# The previous release's configuration has only this service, which takes no request.
 CHECK = "/run/dovecot/health-check"
 AUTH = "/run/dovecot/auth-health"
 # Seconds.
@@ -63,10 +68,12 @@ async def connected(path: str) -> tuple[asyncio.StreamReader, asyncio.StreamWrit
 
 async def word() -> bytes:
     """What a process says that Dovecot starts for this; nothing where it ended before."""
-    reader, writer = await connected(CHECK)
+    path, request = (START, START_REQUEST) if os.path.exists(START) else (CHECK, b"")
+    reader, writer = await connected(path)
     try:
+        writer.write(request)
         return (await reader.read(100)).strip()
-    except ConnectionResetError:
+    except (ConnectionResetError, BrokenPipeError):
         return b""
     finally:
         writer.close()
