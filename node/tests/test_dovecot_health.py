@@ -2,6 +2,7 @@
 
 import asyncio
 import pathlib
+import socket
 
 import pytest
 
@@ -346,5 +347,13 @@ def test_the_service_without_a_second_fork_is_used_once_dovecot_has_it(program):
             current.word = b"PONG"
             assert await ask() == b"PONG\n"
         assert (former.started, current.started) == (0, 3)
+
+    run(program, scene)
+
+
+def test_a_socket_that_a_downgrade_has_left_is_no_failure(program):
+    async def scene(_dovecot, ask):
+        socket.create_server(program.START, family=socket.AF_UNIX).close()
+        assert await ask() == b"PONG\n"
 
     run(program, scene)

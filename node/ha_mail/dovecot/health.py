@@ -14,7 +14,6 @@ work is overloaded next. So while processes wait for a processor nearly all the 
 import asyncio
 import collections
 import math
-import os
 import socket
 import sys
 import time
@@ -68,10 +67,12 @@ async def connected(path: str) -> tuple[asyncio.StreamReader, asyncio.StreamWrit
 
 async def word() -> bytes:
     """What a process says that Dovecot starts for this; nothing where it ended before."""
-    path, request = (START, START_REQUEST) if os.path.exists(START) else (CHECK, b"")
-    reader, writer = await connected(path)
     try:
-        writer.write(request)
+        reader, writer = await asyncio.open_unix_connection(START)
+        writer.write(START_REQUEST)
+    except (ConnectionRefusedError, FileNotFoundError):
+        reader, writer = await connected(CHECK)
+    try:
         return (await reader.read(100)).strip()
     except (ConnectionResetError, BrokenPipeError):
         return b""
