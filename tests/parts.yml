@@ -827,7 +827,8 @@ parts:
     run: TRAFFIC=1 OLD_BACKUP=1 ARCHIVE=1 tests/upgrade-from 53e58ff
     covers: [upgrade, directory, dovecot, mail_store, replicator, postfix, queue_journal, keepalived, node_library,
              backup, archive, tests/upgrade-from, 'tests/e2e/*snapshot*', tests/e2e/prepare-upgrade.yml,
-             tests/e2e/upgrade_checks.py, 'playbooks/upgrade*', 'plugins/*/*upgrade*']
+             tests/e2e/upgrade_checks.py, 'playbooks/upgrade*', 'plugins/*/*upgrade*', etcd, playbooks/restore.yml,
+             playbooks/roll-firewalls.yml]
     bare: true
 
   # ---- the newest ansible-core, which needs Python 3.13 ----

@@ -52,7 +52,7 @@ def fill():
 
 
 def empty(address):
-    """Purge all messages and the filter, so that only a backup has them."""
+    """Purge all messages, the filter and our folders, so that only a backup has them."""
     user = User(address, SITE["passwords"][address])
     # The first pass fills "Recently deleted".
     for _pass in range(2):
@@ -62,6 +62,10 @@ def empty(address):
             user.imap("expunge")
             user.imap("close")
     assert not user.view(), f"{address} still has messages"
+    for folder in reversed(FOLDERS):
+        if user.imap("list", '""', f'"{folder}"') != [None]:
+            user.imap("unsubscribe", f'"{folder}"')
+            user.imap("delete", f'"{folder}"')
     user.log_out()
     if user.sieve("LISTSCRIPTS")[0]:
         user.sieve('SETACTIVE ""', 'DELETESCRIPT "rules"')
