@@ -53,7 +53,7 @@ __postfix_common_files:
     dest: directory/recipients.cf
     what: >-
       May mail for this address come in? Not if nobody would get it. For a single mailbox with a quota the restriction class of its seat answers
-      (smtpd_restriction_classes); of several people one may be full.
+      (smtpd_restriction_classes); of several people one may be full. main.cf has the other classes.
     query: >-
       SELECT CASE WHEN count(destination) = 0 AND NOT ('%u' IN ('postmaster', 'abuse') AND NOT EXISTS
       (SELECT FROM mail.routes WHERE address = '%u@%d')) THEN 'closed_recipient'
