@@ -23,6 +23,12 @@ def default_roles():
     return [role for role in in_lab if role != "clamav" and "roles" in converge_play(role)]
 
 
+@pytest.fixture(scope="module", autouse=True)
+def whole_package():
+    """A plain run leaves old modules on a node whose programs do not import them; a forced role installs all."""
+    run("ansible-playbook", "playbooks/site.yml", "--tags", "base")
+
+
 @pytest.mark.parametrize("role", os.environ.get("ROLES", "").split() or default_roles())
 def test_a_role_alone_changes_nothing(tmp_path, role):
     play = converge_play(role)
