@@ -29,10 +29,18 @@ class Results:
         """Faults, recoveries and problems."""
         return self._records("events.jsonl")
 
+    def _records_so_far(self, name: str) -> list[Record]:
+        """Of a process that may be writing the last line."""
+        return [json.loads(line) for line in (self.directory / name).read_text(encoding="utf-8").split("\n")[:-1]]
+
     def attempts(self) -> list[Record]:
-        """Of the probe in all site rounds. It may be writing the last line."""
-        lines = (self.directory / PROBE_FILE).read_text(encoding="utf-8").split("\n")[:-1]
-        return [json.loads(line) for line in lines]
+        """Of the probe in all site rounds."""
+        return self._records_so_far(PROBE_FILE)
+
+    def has_stored(self, owner: str) -> bool:
+        """Whether a message for a running user was acknowledged."""
+        operations = self._records_so_far(f"history-{owner}.jsonl")
+        return any(one["op"] in ("deliver", "append") and one["outcome"] == "ok" for one in operations)
 
     def add_event(self, event: Record) -> None:
         """Append an event."""

@@ -232,6 +232,11 @@ class Run:
             if time.monotonic() > deadline and not due:
                 break
 
+    def wait_for_new_users(self) -> None:
+        """A user who was created in the last round has done nothing yet that the verdict could judge."""
+        owners = {account.owner for account in self.accounts.all if not account.removed}
+        wait_until(lambda: all(map(self.results.has_stored, owners)), self.recovery_seconds, "each user has mail")
+
     def read_views(self, account: Account) -> dict[str, Record]:
         """The client's view, and the files and the index of each copy. A removed account has only its files."""
 
@@ -350,6 +355,7 @@ class Run:
                 self.set_up()
                 try:
                     self.torture(seconds, each_kind)
+                    self.wait_for_new_users()
                 except LabError as error:
                     self.note("problem", str(error))
                     for injector in self.injectors.values():
