@@ -44,7 +44,7 @@ documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.ym
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, '.config/requirements*.in', tools/pin-requirements, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
+                pytest.ini, 'tests/support/*', tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
                 node/pyproject.toml]
 # Every part depends on these.
 common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', tools/run,
