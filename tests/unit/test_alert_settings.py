@@ -3,7 +3,7 @@
 import random
 
 import pytest
-from test_asserts import site
+from inventory_with_specs import site
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config

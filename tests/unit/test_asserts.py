@@ -1,53 +1,16 @@
 """What a role asserts about its variables, and so about the inventory, is said by the inventory's check before a host is touched."""
 
 import copy
-import importlib.util
-import pathlib
 
 import jinja2
 import pytest
-import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from inventory_with_specs import OPTIONS, ROLES, load, site
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory import roles as inventory_roles
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-RULES = ROOT / "tests/unit/plugins/module_utils/test_inventory_rules.py"
-
-
-def load(path):
-    return yaml.safe_load(path.read_text(encoding="utf-8")) or {} if path.exists() else {}
-
-
-ROLES = sorted(path for path in (ROOT / "roles").iterdir() if path.is_dir())
-SPECS = {role.name: load(role / "meta/argument_specs.yml")["argument_specs"] for role in ROLES}
 DEFAULTS = {name: value for role in ROLES for name, value in load(role / "defaults/main.yml").items()}
-OF_SITES = {
-    name: option for entry in ("site", "node") for name, option in SPECS["validate_inventory"][entry]["options"].items()
-}
-OPTIONS = {
-    name: option
-    for role, entries in SPECS.items()
-    for entry, spec in entries.items()
-    if role != "validate_inventory" or entry not in ("site", "node", "lab")
-    for name, option in (spec.get("options") or {}).items()
-}
-
-
-def site(**changes):
-    """A good inventory as the check gets it, with the specs of our roles; role variables are set by keywords, groups in ``groups``.
-
-    Site variables are in ``values``.
-    """
-    spec = importlib.util.spec_from_file_location("rules_of_inventories", RULES)
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    data = module.good() | {"site_options": OF_SITES, "role_options": OPTIONS}
-    module.regroup(**changes.pop("groups", {}))(data)
-    data["values"].update(changes.pop("values", {}))
-    data["role_values"] = [{"variable": name, "host": "", "value": value} for name, value in changes.items()]
-    return data
 
 
 def said(**changes):

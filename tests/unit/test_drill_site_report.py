@@ -4,7 +4,7 @@ import json
 import re
 
 import pytest
-from test_ledger_sites import ANNA, SITE, A, B, disaster
+from ledger_two_sites import ANNA, SITE, A, B, disaster
 
 from ansible_collections.mail.ha.plugins.filter import drill_site as filters
 from ledger import sites, summary

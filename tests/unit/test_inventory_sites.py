@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import yaml
-from test_asserts import site
+from inventory_with_specs import site
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 

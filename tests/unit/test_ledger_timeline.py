@@ -5,7 +5,7 @@ import random
 from xml.etree import ElementTree
 
 import pytest
-from test_ledger_report import mailboxes, summarise
+from ledger_recording import mailboxes, summarise
 
 from ansible_collections.mail.ha.plugins.module_utils._operations import drill
 from ledger import happened, page, timeline

@@ -1,7 +1,7 @@
 """What a site may say about senders, accounts and their number, with the specs that users have."""
 
 import pytest
-from test_asserts import site
+from inventory_with_specs import site
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 

@@ -9,17 +9,10 @@ import os
 import sys
 
 import pytest
+from sample_queue import NOW, listing
 
 from ansible_collections.mail.ha.plugins.module_utils._health import asking, postfix_queue
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import postfix_queue as check
-
-NOW = 1795557726  # when the fixture was taken
-
-
-def listing():
-    with open(os.path.join(os.path.dirname(__file__), 'fixtures', 'postfix_queue', 'waiting.json'), encoding='utf-8') as handle:
-        yield from handle
-
 
 def found():
     return postfix_queue.summarize(listing(), NOW)

@@ -7,12 +7,12 @@ from __future__ import annotations
 import random
 
 import pytest
-from test_inventory_rules import good
 
 from ansible_collections.mail.ha.plugins.filter import directory, probe
 from ansible_collections.mail.ha.plugins.filter.spelling import domain_names
 from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, spelling
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
+from tests.unit.plugins.plugin_utils.sample_inventory import good
 
 DOMAINS = [{'name': 'B\xdcCHER.example.', 'catch_all': 'Info@b\xfccher.example'}]
 ACCOUNTS = [{'address': 'Anna@B\xfccher.Example', 'password': 'Keep This.', 'send_as': ['B@XN--BCHER-KVA.example']}]

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from test_inventory_rules import ALL, add, both, change, define, good, sentences
+from sample_inventory import ALL, add, both, change, define, good, sentences
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, WARNING
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.senders import check_senders

@@ -1,14 +1,14 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The queues of all nodes as text; the fixture is that of the queue (test_postfix_queue.py)."""
+"""The queues of all nodes as text; the fixture is that of the queue (module_utils/sample_queue.py)."""
 
 from __future__ import annotations
 
 import pytest
-from test_postfix_queue import NOW, listing
 
 from ansible_collections.mail.ha.plugins.module_utils._health import postfix_queue
 from ansible_collections.mail.ha.plugins.plugin_utils._reports import queues_text
+from tests.unit.plugins.module_utils.sample_queue import NOW, listing
 
 
 @pytest.mark.parametrize(

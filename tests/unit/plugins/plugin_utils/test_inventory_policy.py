@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from test_inventory_firewall import good
+from sample_firewalls import good
 
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.policy import CATALOGUE, check_policy
 
