@@ -6,8 +6,15 @@ import pathlib
 import time
 
 import pytest
-from test_journal_replay import ANNA, BEN, NAME, OWNERS, fixture_site, message_file  # noqa: F401 - a fixture
-from test_queue_journal import fixture_nodes  # noqa: F401 - a fixture
+from journal_fixtures import (  # noqa: F401 - fixtures
+    ANNA,
+    BEN,
+    NAME,
+    OWNERS,
+    fixture_nodes,
+    fixture_site,
+    message_file,
+)
 
 from ha_mail import Problem
 from ha_mail.postfix.journal import postfix_log, queue_file, tending

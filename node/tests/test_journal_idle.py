@@ -1,6 +1,6 @@
 """What the journal leaves out while nothing happens, and what it must not."""
 
-from test_queue_journal import settings
+from journal_fixtures import settings
 
 from ha_mail.postfix.journal import following
 from ha_mail.postfix.journal.peers import Copies

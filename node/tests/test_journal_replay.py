@@ -2,7 +2,6 @@
 
 import contextlib
 import dataclasses
-import io
 import json
 import os
 import pathlib
@@ -14,14 +13,26 @@ import types
 from unittest import mock
 
 import pytest
-from test_queue_journal import QUEUE, fixture_nodes, settings, written  # noqa: F401 - a fixture
+from journal_fixtures import (  # noqa: F401 - fixtures
+    ANNA,
+    BEN,
+    DIRECTORY,
+    NAME,
+    OWNERS,
+    QUEUE,
+    fixture_nodes,
+    fixture_ours,
+    fixture_site,
+    message_file,
+    refilled,
+    settings,
+    written,
+)
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import probe_accounts
 from ha_mail import Problem
 from ha_mail.postfix.journal import (
-    departures,
     following,
-    links,
     peers,
     postfix_log,
     queue_file,
@@ -33,61 +44,11 @@ from ha_mail.postfix.journal import (
     tending,
 )
 from ha_mail.postfix.journal.directory import Directory, Mailbox, Target, Undeliverable
-from ha_mail.postfix.journal.following import Following
 from ha_mail.postfix.journal.kept import Kept
-from ha_mail.postfix.journal.peers import Copies, Peer
 from ha_mail.postfix.journal.queue_file import Message, Recipient
 from ha_mail.postfix.journal.replay_requests import Request
 from ha_mail.postfix.journal.storing import Storing
 from ha_mail.store.replicator import message as message_files
-
-ANNA, BEN, NAME = "anna@a.test", "ben@a.test", "4dAAAAAA"
-OWNERS = {ANNA: ("a.test/anna", "seat01"), BEN: ("a.test/ben", "seat01")}
-DIRECTORY = Directory([Mailbox(name, address, seat, True) for address, (name, seat) in OWNERS.items()], [], ["a.test"])
-
-
-def message_file(done=()):
-    return written("s@c.test", [(ANNA, ""), (BEN, ""), ("x@c.test", "")], [b"Subject: x"], done)
-
-
-def refilled(ours, seat="seat01", since=0, until=None, mailbox="", *, directory=DIRECTORY):
-    """The deliveries that one pass hands to Dovecot, and its result."""
-    stored, work = [], refill.Refill(ours, Request("r", seat, since, until or time.time(), mailbox))
-    result = work.run(directory, lambda _name, _message, _recipient, target: stored.append(target.address))
-    return stored, result
-
-
-class Site:
-    """mail1 accepts, and mail2 has the copies."""
-
-    def __init__(self, ours, kept):
-        kept.keep = 100
-        self.ours, self.peer_kept = dataclasses.replace(ours, keep=100), kept
-        self.theirs = dataclasses.replace(self.ours, node="mail2", folder=kept.folder, postfix=f"{kept.folder}/spool")
-        self.path, self.queue, self.log = pathlib.Path(ours.postfix, "incoming", NAME), ours.queue, []
-        self.restart()
-
-    def restart(self):
-        peer = Peer(self.ours.peers[0], self.ours, links.context(self.ours, server=False))
-        self.copies = Copies(self.ours, [peer], lambda _addresses: OWNERS)
-        self.step = Following(self.copies).step
-
-    def accept(self, complete=True):
-        self.path.write_bytes(message_file())
-        assert self.copies.accept(NAME)
-        self.path.chmod(0o700 if complete else 0o600)
-
-    def refills(self):
-        return [refilled(side)[0] for side in (self.ours, self.theirs)]
-
-
-@pytest.fixture(name="site")
-def fixture_site(nodes, monkeypatch):
-    monkeypatch.setattr(peers, "PATIENCE", 10)
-    site = Site(*nodes)
-    monkeypatch.setattr(departures, "LOG_DELAY_SECONDS", 0)
-    monkeypatch.setattr(postfix_log, "_search", lambda *_: [f"1.0 mail1 postfix/{line}" for line in site.log])
-    return site
 
 
 @pytest.mark.parametrize(
@@ -242,20 +203,6 @@ def test_a_replay_never_reaches_a_new_owner_of_the_address(owner, mailboxes, rem
     assert directory.target(message, "anna@c.test") is None
     with contextlib.nullcontext() if expected else pytest.raises(Undeliverable):
         assert directory.target(message, "Anna+x@a.test").address == expected
-
-
-@pytest.fixture(name="ours")
-def fixture_ours(tmp_path):
-    """A node with the copy of one delivered message, in the format of earlier releases, and a request for it."""
-    ours = dataclasses.replace(settings(tmp_path), keep=100, requests=str(tmp_path / "replays.json"))
-    kept, data = Kept.of(ours), message_file()
-    kept.heard(QUEUE)
-    kept.take(QUEUE, NAME, io.BytesIO(data), len(data))
-    kept.drop(QUEUE, [NAME])
-    pathlib.Path(ours.requests).write_text(
-        json.dumps([{"id": "r", "seat": "seat01", "since": 5, "until": time.time() - 60}])
-    )
-    return ours
 
 
 def test_a_request_covers_its_seat_and_its_time(ours):

@@ -8,18 +8,19 @@ import time
 
 import pytest
 import yaml
-from test_journal_replay import (  # noqa: F401 - fixtures
+from journal_fixtures import (  # noqa: F401 - fixtures
     ANNA,
     BEN,
     DIRECTORY,
     NAME,
     OWNERS,
+    QUEUE,
+    fixture_nodes,
     fixture_ours,
     fixture_site,
     message_file,
     refilled,
 )
-from test_queue_journal import QUEUE, fixture_nodes  # noqa: F401 - a fixture
 
 from ha_mail.postfix.journal import exemptions, queue_file, refill
 from ha_mail.postfix.journal.directory import Directory

@@ -7,26 +7,10 @@ import subprocess
 import sys
 
 import pytest
+from patroni_fixtures import member
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = "node/bin/patroni-maintenance"
-
-
-def member(name, role="Quorum Standby", state="streaming", priority=2, lag=0):
-    """A line of `patronictl list --format json` (Patroni 4.0.7)."""
-    line = {
-        "Cluster": "ha-mail",
-        "Member": name,
-        "Host": f"{name}.nodes.ha.test",
-        "Role": role,
-        "State": state,
-        "TL": 1,
-    }
-    return (
-        line
-        | ({"Lag in MB": lag} if role != "Leader" else {})
-        | ({"Tags": {"failover_priority": priority}} if priority else {})
-    )
 
 
 @pytest.fixture(name="follower", scope="module")

@@ -4,7 +4,7 @@ import json
 import sys
 
 import pytest
-from test_patroni_maintenance import member
+from patroni_fixtures import member
 
 PROGRAM = "node/bin/patroni-renew", ("/usr/bin/python3 -SE", sys.executable)
 GONE = "[812] FATAL:  could not receive data from WAL stream: ERROR:  requested WAL segment 00000003000000000000002A has already been removed"

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
-import datetime
 import io
 import json
 import os
@@ -17,45 +15,21 @@ import time
 import types
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
+from journal_fixtures import (
+    QUEUE,
+    fixture_nodes,  # noqa: F401 - fixtures
+    record,
+    settings,
+    written,
+)
 
 from ha_mail import Problem
-from ha_mail.postfix.journal import answers, links, milter, queue_file, replay, storing, tending
+from ha_mail.postfix.journal import links, milter, queue_file, replay, storing, tending
 from ha_mail.postfix.journal.directory import Target
 from ha_mail.postfix.journal.following import Following
 from ha_mail.postfix.journal.kept import Full, Kept
 from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
 from ha_mail.postfix.journal.queue_file import Message, Recipient, Torn
-from ha_mail.postfix.journal.settings import Member, Settings
-
-QUEUE = "mail2.0123456789abcdef"
-
-
-def record(kind, text=b""):
-    length, sized = len(text), b""
-    while length > 0x7F:
-        sized, length = sized + bytes([length & 0x7F | 0x80]), length >> 7
-    return kind + sized + bytes([length]) + text
-
-
-def written(sender, recipients, lines, done=()):
-    """A queue file as cleanup(8) writes it."""
-    head = (
-        record(b"C", b" " * 90)
-        + record(b"T", b"1760000000 0")
-        + record(b"A", b"log_client_name=x")
-        + record(b"S", sender.encode())
-    )
-    for address, original in recipients:
-        head += record(b"O", original.encode()) + record(b"D" if address in done else b"R", address.encode())
-    body = b"".join(
-        record(b"L", line[:2000]) + record(b"N", line[2000:]) if len(line) > 2000 else record(b"N", line)
-        for line in lines
-    )
-    return head + record(b"p", b"0".rjust(15)) + record(b"M") + body + record(b"X") + record(b"E")
 
 
 def drawn(draw):
@@ -182,13 +156,6 @@ def test_who_is_lost(kept, tmp_path):
     )
 
 
-def settings(folder, uncopied=0.0):
-    (folder / "spool/incoming").mkdir(parents=True, exist_ok=True)
-    return Settings(
-        "mail1", "192.0.2.1", 1, (), (), uncopied, 900, 0, folder=str(folder), postfix=str(folder / "spool")
-    )
-
-
 class Other:
     """A peer that takes everything, or nothing."""
 
@@ -214,59 +181,6 @@ class Other:
         elif method == "POST" and kind == "copies":
             self.kept.drop(queue, json.loads(body))
         return json.dumps(self.kept.names(queue)).encode()
-
-
-@pytest.fixture(name="nodes")
-def fixture_nodes(tmp_path):
-    """Two mailservers with certificates of one authority; the second one takes copies."""
-
-    def certificate(name, signer=None):
-        key = ec.generate_private_key(ec.SECP256R1())
-        subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-        now = datetime.datetime.now(datetime.UTC)
-        made = (
-            x509.CertificateBuilder()
-            .subject_name(subject)
-            .issuer_name(signer[0].subject if signer else subject)
-            .public_key(key.public_key())
-            .serial_number(x509.random_serial_number())
-            .not_valid_before(now - datetime.timedelta(1))
-            .not_valid_after(now + datetime.timedelta(1))
-            .add_extension(x509.BasicConstraints(ca=not signer, path_length=None), critical=True)
-            .add_extension(x509.SubjectAlternativeName([x509.DNSName(name)]), critical=False)
-        )
-        return made.sign(signer[1] if signer else key, hashes.SHA256()), key
-
-    authority = certificate("authority")
-    ours = {}
-    for name, other in (("mail1", "mail2"), ("mail2", "mail1")):
-        place = tmp_path / name
-        (place / "spool/incoming").mkdir(parents=True)
-        shown, key = certificate(f"{name}.test", authority)
-        pem = serialization.Encoding.PEM
-        (place / "ca.crt").write_bytes(authority[0].public_bytes(pem))
-        (place / "node.crt").write_bytes(shown.public_bytes(pem))
-        (place / "node.key").write_bytes(
-            key.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-        )
-        ours[name] = Settings(
-            name,
-            "127.0.0.1",
-            0,
-            (Member(other, "127.0.0.1", f"{other}.test"),),
-            (),
-            0,
-            900,
-            0,
-            folder=str(place),
-            tls=str(place),
-            postfix=str(place / "spool"),
-        )
-    server = answers.Server(ours["mail2"], Kept(ours["mail2"].folder, 0))
-    threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-    yield dataclasses.replace(ours["mail1"], port=server.server_address[1]), server.kept
-    server.shutdown()
-    server.server_close()
 
 
 def test_a_copy_goes_over_the_network(nodes):

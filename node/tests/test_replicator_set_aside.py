@@ -9,7 +9,7 @@ import struct
 import time
 
 import pytest
-from test_replicator_sync import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
+from replicator_fixtures import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401
 
 from ha_mail.store.replicator import disk, index, index_writer, scrub
 

@@ -1,8 +1,8 @@
 """Syncs between copies of a mailbox: single cases, and seeded histories with crashes, failovers and damage."""
 
+# ruff: noqa: F811  (the fixtures are imported)
+
 import collections
-import errno
-import io
 import os
 import pathlib
 import random
@@ -11,28 +11,10 @@ from unittest import mock
 
 import pytest
 from replicator_copies import NAME, Copy, message_file
+from replicator_fixtures import M1, M2, M3, give_bad_sector, pair, quick  # noqa: F401 - fixtures
 
 from ha_mail.store.replicator import disk, index, observe, peer_api, quarantine, sync
 from ha_mail.store.replicator.mailbox import sync_token
-
-M1, M2, M3 = ("1" * 32, "2" * 32, "3" * 32)
-
-
-@pytest.fixture(autouse=True)
-def quick(monkeypatch):
-    monkeypatch.setattr(observe, "SETTLE_SECONDS", 0)
-    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
-    monkeypatch.setattr(os, "fdatasync", lambda _descriptor: None)
-
-
-@pytest.fixture
-def pair(tmp_path):
-    """A primary and its replica, in sync, with one message."""
-    primary, replica = Copy(tmp_path, "a").open("first"), Copy(tmp_path, "b")
-    primary.append("INBOX", M1, flags=8, keywords=["$Label1"])
-    primary.sync(replica)
-    primary.requests.clear()
-    return primary, replica
 
 
 def test_a_new_message_takes_one_request_and_a_move_sends_no_message(pair):
@@ -325,24 +307,6 @@ def test_a_restored_message_is_not_overwritten_by_its_damaged_twin(pair):
     for copy in pair:
         assert b"intact" in pathlib.Path(copy.home.message("Restored", restored)).read_bytes()
         assert b"rotten" in pathlib.Path(copy.home.message("INBOX", uid)).read_bytes()
-
-
-def give_bad_sector(monkeypatch, path, offset=50_000):
-    """Under each of the file's names."""
-
-    class BadSector(io.FileIO):
-        def read(self, size=-1):
-            if self.tell() <= offset and (size < 0 or self.tell() + size > offset):
-                raise OSError(errno.EIO, "Input/output error")
-            return super().read(size)
-
-    def opened(name, *rest, **options):
-        is_bad = isinstance(name, str) and os.path.isfile(name) and os.stat(name).st_ino == inode
-        return BadSector(name) if is_bad else real_open(name, *rest, **options)
-
-    real_open, inode = open, os.stat(path).st_ino
-    os.link(path, f"{path.partition('/example.org/')[0]}/bad-sector")  # so that no new file gets the inode
-    monkeypatch.setattr("builtins.open", opened)
 
 
 @pytest.mark.parametrize("failover", [False, True], ids=["first copy", "salvage"])
