@@ -2,6 +2,7 @@
 
 import calendar
 import contextlib
+import os
 import time
 
 import pytest
@@ -56,6 +57,30 @@ def test_nothing_expires_without_a_retention_or_in_the_first_week_of_one(archive
         monkeypatch.setattr(time, "time", lambda night=night: now + night * (DAY - 60))
         assert not archive.problems("nightly")
     assert not archive.file(number).exists()
+
+
+def test_nothing_expires_at_night_until_a_failed_check_has_passed(archive, monkeypatch):
+    monkeypatch.setattr(removal, "NEW_RETENTION_SECONDS", 0)
+    archive.configure(retention={"*": "1y"}, second_copy="")
+    due, damaged = old(archive), archive.file(old(archive, "young", days=1))
+    content = damaged.read_bytes()
+    damaged.unlink()
+    assert archive.problems("check")
+    damaged.write_bytes(content)
+    assert "Nothing expires until" in archive.problems("nightly") and archive.file(due).exists()
+    assert not archive.problems("check") and not archive.problems("nightly")
+    assert not archive.file(due).exists()
+
+
+def test_the_nightly_run_deletes_temporary_files_only_after_a_day(archive):
+    for name, age in (("abandoned", DAY + 3600), ("in-use", DAY - 3600)):
+        folder, file = archive.root / "work" / name, archive.root / "work" / f"{name}.zip"
+        (folder / "mail").mkdir(parents=True)
+        file.touch()
+        for path in (folder, file):
+            os.utime(path, (time.time() - age,) * 2)
+    assert not archive.problems("nightly")
+    assert sorted(os.listdir(archive.root / "work")) == ["in-use", "in-use.zip"]
 
 
 def test_a_hold_covers_later_mail_follows_a_rename_and_beats_erasure_and_removal(archive):

@@ -200,6 +200,25 @@ def test_a_moved_mailbox_is_retired_only_when_both_new_holders_have_every_messag
     assert len(os.listdir(f"{site.root}/a/.replication/retired")) == 1
 
 
+def test_a_moved_mailbox_stays_while_a_holder_lacks_a_message_or_it_changes(site):
+    old, primary, lacking = site.copies["a"], site.services["a"].primary, moving._lacking
+
+    def deliver_meanwhile(*arguments):
+        old.append("INBOX")
+        return lacking(*arguments)
+
+    moving.take(site.services["c"].primary, NAME, "s2")
+    site.placement[NAME] = "s2"
+    for service in site.services.values():
+        service.placement.refresh(0)
+    old.append("INBOX")
+    with mock.patch.object(moving, "hand_in"), pytest.raises(Problem, match="c lacks 1 of the 2 messages"):
+        moving.retire(primary, NAME, "s2")
+    with mock.patch.object(moving, "_lacking", deliver_meanwhile), pytest.raises(Problem, match="changed on a while"):
+        moving.retire(primary, NAME, "s2")
+    assert len(old.guids()) == 4
+
+
 def test_an_account_that_moves_during_a_catch_up_does_not_hold_back_its_former_seat(site):
     primary = site.services["a"].primary
     link, moved = primary.links["b"], "example.org/moved"

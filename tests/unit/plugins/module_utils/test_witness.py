@@ -126,3 +126,55 @@ def test_a_promotion_is_repeated_until_the_learner_has_caught_up(monkeypatch, tm
     host = witness_host.Host(A, [A, B, W], {}, Cluster(), "unit", tmp_path, pathlib.Path(), check_mode=False)
     assert host.converge(restart=False) == []
     assert host.done == ["promote"] and refusals == []
+
+
+class Machine:
+    """Member A with a log, as its systemd and as the cluster: B and W have removed it, and admit it again."""
+
+    def __init__(self, folder, monkeypatch):
+        self.log = folder / "member/wal/0.wal"
+        self.log.parent.mkdir(parents=True)
+        self.log.touch()
+        self.others, self.own, self.failing = WITHOUT_A, None, ""
+        self.host = witness_host.Host(A, [A, B, W], {}, self, "unit", folder, folder / "first-start", check_mode=False)
+        monkeypatch.setattr(witness_host.asking, "run", self.systemctl)
+        monkeypatch.setattr(witness_host.time, "sleep", lambda _seconds: None)
+
+    def systemctl(self, command):
+        if command[1] == "start":
+            self.own = self.others
+        return int(command[1] == self.failing), "", "refused"
+
+    def view(self, member):
+        return self.own if member == A else self.others
+
+    def membership(self, _address, _verb, _body):
+        self.others = ALL
+
+
+def test_a_removed_member_loses_its_log_and_joins_again(monkeypatch, tmp_path):
+    machine = Machine(tmp_path, monkeypatch)
+    assert machine.host.converge(restart=False) == []
+    assert machine.host.done == [Action.JOIN.value] and not list(tmp_path.iterdir())
+
+
+def test_the_log_stays_in_check_mode(monkeypatch, tmp_path):
+    machine = Machine(tmp_path, monkeypatch)
+    machine.host.check_mode = True
+    machine.host.converge(restart=False)
+    assert machine.host.done == [Action.JOIN.value] and machine.log.exists()
+
+
+def test_the_log_stays_if_etcd_does_not_stop(monkeypatch, tmp_path):
+    machine = Machine(tmp_path, monkeypatch)
+    machine.failing = "stop"
+    with pytest.raises(witness_host.UnitError):
+        machine.host.converge(restart=False)
+    assert machine.log.exists()
+
+
+def test_the_log_stays_if_a_second_observation_does_not_confirm_the_removal(monkeypatch, tmp_path):
+    machine = Machine(tmp_path, monkeypatch)
+    monkeypatch.setattr(witness_host.time, "sleep", lambda _seconds: setattr(machine, "others", ALL))
+    machine.host.converge(restart=False)
+    assert not machine.host.done and machine.log.exists()
