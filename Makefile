@@ -16,7 +16,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench scale drill drills torture game-day docs dist requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit coverage health bench scale drill drills torture game-day docs dist requirements
 
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -40,6 +40,8 @@ format:         ## format the Python files that are not exempt
 	@tools/run tests/run-lint --format
 unit:           ## tests that need no node
 	@tools/run tests/run-unit node/tests tests/unit tests/playbooks
+coverage:       ## line and branch coverage of plugins/ and node/ by the unit tests
+	@tools/run tests/run-coverage
 health:         ## is the cluster fully redundant? make health SITE=inventories/mysite [ARGS='--ask-vault-pass -K']
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## CPU time of the running lab against one plain node: make bench [WORKLOADS="delivery login"] [ROUNDS=3]
