@@ -250,6 +250,17 @@ def test_how_long_delivered_messages_are_kept(tmp_path):
     assert kept.names(QUEUE, "delivered") == ["4dAAAAA0", "4dAAAAA1"]
 
 
+def test_an_old_queue_is_forgotten_only_when_no_copy_waits_in_it(kept, tmp_path):
+    empty, recent = "mail3.0123456789abcdef", "mail4.0123456789abcdef"
+    for queue in (QUEUE, empty, recent):
+        kept.heard(queue)
+    kept.take(QUEUE, "4dAAAAAA", io.BytesIO(b"one"), 3)
+    for queue in (QUEUE, empty):
+        os.utime(tmp_path / "copies" / queue, (time.time() - 61 * 86400,) * 2)
+    kept.tidy(60, time.time())
+    assert sorted(kept.queues()) == [QUEUE, recent] and kept.names(QUEUE) == ["4dAAAAAA"]
+
+
 def test_without_a_peer(tmp_path):
     other = Other(tmp_path)
     other.there = False
