@@ -15,14 +15,15 @@ attributes:
     support: full
 """
 
-    DOCUMENTATION = (
-        CHECK_MODE
-        + r"""
+    DOCUMENTATION = r"""
+attributes:
+  check_mode:
+    description: Can run in check mode, and then predicts its result without changing the target.
+    support: full
   diff_mode:
     description: In diff mode, shows what has changed, or in check mode what would change.
     support: none
 """
-    )
 
     READ_ONLY = r"""
 attributes:
