@@ -1,14 +1,13 @@
 """The playbooks that reach the witness host: its loss stops nothing, and both inventories configure it alike."""
 
 import json
-import pathlib
-import subprocess
 import sys
 
 import pytest
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+
 SITES = [
     {"name": "site_a", "mailservers": {"a2": "10.1.0.2"}, "databases": {"a1": "10.1.0.1"}},
     {"name": "site_b", "mailservers": {"b1": "10.2.0.1"}, "databases": {"b1": "10.2.0.1"}},
@@ -43,17 +42,10 @@ def run(directory, plays, site="site_a", answers=0, **variables):
     for name in ("group_vars", "tasks"):
         if not (directory / name).exists():
             (directory / name).symlink_to(ROOT / "playbooks" / name)
-    program = pathlib.Path(sys.executable).with_name("ansible-playbook")
-    done = subprocess.run(
-        [program, "--check", "-i", directory / "hosts.yml", directory / "play.yml"],
-        cwd=ROOT,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=900,
-        check=False,
-    )
-    return done.returncode, done.stdout + done.stderr
+    # The stand-in for ssh counts connections, and mitogen would make only one.
+    strategy = {"ANSIBLE_STRATEGY": "linear"}
+    done = playbooks.run("--check", "-i", directory / "hosts.yml", directory / "play.yml", check=False, env=strategy)
+    return done.returncode, done.output
 
 
 def witness_play(playbook="witness.yml"):
