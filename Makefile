@@ -16,7 +16,7 @@ SITE ?=
 # Options for its ansible-playbook: make health SITE=inventories/mysite ARGS='--ask-vault-pass -K'
 ARGS ?=
 
-.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-all lint format unit health bench scale drill drills torture game-day docs dist requirements
+.PHONY: help lab lab-down lab-save lab-restore lab-shell test test-changed test-all lint format unit health bench scale drill drills torture game-day docs dist requirements
 
 help:           ## show this help
 	@sed -n 's/^\([a-z-]*\): *## /make \1\t/p' Makefile | expand -t 20
@@ -30,8 +30,10 @@ lab-restore:    ## replace the lab with its snapshot, which is quicker than buil
 	@lab/snapshot restore
 lab-shell:      ## a shell on a node: make lab-shell HOST=mail1
 	@lab/shell $(HOST)
-test:           ## the core, what a change touches, what has gone longest untested; PART="gate drift" only these, LIST=1 lists them
+test:           ## the core: lint, unit tests and a new site of three machines; PART="drift role-base" only these, LIST=1 lists all
 	@tests/run $(if $(LIST),--list) $(PART)
+test-changed:   ## every part that your change touches: make test-changed [BASE=commit] [LIMIT=seconds]
+	@tests/run $(if $(LIST),--list,--changed) $(PART)
 test-all:       ## every part that is not up to date, in any number of calls
 	@tests/run --all
 lint:           ## playbooks, Python, shell

@@ -1,12 +1,13 @@
-# The parts of the test suite. CONTRIBUTING.md says how `make test` chooses among them; `make test-all` runs them in this
-# order. A part must pass without the parts above it, and restore its lab, unless `together` or `alters` says otherwise.
+# The parts of the test suite. tests/README.md says how they are chosen; they run in this order.
+# A part must pass without the parts above it, and restore its lab, unless `together` or `alters` says otherwise.
 #
 #   run       the command, for bash, from the root of the checkout
-#   covers    what it tests: roles and areas by name, files by pattern. Documentation is never covered.
+#   covers    what it tests: roles and areas by name, files by pattern. Documentation is never covered. The Python
+#             files under tests/ that it runs or imports are added automatically.
 #   reads     patterns of other files that it depends on, documentation included
 #   lab       the lab that it needs, one of those below; one that is up is reused
-#   core      `make test` always runs it
-#   instead   unless one of these is due, which then takes its place in the core
+#   core      it is one of the fixed set of `make test`
+#   formerly  its name in earlier releases, which PART still takes
 #   together  parts that it depends on, or that clean up after it: they always run with it, in this file's order
 #   alters    leaves its lab changed; the lab is rebuilt before this part, or one above it, uses it again
 #             (after a failure, before any part)
@@ -22,6 +23,7 @@ labs:
   archived: {environment: {LAB: archived-test, ARCHIVE: "1"}, make: lab/make-lab, snapshots: true}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab, snapshots: true}
+  # Three machines with a new site's defaults.
   three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}
   internet: {environment: {LAB: internet-test, LAYOUT: internet}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
@@ -44,17 +46,10 @@ documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.ym
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, '.config/requirements*.in', tools/pin-requirements, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                pytest.ini, 'tests/support/*', tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
+                'tests/support/*', tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
                 node/pyproject.toml]
 # Every part depends on these.
-common: [ansible.cfg, requirements.txt, 'collections/*', galaxy.yml, 'meta/*', tools/run,
-         tools/environment, .config/molecule/config.yml, playbooks/group_vars/all/localhost.yml,
-         playbooks/group_vars/all/services.yml, playbooks/group_vars/all/settable.yml, 'playbooks/host_vars/*',
-         playbooks/group_vars/all/wiring/cluster.yml, 'plugins/doc_fragments/*', 'plugins/*/topology.py',
-         'plugins/*/objectives*', 'plugins/*/client_services.py', 'plugins/*/small_site.py',
-         'plugins/*/sizing.py', 'plugins/*/addresses.py', 'plugins/*/asking.py', 'plugins/*/connection.py',
-         'plugins/*/origin.py', 'plugins/*/overrides.py', 'plugins/*/plain.py', 'plugins/*/wiring.py',
-         'plugins/*/__init__.py', 'plugins/*/host_order.py', playbooks/group_vars/all/wiring/state.yml]
+common: [ansible.cfg, requirements.txt, tools/run]
 
 # What ends up on the nodes. A lab that is older than one of these is converged before it is used.
 deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories/lab/*', 'tests/layouts/*',
@@ -63,6 +58,15 @@ deployed: ['roles/*', 'playbooks/group_vars/*', playbooks/site.yml, 'inventories
 
 # A role is an area by its name: roles/NAME, molecule/NAME, and its wiring. Here stands what else belongs to it, and areas that are no roles.
 areas:
+  # What the inputs of all roles are derived from.
+  wiring: [playbooks/group_vars/all/localhost.yml, playbooks/group_vars/all/services.yml,
+           playbooks/group_vars/all/settable.yml, playbooks/group_vars/all/wiring/cluster.yml,
+           playbooks/group_vars/all/wiring/state.yml, 'playbooks/host_vars/*', 'plugins/*/topology.py',
+           'plugins/*/objectives*', 'plugins/*/client_services.py', 'plugins/*/small_site.py', 'plugins/*/sizing.py',
+           'plugins/*/addresses.py', 'plugins/*/asking.py', 'plugins/*/connection.py', 'plugins/*/origin.py',
+           'plugins/*/overrides.py', 'plugins/*/plain.py', 'plugins/*/wiring.py', 'plugins/*/host_order.py',
+           'plugins/*/__init__.py']
+  collection: ['collections/*', galaxy.yml, 'meta/*', 'plugins/doc_fragments/*']
   # What check mode can get wrong. Templates and programs are tried by the core, which runs the same tasks without it.
   tasks: ['roles/*/tasks/*', 'roles/*/handlers/*', 'roles/*/vars/*', 'roles/*/defaults/*', 'roles/*/meta/*']
   firewall_pair: ['node/bin/ha-mail-firewall*',
@@ -135,7 +139,7 @@ areas:
                playbooks/tasks/find-site-agent.yml, playbooks/group_vars/all/wiring/sites.yml, 'plugins/*/second_site.py']
   witness: ['plugins/*/witness*', playbooks/witness.yml, 'playbooks/tasks/*witness.yml']
   node_agent: [node/bin/maintenance, 'node/ha_mail/cluster/agent.py']
-  node_library: ['node/ha_mail/*', 'plugins/*node_programs*']
+  node_library: ['plugins/*node_programs*', node/ha_mail/moved.py]
   postfix: ['node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
             node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py]
   queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py']
@@ -181,49 +185,94 @@ areas:
 parts:
   # ---- beside everything else ----
   lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true, idle: true}
-  sanity: {run: lab/enter tests/run-sanity, covers: [tests/run-sanity], reads: ['plugins/*'], idle: true}
+  sanity: {run: lab/enter tests/run-sanity, covers: [collection, tests/run-sanity], reads: ['plugins/*'], idle: true}
   playbooks:
     run: >-
       lab/enter tests/run-unit tests/playbooks
       --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
-             incidents, witness,
+             incidents, witness, wiring, collection, pytest.ini,
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     reads: [docs/first-site.md, 'tests/layouts/*']
     idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
-    covers: [tests/playbooks/test_compatibility.py, tests/playbooks/interface.py, tests/playbooks/python_interface.py,
+    covers: [tests/playbooks/interface.py, tests/playbooks/python_interface.py,
              plugins/__init__.py, 'plugins/*/_compat/*']
     reads: [meta/runtime.yml, 'roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
     idle: true
   firewalls-simulated:
-    run: lab/enter pytest -q -n 3 --dist worksteal -p no:cacheprovider tests/firewall
+    run: lab/enter pytest -q -n 3 --dist worksteal tests/firewall
     covers: [firewall_pair]
     reads: [roles/firewall_pair/README.md]
     idle: true
 
-  # ---- from bare nodes to a mail carried ----
+  # ---- without a lab ----
   unit:
     run: lab/enter tests/run-unit tests/unit node/tests
-    covers: [tests/run-unit]
+    covers: [tests/run-unit, tools/environment, pytest.ini]
     reads: ['*']
     core: true
   # These wait for seconds, and have bounds.
-  playbooks-in-time:
+  gate-and-drill-refusals:
+    formerly: playbooks-in-time
     run: lab/enter tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
-    covers: [cluster_gate, drill, tests/playbooks/test_cluster_gate.py, tests/playbooks/test_drill_refusals.py]
+    covers: [cluster_gate, drill]
   lock-simulated:
     run: lab/enter tests/run-unit tests/playbooks/test_cluster_lock.py
-    covers: [lock, tests/playbooks/test_cluster_lock.py]
+    covers: [lock]
   # Alert rules, receivers and the status page, with real daemons on the loopback interface.
   monitoring-local:
     run: lab/enter tests/run-monitoring
     covers: [monitoring, tests/run-monitoring, 'tests/monitoring/*']
     reads: [docs/runbooks.md]
+
+  # ---- three machines with a new site's defaults ----
+  three-build:
+    run: lab/make-lab
+    covers: &new_site [roles, node_programs, wiring, collection, site, 'inventories/lab/*', 'tests/layouts/three/*']
+    core: true
+    lab: three
+    makes: true
+  three-mail:
+    run: lab/enter ansible-playbook playbooks/test-service.yml
+    covers: [service, haproxy, postfix, dovecot, directory, mail_store, certificates]
+    core: true
+    lab: three
+  three-idempotence:
+    run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
+    covers: *new_site
+    core: true
+    lab: three
+  three-failover:
+    run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k mail1
+    covers: *new_site
+    core: true
+    lab: three
+  three-torture:
+    run: lab/enter python -m tests.torture --seed 1 --minutes 1
+    covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
+    core: true
+    lab: three
+  three-drills:
+    formerly: three-lose
+    run: >-
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
+      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
+    covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
+    lab: three
+  three-growth:
+    formerly: three-grow
+    run: lab/enter pytest -q -s tests/e2e/test_growth.py
+    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*',
+             tests/e2e/test_nodes_come_and_go.py]
+    alters: true
+    lab: three
+
+  # ---- the default lab, from bare nodes to a delivered message ----
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
-  # all at once and beside all else, hence the patience.
+  # all at once and beside all else, hence the timeout.
   check-mode:
     run: >-
       lab/enter lab/build-image &&
@@ -233,38 +282,40 @@ parts:
     reads: ['playbooks/group_vars/all/wiring/*']
     lab: untouched
     bare: true
-  # `make lab` is killed in each of its stages; the part `lab` then has to finish the build.
-  interrupted:
+  # `make lab` is killed in each of its stages; the part `lab-build` then has to finish the build.
+  lab-interrupted:
+    formerly: interrupted
     run: tests/interrupted make-lab 2 5 9 14 40 75
     covers: [lab]
-    together: [lab]
+    together: [lab-build]
     lab: cluster
     bare: true
-  lab:
+  lab-build:
+    formerly: lab
     run: lab/make-lab
-    covers: [roles, node_programs, lab, directory, service, site, 'inventories/lab/*']
-    core: true
+    covers: [roles, node_programs, wiring, lab, directory, service, site, 'inventories/lab/*']
     lab: cluster
     makes: true
-  again:
+  idempotence:
+    formerly: again
     run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: [roles, restarts, directory, site, playbooks/test-again.yml, 'inventories/lab/*',
-             node_programs, node_records, 'plugins/*/*_playbook.py']
-    core: true
+             node_programs, node_records, wiring, 'plugins/*/*_playbook.py']
     lab: cluster
   deploy:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_deploy.py
-    covers: [restarts, tests/e2e/test_deploy.py]
+    run: lab/enter pytest -q tests/e2e/test_deploy.py
+    covers: [restarts]
     lab: cluster
   repair:
-    run: lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_repair.py
-    covers: [tasks, restarts, node_records, site, tests/e2e/test_repair.py, tests/e2e/node_state.py]
+    run: lab/enter pytest -qs tests/e2e/test_repair.py
+    covers: [tasks, restarts, node_records, site, tests/e2e/node_state.py]
     lab: cluster
   roles-alone:
-    run: lab/enter pytest -v -p no:cacheprovider tests/e2e/test_roles_alone.py
-    covers: [tasks, tests/e2e/test_roles_alone.py]
+    run: lab/enter pytest -v tests/e2e/test_roles_alone.py
+    covers: [tasks]
     lab: cluster
-  again-check-mode:
+  idempotence-check-mode:
+    formerly: again-check-mode
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=check -e test_again_limit=lb1,mail1,ops1,fw1,fw2
     covers: [tasks, directory, site, playbooks/test-again.yml]
     reads: ['playbooks/group_vars/all/wiring/*']
@@ -272,52 +323,58 @@ parts:
 
   # ---- what each role promises, on the nodes that all share ----
   role-validate_inventory: {run: lab/enter molecule verify -s validate_inventory, covers: [validate_inventory], lab: cluster}
-  role-base: {run: lab/enter molecule verify -s base, covers: [base], lab: cluster}
+  role-base: {run: lab/enter molecule verify -s base, covers: [base, .config/molecule/config.yml], lab: cluster}
   role-resolver: {run: lab/enter molecule verify -s resolver, covers: [resolver], lab: cluster}
   role-certificates: {run: lab/enter molecule verify -s certificates, covers: [certificates], lab: cluster}
   role-host_firewall: {run: lab/enter molecule verify -s host_firewall, covers: [host_firewall], lab: cluster}
   role-etcd: {run: lab/enter molecule verify -s etcd, covers: [etcd], lab: cluster}
-  role-postgresql: {run: lab/enter molecule verify -s postgresql, covers: [postgresql, node_library], lab: cluster}
+  role-postgresql: {run: lab/enter molecule verify -s postgresql, covers: [postgresql], lab: cluster}
   role-directory: {run: lab/enter molecule verify -s directory, covers: [directory], lab: cluster}
-  role-node_library: {run: lab/enter molecule verify -s node_library, covers: [node_library], lab: cluster}
-  role-node_agent: {run: lab/enter molecule verify -s node_agent, covers: [node_agent, node_library], lab: cluster}
+  role-node_library: {run: lab/enter molecule verify -s node_library, covers: [node_library, node_programs], lab: cluster}
+  role-node_agent: {run: lab/enter molecule verify -s node_agent, covers: [node_agent], lab: cluster}
   role-cluster_gate: {run: lab/enter molecule test --destroy=never -s cluster_gate, covers: [cluster_gate], lab: cluster}
   # Templates are judged by the products' own checkers, which these nodes have.
   render-loadbalancer:
-    run: RENDER_NODE=$LAB-lb1 lab/enter pytest -q -n 2 -p no:cacheprovider tests/render/test_{haproxy,haproxy_web,keepalived}.py
+    run: RENDER_NODE=$LAB-lb1 lab/enter pytest -q -n 2 tests/render/test_{haproxy,haproxy_web,keepalived}.py
     covers: [haproxy, keepalived, 'tests/render/*']
     lab: cluster
   render-mailserver:
-    run: RENDER_NODE=$LAB-mail1 lab/enter pytest -q -n 4 -p no:cacheprovider tests/render/test_{postfix,host_firewall,firewall_nftables}.py
+    run: RENDER_NODE=$LAB-mail1 lab/enter pytest -q -n 4 tests/render/test_{postfix,host_firewall,firewall_nftables}.py
     covers: [postfix, host_firewall, firewall_pair, 'tests/render/*']
     lab: cluster
-  gate: {run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_gate.py, covers: [cluster_gate, tests/e2e/test_gate.py], lab: cluster}
+  health-gate:
+    formerly: gate
+    run: lab/enter pytest -q tests/e2e/test_gate.py
+    covers: [cluster_gate]
+    lab: cluster
 
   # ---- the service as a whole, what roles promise of it, and what becomes of it when something breaks ----
   service:
     run: lab/enter ansible-playbook playbooks/test-cluster.yml -e test_cluster_lose=false
     covers: [service, cluster_gate, haproxy, postfix, dovecot, directory, mail_store, certificates]
     lab: cluster
-  lose-mailserver:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k mail1
-    covers: [roles, node_programs, tests/e2e/test_node_loss.py]
-    core: true
+  failover-mail1:
+    formerly: lose-mailserver
+    run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k mail1
+    covers: [roles, node_programs]
     lab: cluster
-  lose-other-mailservers:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k 'mail2 or mail3'
-    covers: [keepalived, node_agent, etcd, postgresql, mail_store, tests/e2e/test_node_loss.py]
+  failover-mail2-mail3:
+    formerly: lose-other-mailservers
+    run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k 'mail2 or mail3'
+    covers: [keepalived, node_agent, etcd, postgresql, mail_store]
     lab: cluster
-  lose-loadbalancers:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k 'lb1 or lb2'
-    covers: [haproxy, keepalived, tests/e2e/test_node_loss.py]
+  failover-loadbalancers:
+    formerly: lose-loadbalancers
+    run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k 'lb1 or lb2'
+    covers: [haproxy, keepalived]
     lab: cluster
   role-replicator: {run: lab/enter molecule verify -s replicator, covers: [replicator], lab: cluster}
-  role-dovecot: {run: lab/enter molecule verify -s dovecot, covers: [dovecot, node_library], lab: cluster}
-  role-postfix: {run: lab/enter molecule verify -s postfix, covers: [postfix, node_library], lab: cluster}
+  role-dovecot: {run: lab/enter molecule verify -s dovecot, covers: [dovecot], lab: cluster}
+  role-postfix: {run: lab/enter molecule verify -s postfix, covers: [postfix], lab: cluster}
   role-queue_journal: {run: lab/enter molecule verify -s queue_journal, covers: [queue_journal], lab: cluster}
   replay-journal:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_replay_journal.py
-    covers: [queue_journal, playbooks/replay-journal.yml, tests/e2e/test_replay_journal.py]
+    run: lab/enter pytest -q -s tests/e2e/test_replay_journal.py
+    covers: [queue_journal, playbooks/replay-journal.yml]
     lab: cluster
   role-rspamd: {run: lab/enter molecule verify -s rspamd, covers: [rspamd], lab: cluster}
   role-valkey: {run: lab/enter molecule verify -s valkey, covers: [valkey], lab: cluster}
@@ -328,71 +385,69 @@ parts:
   role-acme: {run: lab/enter molecule verify -s acme, covers: [acme], lab: cluster}
   role-dns_check: {run: lab/enter molecule verify -s dns_check, covers: [dns_check], lab: cluster}
   lab-internet:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_lab_internet.py
-    covers: ['lab/internet/*', tests/e2e/lab_internet.py, tests/e2e/test_lab_internet.py]
+    run: lab/enter pytest -q -s tests/e2e/test_lab_internet.py
+    covers: ['lab/internet/*', tests/e2e/lab_internet.py]
     lab: cluster
   forwards:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_forwards.py
-    covers: [postsrsd, postfix, queue_journal, rspamd, 'plugins/*/mail_log*', tests/e2e/test_forwards.py]
+    run: lab/enter pytest -q -s tests/e2e/test_forwards.py
+    covers: [postsrsd, postfix, queue_journal, rspamd, 'plugins/*/mail_log*']
     lab: cluster
   duplicates:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_duplicates.py
-    covers: [dovecot, postfix, node/ha_mail/delivery.py, node/ha_mail/duplicates.py, tests/e2e/test_duplicates.py]
+    run: lab/enter pytest -q tests/e2e/test_duplicates.py
+    covers: [dovecot, postfix, node/ha_mail/delivery.py, node/ha_mail/duplicates.py]
     lab: cluster
   junk:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_junk.py
-    covers: [dovecot, rspamd, tests/e2e/test_junk.py]
+    run: lab/enter pytest -q -s tests/e2e/test_junk.py
+    covers: [dovecot, rspamd]
     lab: cluster
   check-dns:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_check_dns.py
-    covers: [dns_check, tests/e2e/test_check_dns.py]
+    run: lab/enter pytest -q -s tests/e2e/test_check_dns.py
+    covers: [dns_check]
     lab: cluster
   outbound-tls:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_outbound_tls.py
-    covers: [unbound, mta_sts, tests/e2e/test_outbound_tls.py]
+    run: lab/enter pytest -q -s tests/e2e/test_outbound_tls.py
+    covers: [unbound, mta_sts]
     lab: cluster
   filter:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_filter.py
-    covers: [rspamd, clamav, tests/e2e/mail_clients.py, tests/e2e/test_filter.py]
+    run: lab/enter pytest -q -s tests/e2e/test_filter.py
+    covers: [rspamd, clamav, tests/e2e/mail_clients.py]
     lab: cluster
   valkey-faults:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_valkey.py
-    covers: [valkey, tests/e2e/test_valkey.py]
+    run: lab/enter pytest -q -s tests/e2e/test_valkey.py
+    covers: [valkey]
     lab: cluster
   acme-renewal:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_acme.py
-    covers: [acme, certificates, tests/e2e/renewal_client.py, tests/e2e/test_acme.py]
+    run: lab/enter pytest -q -s tests/e2e/test_acme.py
+    covers: [acme, certificates, tests/e2e/renewal_client.py]
     lab: cluster
   internet-drills:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_internet_drills.py
-    covers: [rspamd, valkey, unbound, postsrsd, tests/e2e/test_internet_drills.py]
+    run: lab/enter pytest -q -s tests/e2e/test_internet_drills.py
+    covers: [rspamd, valkey, unbound, postsrsd]
     lab: cluster
   internet-switch:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_internet_switch.py
-    covers: [site, tests/e2e/test_internet_switch.py]
+    run: lab/enter pytest -q -s tests/e2e/test_internet_switch.py
+    covers: [site]
     lab: cluster
   role-haproxy: {run: lab/enter molecule verify -s haproxy, covers: [haproxy], lab: cluster}
-  role-keepalived: {run: lab/enter molecule verify -s keepalived, covers: [keepalived, node_library], lab: cluster}
-  ledger: {run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_ledger.py, covers: [ledger, tests/e2e/test_ledger.py], lab: cluster}
+  role-keepalived: {run: lab/enter molecule verify -s keepalived, covers: [keepalived], lab: cluster}
+  ledger: {run: lab/enter pytest -q tests/e2e/test_ledger.py, covers: [ledger], lab: cluster}
   # Drills under the loss ledger, as a user runs them. That a shared machine takes longer is no defect, so budgets are not judged here (ALLOWANCE); that a
   # message is lost or doubled is one.
   drill-haproxy:
     run: FAULTS=haproxy-frozen lab/enter tests/drills
     covers: [haproxy, keepalived, drill, ledger]
-    core: true
-    instead: [drill-dovecot, drill-firewall, drill-postgresql]
     lab: cluster
   # The same fault twice under one ledger, and what a drill leaves behind.
   role-drill: {run: lab/enter molecule test --destroy=never -s drill, covers: [drill, ledger], lab: cluster}
   drill-killed:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_drill_killed.py
-    covers: [drill, tests/e2e/test_drill_killed.py]
+    run: lab/enter pytest -q tests/e2e/test_drill_killed.py
+    covers: [drill]
     lab: cluster
   drill-firewall: {run: FAULTS=firewall-killed lab/enter tests/drills, covers: [firewall_pair, drill, ledger], lab: cluster}
   drill-dovecot: {run: FAULTS=dovecot-frozen lab/enter tests/drills, covers: [dovecot, mail_store, drill, ledger], lab: cluster}
   leader-fence:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_leader_fence.py
-    covers: [postgresql, tests/e2e/test_leader_fence.py]
+    run: lab/enter pytest -q -s tests/e2e/test_leader_fence.py
+    covers: [postgresql]
     lab: cluster
   drill-postgresql:
     run: FAULTS=postgresql-leader-killed lab/enter tests/drills
@@ -403,33 +458,33 @@ parts:
   role-prober: {run: lab/enter molecule verify -s prober, covers: [prober], lab: cluster}
   role-monitoring: {run: lab/enter molecule verify -s monitoring, covers: [monitoring], lab: cluster}
   paging:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_paging.py
-    covers: [monitoring, prober, tests/e2e/test_paging.py]
+    run: lab/enter pytest -q -s tests/e2e/test_paging.py
+    covers: [monitoring, prober]
     lab: cluster
   remedies:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_remedies.py
-    covers: [node_monitor, tests/e2e/test_remedies.py]
+    run: lab/enter pytest -q -s tests/e2e/test_remedies.py
+    covers: [node_monitor]
     lab: cluster
   monitoring-metrics:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_{alert_metrics,monitoring_series}.py
+    run: lab/enter pytest -q -s tests/e2e/test_{alert_metrics,monitoring_series}.py
     covers: [monitoring, node_monitor, tests/e2e/test_alert_metrics.py, tests/e2e/test_monitoring_series.py]
     reads: ['tests/monitoring/rule_cases/*']
     lab: cluster
   runbooks:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_runbooks_repair.py
-    covers: [monitoring, game_day, tests/e2e/test_runbooks_repair.py]
+    run: lab/enter pytest -q -s tests/e2e/test_runbooks_repair.py
+    covers: [monitoring, game_day]
     reads: [docs/runbooks.md]
     lab: cluster
   # Two parts, because together they may exceed the timeout on slow cores.
   game-day-easy:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_game_day_played.py -k '01 or 02 or 03 or 04 or not wins'
-    covers: [game_day, tests/e2e/test_game_day_played.py]
+    run: lab/enter pytest -q -s tests/e2e/test_game_day_played.py -k '01 or 02 or 03 or 04 or not wins'
+    covers: [game_day]
     lab: cluster
   game-day-hard:
     run: >-
-      lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_game_day_played.py
+      lab/enter pytest -q -s tests/e2e/test_game_day_played.py
       -k 'not (01 or 02 or 03 or 04 or not wins)'
-    covers: [game_day, tests/e2e/test_game_day_played.py]
+    covers: [game_day]
     lab: cluster
   role-maintenance_enter:
     run: lab/enter molecule test --destroy=never -s maintenance_enter
@@ -442,37 +497,39 @@ parts:
     covers: [maintenance_exit, playbooks/maintenance.yml]
     together: [role-maintenance_enter]
     lab: cluster
-  lock:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_lock_on_nodes.py
-    covers: [lock, tests/e2e/test_lock_on_nodes.py]
+  lock-on-nodes:
+    formerly: lock
+    run: lab/enter pytest -q tests/e2e/test_lock_on_nodes.py
+    covers: [lock]
     lab: cluster
   awx-jobs:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_awx_jobs.py
-    covers: [awx, certificates, node_records, tests/e2e/test_awx_jobs.py, tests/playbooks/awx_project.py]
+    run: lab/enter pytest -q tests/e2e/test_awx_jobs.py
+    covers: [awx, certificates, node_records, tests/playbooks/awx_project.py]
     lab: cluster
   # Before the upgrades, which leave newer packages on some nodes.
-  drift: {run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_drift.py, covers: [drift, tests/e2e/test_drift.py], lab: cluster}
+  drift: {run: lab/enter pytest -q tests/e2e/test_drift.py, covers: [drift], lab: cluster}
   role-backup: {run: lab/enter molecule verify -s backup, covers: [backup], lab: cluster}
   # What people lose, and get back.
   restores:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restores.py
-    covers: [backup, playbooks/restore.yml, playbooks/backup.yml, playbooks/prove-restore.yml, playbooks/show-backups.yml, tests/e2e/test_restores.py]
+    run: lab/enter pytest -q -s tests/e2e/test_restores.py
+    covers: [backup, playbooks/restore.yml, playbooks/backup.yml, playbooks/prove-restore.yml, playbooks/show-backups.yml]
     lab: cluster
   restore-requests:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restore_requests.py
-    covers: [backup, playbooks/restore.yml, tests/e2e/test_restore_requests.py]
+    run: lab/enter pytest -q -s tests/e2e/test_restore_requests.py
+    covers: [backup, playbooks/restore.yml]
     lab: cluster
   backup-contents:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_backup_contents.py
-    covers: [backup, tests/e2e/test_backup_contents.py]
+    run: lab/enter pytest -q -s tests/e2e/test_backup_contents.py
+    covers: [backup]
     lab: cluster
-  backups-go-wrong:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_backups_go_wrong.py
-    covers: [backup, tests/e2e/test_backups_go_wrong.py]
+  backup-failures:
+    formerly: backups-go-wrong
+    run: lab/enter pytest -q -s tests/e2e/test_backups_go_wrong.py
+    covers: [backup]
     lab: cluster
   restore-site:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restore_site.py
-    covers: [backup, playbooks/restore.yml, tests/e2e/test_restore_site.py]
+    run: lab/enter pytest -q -s tests/e2e/test_restore_site.py
+    covers: [backup, playbooks/restore.yml]
     alters: true
     lab: cluster
   role-upgrade:
@@ -481,9 +538,10 @@ parts:
              'plugins/*/*upgrade*', 'playbooks/upgrade*', tests/newer-packages]
     alters: true
     lab: cluster
-  upgrade-goes-wrong:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_upgrade_goes_wrong.py
-    covers: [upgrade, playbooks/upgrade.yml, playbooks/upgrade-node.yml, tests/e2e/test_upgrade_goes_wrong.py]
+  upgrade-failures:
+    formerly: upgrade-goes-wrong
+    run: lab/enter pytest -q tests/e2e/test_upgrade_goes_wrong.py
+    covers: [upgrade, playbooks/upgrade.yml, playbooks/upgrade-node.yml]
     reads: [roles/upgrade/README.md]
     alters: true
     lab: cluster
@@ -494,75 +552,81 @@ parts:
     alters: true
     lab: cluster
   rebuild-mailserver:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k burnt
-    covers: [new_machine, etcd, mail_store, postgresql, playbooks/rebuild-node.yml, tests/e2e/test_nodes_come_and_go.py]
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k burnt
+    covers: [new_machine, etcd, mail_store, postgresql, playbooks/rebuild-node.yml]
     alters: true
     lab: cluster
   # Two parts, because together they may exceed the timeout on slow cores.
   third-loadbalancer:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k third-loadbalancer
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k third-loadbalancer
     covers: &add_and_remove [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
                              playbooks/tasks/resume-database-removal.yml, roles/etcd/tasks/check_member.yml,
                              tests/e2e/test_nodes_come_and_go.py, inventories/lab/files/*]
     alters: true
     lab: cluster
   five-databases:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k five-databases
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k five-databases
     covers: *add_and_remove
     alters: true
     lab: cluster
   operations-manual:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_operations_manual.py
-    covers: [tests/e2e/test_operations_manual.py, maintenance_enter, maintenance_exit, upgrade, new_machine, 'playbooks/*-node.yml', playbooks/maintenance.yml,
+    run: lab/enter pytest -q tests/e2e/test_operations_manual.py
+    covers: [maintenance_enter, maintenance_exit, upgrade, new_machine, 'playbooks/*-node.yml', playbooks/maintenance.yml,
              playbooks/upgrade.yml]
     reads: [docs/operations.md]
     lab: cluster
   # An IMAP client stays open during each change of an account.
   account-changes:
-    run: STAY=80 lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_account_changes.py
-    covers: [directory, tests/e2e/test_account_changes.py, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
+    run: STAY=80 lab/enter pytest -q -s tests/e2e/test_account_changes.py
+    covers: [directory, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
     lab: cluster
   password-reset:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_password_reset.py
-    covers: [directory, tests/e2e/test_password_reset.py, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
+    run: lab/enter pytest -q tests/e2e/test_password_reset.py
+    covers: [directory, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
              'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail/dovecot/sessions/*']
     lab: cluster
   secrets-guard:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_secrets_guard.py
-    covers: [node_records, tests/e2e/test_secrets_guard.py]
+    run: lab/enter pytest -q tests/e2e/test_secrets_guard.py
+    covers: [node_records]
     lab: cluster
   lost-directory:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_lost_directory.py
-    covers: [directory, mail_store, tests/e2e/test_lost_directory.py, node/ha_mail/directory_id.py,
+    run: lab/enter pytest -q tests/e2e/test_lost_directory.py
+    covers: [directory, mail_store, node/ha_mail/directory_id.py,
              node/ha_mail/backup/lost_directory.py]
     lab: cluster
   trace:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_trace_message.py
-    covers: [tests/e2e/test_trace_message.py, playbooks/trace-message.yml, playbooks/show-queues.yml, 'plugins/*/mail_log*', 'plugins/*/mail_search.py',
+    run: lab/enter pytest -q tests/e2e/test_trace_message.py
+    covers: [playbooks/trace-message.yml, playbooks/show-queues.yml, 'plugins/*/mail_log*', 'plugins/*/mail_search.py',
              'plugins/*/mail_journal.py', 'plugins/*/mail_story*', 'plugins/*/mail_trace*',
              'plugins/*/given_text.py', 'plugins/*/postfix_queue*', 'plugins/*/queues_text.py']
     lab: cluster
   encrypted-secrets:
-    run: lab/enter pytest -q -p no:cacheprovider tests/e2e/test_encrypted_secrets.py
-    covers: [certificates, 'plugins/lookup/*', 'plugins/plugin_utils/secret_files.py', tests/e2e/test_encrypted_secrets.py]
+    run: lab/enter pytest -q tests/e2e/test_encrypted_secrets.py
+    covers: [certificates, 'plugins/lookup/*', 'plugins/plugin_utils/secret_files.py']
     lab: cluster
   store-cases:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_store_cases.py
-    covers: [replicator, tests/e2e/test_store_cases.py, tests/e2e/outside/mail_user.py]
+    run: lab/enter pytest -q -s tests/e2e/test_store_cases.py
+    covers: [replicator, tests/e2e/outside/mail_user.py]
     lab: cluster
   mail-disk-limits:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_mail_disk_limits.py
-    covers: [dovecot, mail_store, tests/e2e/test_mail_disk_limits.py]
+    run: lab/enter pytest -q -s tests/e2e/test_mail_disk_limits.py
+    covers: [dovecot, mail_store]
     lab: cluster
-  further-copies: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_further_copies.py, covers: [replicator], lab: cluster}
+  additional-replicas:
+    formerly: further-copies
+    run: lab/enter pytest -q -s tests/e2e/test_further_copies.py
+    covers: [replicator]
+    lab: cluster
   # Each of these two ends with a new machine in the place of one that burnt.
-  copies-under-load:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_copies_under_load.py
+  replicas-under-load:
+    formerly: copies-under-load
+    run: lab/enter pytest -q -s tests/e2e/test_copies_under_load.py
     covers: [replicator, queue_journal]
     alters: true
     lab: cluster
-  second-copies:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_second_copies.py
+  replicas:
+    formerly: second-copies
+    run: lab/enter pytest -q -s tests/e2e/test_second_copies.py
     covers: [replicator]
     alters: true
     lab: cluster
@@ -570,7 +634,6 @@ parts:
   torture:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
-    core: true
     lab: cluster
   torture-internet:
     run: >-
@@ -588,36 +651,49 @@ parts:
     alters: true
     lab: cluster
   monitoring-switch:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_monitoring_switch.py
-    covers: [node_monitor, prober, monitoring, tests/e2e/test_monitoring_switch.py]
+    run: lab/enter pytest -q -s tests/e2e/test_monitoring_switch.py
+    covers: [node_monitor, prober, monitoring]
     lab: cluster
-  lab-gone: {run: tests/interrupted down 2 4, covers: [lab], lab: cluster, removes: true}
+  lab-removal:
+    formerly: lab-gone
+    run: tests/interrupted down 2 4
+    covers: [lab]
+    lab: cluster
+    removes: true
 
   # ---- mailservers that share a store ----
   role-mail_store: {run: lab/enter molecule verify -s mail_store, covers: [mail_store], lab: shared}
-  shared-again: {run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run, covers: [mail_store], lab: shared}
-  shared-lose: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_node_loss.py -k mail, covers: [mail_store], lab: shared}
+  shared-idempotence:
+    formerly: shared-again
+    run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
+    covers: [mail_store]
+    lab: shared
+  shared-failover:
+    formerly: shared-lose
+    run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k mail
+    covers: [mail_store]
+    lab: shared
   shared-disk: {run: FAULTS=disk-hung lab/enter tests/drills, covers: [mail_store, drill], lab: shared}
   shared-restores:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_restores.py -k 'somebody or gone_for_good or good_backup'
+    run: lab/enter pytest -q -s tests/e2e/test_restores.py -k 'somebody or gone_for_good or good_backup'
     covers: [backup, playbooks/restore.yml]
     lab: shared
   shared-rebuild:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k burnt
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k burnt
     covers: [mail_store, playbooks/rebuild-node.yml]
     alters: true
     lab: shared
-  shared-fourth:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
+  shared-fourth-mailserver:
+    formerly: shared-fourth
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [mail_store, playbooks/add-node.yml, playbooks/remove-node.yml]
     alters: true
     lab: shared
   # Leaves the nodes with another strategy than the inventory has.
   migrate-store:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_migrate_store.py
+    run: lab/enter pytest -q -s tests/e2e/test_migrate_store.py
     covers: [playbooks/migrate-store.yml, playbooks/tasks/migrate-mailboxes.yml, 'roles/mail_store/tasks/*',
-             'node/ha_mail/store/replicator/*', node/bin/migrate-mailboxes, node/ha_mail/store/migration.py,
-             tests/e2e/test_migrate_store.py, 'plugins/*/mail_mailbox_place.py']
+             'node/ha_mail/store/replicator/*', node/bin/migrate-mailboxes, node/ha_mail/store/migration.py, 'plugins/*/mail_mailbox_place.py']
     alters: true
     lab: shared
 
@@ -627,32 +703,18 @@ parts:
     covers: [firewall_pair, lab]
     lab: pair
     makes: true
-  firewall-pair: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_pair.py, covers: [firewall_pair], lab: pair}
-  firewall-uplinks: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_uplinks.py, covers: [firewall_pair], lab: pair}
-  firewall-roll: {run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_roll.py, covers: [firewall_pair], lab: pair}
+  firewall-pair: {run: lab/enter pytest -q -s tests/e2e/test_firewall_pair.py, covers: [firewall_pair], lab: pair}
+  firewall-uplinks: {run: lab/enter pytest -q -s tests/e2e/test_firewall_uplinks.py, covers: [firewall_pair], lab: pair}
+  firewall-roll: {run: lab/enter pytest -q -s tests/e2e/test_firewall_roll.py, covers: [firewall_pair], lab: pair}
   firewall-upgrade:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_upgrade.py
+    run: lab/enter pytest -q -s tests/e2e/test_firewall_upgrade.py
     covers: [firewall_pair]
     alters: true
     lab: pair
   firewall-hostile:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_firewall_hostile.py
+    run: lab/enter pytest -q -s tests/e2e/test_firewall_hostile.py
     covers: [firewall_pair]
     lab: pair
-
-  # ---- three machines on a LAN ----
-  three-lose:
-    run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
-      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
-    covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
-    lab: three
-  three-grow:
-    run: lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_growth.py
-    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*', tests/e2e/test_growth.py,
-             tests/e2e/test_nodes_come_and_go.py]
-    alters: true
-    lab: three
 
   # ---- three machines with Internet mail ----
   # Not in the lab `cluster`, and with a light ledger: there, four mail servers and Ansible saturate two slow cores, so
@@ -661,9 +723,8 @@ parts:
     run: >-
       ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15,
       "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}'
-      lab/enter pytest -q -s -p no:cacheprovider tests/e2e/test_nodes_come_and_go.py -k fourth
-    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml',
-             tests/e2e/test_nodes_come_and_go.py, 'tests/layouts/internet/*']
+      lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
+    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', 'tests/layouts/internet/*']
     reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
     alters: true
     lab: internet
@@ -674,7 +735,8 @@ parts:
     run: lab/enter molecule verify -s floating_address
     covers: [floating_address, overlay, keepalived]
     lab: hoster
-  hoster-lose:
+  hoster-drills:
+    formerly: hoster-lose
     run: >-
       LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
       FAULTS=mailserver-power-off+mailserver-cut lab/enter tests/drills
@@ -693,24 +755,24 @@ parts:
     makes: true
   role-site_agent: {run: lab/enter molecule verify -s site_agent, covers: [site_agent], lab: two-sites}
   site-alerts:
-    run: lab/enter pytest -qs -p no:cacheprovider tests/e2e/test_site_alerts.py
+    run: lab/enter pytest -qs tests/e2e/test_site_alerts.py
     covers: [tests/e2e/test_site_alerts.py]
     reads: [tests/e2e/two_sites.py]
     lab: two-sites
   disaster-recovery:
-    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_disaster_recovery.py
-    covers: [site_agent, tests/e2e/test_disaster_recovery.py, tests/e2e/two_sites.py]
+    run: lab/enter pytest -q -x tests/e2e/test_disaster_recovery.py
+    covers: [site_agent, tests/e2e/two_sites.py]
     reads: [docs/disaster-recovery.md]
     lab: two-sites
   site-backups:
-    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_backups.py
-    covers: [node/ha_mail/backup/periods.py, tests/e2e/test_site_backups.py]
+    run: lab/enter pytest -q -x tests/e2e/test_site_backups.py
+    covers: [node/ha_mail/backup/periods.py]
     reads: [tests/e2e/two_sites.py]
     lab: two-sites
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
   site-operations:
-    run: lab/enter pytest -q -x -p no:cacheprovider tests/e2e/test_site_operations.py
-    covers: [site_agent, upgrade, site, playbooks/tasks/check-site.yml, tests/e2e/test_site_operations.py]
+    run: lab/enter pytest -q -x tests/e2e/test_site_operations.py
+    covers: [site_agent, upgrade, site, playbooks/tasks/check-site.yml]
     reads: [tests/e2e/two_sites.py, tests/e2e/reboots.py]
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
@@ -756,17 +818,17 @@ parts:
     bare: true
   # The README's path on stock machines, as a sudo user with encrypted secrets, over plain ssh.
   first-site:
-    run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
+    run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
-             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', tests/e2e/test_first_site.py,
+             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*',
              tests/e2e/stock_site.py, tests/e2e/reboots.py, 'plugins/*new_site*', monitoring, prober, node_monitor]
     bare: true
   # From the tarball and from git, as an ordinary user who cannot read the checkout.
   installed-release:
     run: >-
       FAST=1 LAYOUT=hoster LAB=release-test
-      lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_installed_release.py
-    covers: [package, tests/e2e/test_installed_release.py, tests/e2e/ordinary_user.py, tests/e2e/stock_site.py]
+      lab/enter pytest -qsx tests/e2e/test_installed_release.py
+    covers: [package, tests/e2e/ordinary_user.py, tests/e2e/stock_site.py]
     bare: true
 
   # ---- the default lab with an archive ----
@@ -776,9 +838,10 @@ parts:
       lab/enter python -m tests.torture --seed 6 --minutes 0 --faults "archiver-killed archiver-frozen archive-destroyed"
     covers: [archive, 'tests/torture/*archive.py']
     lab: archived
-  archive-use:
-    run: lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_archive.py
-    covers: [archive, tests/e2e/test_archive.py]
+  archive:
+    formerly: archive-use
+    run: lab/enter pytest -qsx tests/e2e/test_archive.py
+    covers: [archive]
     lab: archived
   # These add an old server, LDAP and the password page to it.
   role-importer:
@@ -795,8 +858,8 @@ parts:
     covers: [ldap]
     lab: archived
   import:
-    run: lab/old-servers && lab/enter pytest -vs --tb=short -p no:cacheprovider tests/e2e/test_import.py
-    covers: [importer, tests/e2e/test_import.py, tests/e2e/moving_in.py]
+    run: lab/old-servers && lab/enter pytest -vs --tb=short tests/e2e/test_import.py
+    covers: [importer, tests/e2e/moving_in.py]
     lab: archived
   torture-import:
     run: >-
@@ -807,12 +870,13 @@ parts:
   password-page:
     run: >-
       (command -v chromium || apt-get -qq install -y --no-install-recommends chromium fonts-dejavu-core) &&
-      lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_password_page.py
-    covers: [password_page, tests/e2e/test_password_page.py, tests/e2e/moving_in.py]
+      lab/old-servers && lab/enter pytest -qsx tests/e2e/test_password_page.py
+    covers: [password_page, tests/e2e/moving_in.py]
     lab: archived
-  ldap-use:
-    run: lab/old-servers && lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_ldap.py
-    covers: [ldap, tests/e2e/test_ldap.py, tests/e2e/moving_in.py]
+  ldap:
+    formerly: ldap-use
+    run: lab/old-servers && lab/enter pytest -qsx tests/e2e/test_ldap.py
+    covers: [ldap, tests/e2e/moving_in.py]
     lab: archived
 
   # ---- sites that earlier versions have built ----
@@ -825,7 +889,7 @@ parts:
   upgrade-from-9194cbd: {run: MONITORING=1 tests/upgrade-from 9194cbd, covers: *upgrade_from, bare: true}
   upgrade-from-53e58ff:
     run: TRAFFIC=1 OLD_BACKUP=1 ARCHIVE=1 tests/upgrade-from 53e58ff
-    covers: [upgrade, directory, dovecot, mail_store, replicator, postfix, queue_journal, keepalived, node_library,
+    covers: [upgrade, directory, dovecot, mail_store, replicator, postfix, queue_journal, keepalived, node_programs,
              backup, archive, tests/upgrade-from, 'tests/e2e/*snapshot*', tests/e2e/prepare-upgrade.yml,
              tests/e2e/upgrade_checks.py, 'playbooks/upgrade*', 'plugins/*/*upgrade*', etcd, playbooks/restore.yml,
              playbooks/roll-firewalls.yml]
@@ -840,7 +904,7 @@ parts:
   newest-first-site:
     run: >-
       FAST=0 LAYOUT=hoster LAB=first-test tests/with-newest-ansible
-      lab/enter pytest -qsx -p no:cacheprovider tests/e2e/test_first_site.py
+      lab/enter pytest -qsx tests/e2e/test_first_site.py
     covers: *newest
     bare: true
   newest-upgrade: {run: tests/with-newest-ansible tests/upgrade-from 53e58ff, covers: *newest, bare: true}
@@ -858,3 +922,4 @@ environment:
   HEAL: '25'
   # The verdicts of an interrupted part may be about other code.
   RESUME: '0'
+  STEP: ''

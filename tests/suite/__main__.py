@@ -1,12 +1,13 @@
-"""Test this checkout.
+"""Test this checkout; tests/README.md has the details.
 
-    make test                          the core, what the change touched, then what has gone longest without a run
-    make test PART="gate role-drill"   these parts, on the lab that `make lab` left up
-    make test LIST=1                   when each part last passed, and what `make test` would do
-    make test-all                      every part that is not up to date, in any number of calls
+    make test                        the core: one fixed set of parts
+    make test LIMIT=3000             then also the parts that the change touches, as far as they fit into those seconds
+    make test-changed                every part that the change touches; BASE=commit says where the change begins
+    make test-all                    every part that is not up to date, in any number of calls
+    make test PART="lock role-base"  these parts, on the lab that `make lab` left up
+    make test LIST=1                 when each part last passed
 
-Each result goes into tests/record.json at once. LIMIT=seconds sets the time budget of `make test`, and BASE=commit
-says where the change under test begins.
+Each result goes into tests/record.json at once.
 """
 
 from __future__ import annotations
@@ -21,19 +22,19 @@ import sys
 from . import changes, parts, record, report
 from .choice import Choice
 from .parts import ROOT, BadParts, Part, Suite
-from .running import ALL_TESTS_SKIPPED, FAILED, NO_TIME, SKIPPED, Plan, Result, Run, say
+from .running import FAILED, NO_TIME, PASSED, SKIPPED, Plan, Result, Run, say
 
 MAIN_LAB = "cluster"
-# With running.DEADLINE_FACTOR the last part ends after 52 minutes, which keeps CI under an hour.
+# The budget of `make test BASE=commit`.
 LIMIT_SECONDS = 2400
 
 
-def time_limit() -> int:
-    """The time budget of `make test`, in seconds."""
-    text = os.environ.get("LIMIT") or str(LIMIT_SECONDS)
-    if not text.isdecimal():
+def time_limit(default: float) -> float:
+    """The time budget in seconds."""
+    text = os.environ.get("LIMIT")
+    if text and not text.isdecimal():
         raise BadParts(f"LIMIT is {text!r}, expected whole seconds, such as LIMIT={LIMIT_SECONDS}.")
-    return int(text)
+    return int(text) if text else default
 
 
 def change_under_test() -> list[str]:
@@ -92,17 +93,20 @@ def save(choice: Choice, used: Suite, commit: str, result: Result) -> None:
         )
 
 
-def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
+def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float, mode: str) -> int:
     """Run a plan and print the summary; returns the exit code."""
     used = for_run(choice.suite, asked)
     commit = changes.git(ROOT, "rev-parse", "--short", "HEAD") or ""
     usual = {name: entry.seconds for name, entry in choice.entries.items() if entry.checksum}
-    run = Run(used, usual, limit=limit, keep=bool(asked), finished=lambda result: save(choice, used, commit, result))
-    for title, stage in (
-        ("To run", plan.required),
-        ("Then, touched by the change", plan.touched),
-        ("Then, longest without a run", plan.waiting),
-    ):
+    run = Run(
+        used,
+        usual,
+        limit=limit,
+        keep=bool(asked),
+        snapshots=mode == "all",
+        finished=lambda result: save(choice, used, commit, result),
+    )
+    for title, stage in (("To run", plan.required), ("Touched by the change", plan.optional)):
         if stage:
             print(f"{title}: {', '.join(part.name for part in stage)}", flush=True)
     # Commands run in sessions of their own, and would outlive this process.
@@ -114,21 +118,33 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float) -> int:
         interrupted = True
         run.stop()
         print("\nInterrupted. The passes so far are recorded.")
-    planned = plan.required + plan.touched + plan.waiting
     results = list(run.results.values())
-    for part in asked or choice.suite.parts:
+    for part in plan.required + plan.optional:
         if part.name not in run.results:
-            reason = "interrupted" if interrupted else NO_TIME
-            results.append(Result(part, SKIPPED, reason=reason if part in planned else "up to date"))
+            results.append(Result(part, SKIPPED, reason="interrupted" if interrupted else NO_TIME))
     report.summary(results, run.spent())
     if interrupted:
         return 130
+    may_be_skipped = plan.optional if mode == "core" else []
     return int(
         any(
-            result.verdict == FAILED or (result.reason == ALL_TESTS_SKIPPED and result.part in plan.required)
+            result.verdict == FAILED or (result.verdict != PASSED and result.part not in may_be_skipped)
             for result in results
         )
     )
+
+
+def make_plan(choice: Choice, mode: str) -> tuple[Plan, float]:
+    """What to run if no part is named, and the time budget."""
+    if mode == "all":
+        return Plan([part for part in choice.suite.parts if not choice.is_current(part)]), math.inf
+    if mode == "changed":
+        return Plan([], choice.touched(change_under_test())), time_limit(math.inf)
+    core = [part for part in choice.suite.parts if part.core]
+    if not (os.environ.get("LIMIT") or os.environ.get("BASE")):
+        return Plan(core), math.inf
+    touched = [part for part in choice.touched(change_under_test()) if not part.core]
+    return Plan(core, touched), time_limit(LIMIT_SECONDS)
 
 
 def main() -> int:
@@ -136,25 +152,30 @@ def main() -> int:
     parser = argparse.ArgumentParser(
         prog="tests/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--all", action="store_true", help="every part that is not up to date, without a time limit")
-    parser.add_argument("--list", action="store_true", help="say when each part last passed, and what would run")
+    modes = parser.add_mutually_exclusive_group()
+    for mode, text in (
+        ("changed", "every part that the change touches"),
+        ("all", "every part that is not up to date, without a time limit"),
+        ("list", "say when each part last passed"),
+    ):
+        modes.add_argument(f"--{mode}", dest="mode", action="store_const", const=mode, default="core", help=text)
     parser.add_argument("part", nargs="*", help="only these parts, or those on this lab")
     arguments = parser.parse_args()
     try:
         suite = parts.read()
         asked = suite.named(arguments.part)
         choice = Choice(suite)
-        plan = choice.plan(change_under_test())
-        limit: float = time_limit()
+        if arguments.mode == "list":
+            report.listing(choice, choice.touched(change_under_test()))
+            return 0
+        plan, limit = (Plan(asked), math.inf) if asked else make_plan(choice, arguments.mode)
     except (BadParts, record.BadRecord) as error:
         print(f"ha-mail: {error}", file=sys.stderr)
         return 2
-    if arguments.list:
-        report.listing(choice, plan)
+    if not (plan.required or plan.optional):
+        print("Nothing to run: no part is due. `make test LIST=1` shows when each last passed.")
         return 0
-    if asked or arguments.all:
-        plan, limit = Plan(asked or [part for part in suite.parts if not choice.is_current(part)]), math.inf
-    return execute(choice, plan, asked, limit)
+    return execute(choice, plan, asked, limit, arguments.mode)
 
 
 if __name__ == "__main__":

@@ -1,24 +1,12 @@
-"""Which parts are due, why, and in which order `make test` takes them."""
+"""Which parts are up to date, which a change touches, and why."""
 
 from __future__ import annotations
 
-import datetime
 import functools
-import time
 
 from . import changes, record
 from .parts import ROOT, Part, Suite
 from .record import Entry
-from .running import Plan
-
-# Debian's packages change even if the repository does not, so `make test` repeats a pass that is this old.
-REPEAT_DAYS = 7
-
-
-@functools.cache
-def _commit_time(commit: str) -> int:
-    """Seconds since the epoch; 0 if this repository lacks the commit."""
-    return int(changes.git(ROOT, "log", "-1", "--format=%ct", commit, "--") or 0)
 
 
 @functools.cache
@@ -41,38 +29,14 @@ class Choice:
         entry = self.entries[part.name]
         return entry.checksum == self.checksums[part.name] and not entry.failed
 
-    def passed_at(self, part: Part) -> float:
-        """Seconds since the epoch of the last pass, or of its commit if the entry has no time; 0 if unknown."""
-        entry = self.entries[part.name]
-        if entry.passed:
-            return datetime.datetime.fromisoformat(entry.passed).timestamp()
-        return _commit_time(entry.commit) if entry.commit else 0
-
-    def plan(self, change: list[str]) -> Plan:
-        """What `make test` runs, given the files of the change under test.
-
-        A file that all parts depend on singles out none of them, so it puts none among the touched ones.
-        """
-        due = [
+    def touched(self, change: list[str]) -> list[Part]:
+        """The parts that depend on a file of the change and have not passed with it, and those that last failed."""
+        return [
             part
             for part in self.suite.parts
-            if not self.is_current(part) or time.time() - self.passed_at(part) > REPEAT_DAYS * 86400
+            if not self.is_current(part)
+            and (self.entries[part.name].failed or changes.relevant(self.suite, part, change))
         ]
-        core = []
-        for part in self.suite.parts:
-            if part.core:
-                substitutes = [other for other in due if other.name in part.instead and part not in due]
-                core.append(substitutes[0] if substitutes else part)
-        touched = [
-            part
-            for part in due
-            if part not in core
-            and not self.is_current(part)
-            and (self.entries[part.name].failed or any(changes.is_specific(self.suite, part, name) for name in change))
-        ]
-        waiting = [part for part in due if part not in core + touched]
-        waiting.sort(key=lambda part: (bool(self.entries[part.name].checksum), self.passed_at(part)))
-        return Plan(core, touched, waiting)
 
     def last_pass(self, part: Part) -> str:
         """When the part last passed, and at which commit."""

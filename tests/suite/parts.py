@@ -8,6 +8,8 @@ from typing import Any
 
 import yaml
 
+from .imports import Imports
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FILE = "tests/parts.yml"
 
@@ -26,7 +28,7 @@ class Part:
     reads: tuple[str, ...] = ()
     lab: str = ""
     core: bool = False
-    instead: tuple[str, ...] = ()
+    formerly: str = ""
     together: tuple[str, ...] = ()
     idle: bool = False
     bare: bool = False
@@ -61,6 +63,8 @@ class Suite:
 
     def named(self, names: list[str]) -> list[Part]:
         """The parts of these names, in the suite's order; a name may be that of a lab, which means all parts on it."""
+        renamed = {part.formerly: part.name for part in self.parts if part.formerly}
+        names = [renamed.get(name, name) for name in names]
         known = {part.name for part in self.parts}
         unknown = [name for name in names if name not in known and name not in self.labs]
         if unknown:
@@ -109,11 +113,9 @@ def load(text: str, roles: list[str]) -> Suite:
                 covers.append(word)
             else:
                 raise BadParts(f"{FILE}: part {name} covers {word}, which is no role, no area and no path.")
-        if strangers := set(entry.get("instead", ())) - set(data["parts"]):
-            raise BadParts(f"{FILE}: part {name} may give way to {', '.join(sorted(strangers))}, which is no part.")
         if strangers := set(entry.get("together", ())) - set(data["parts"]):
             raise BadParts(f"{FILE}: part {name} runs together with {', '.join(sorted(strangers))}, which is no part.")
-        lists = {field: tuple(entry.get(field, ())) for field in ("reads", "instead", "together")}
+        lists = {field: tuple(entry.get(field, ())) for field in ("reads", "together")}
         parts.append(Part(**{**entry, "name": name, "covers": tuple(covers), **lists}))
     patterns = {key: tuple(data[key]) for key in ("documentation", "without_tests", "common", "deployed")}
     return Suite(tuple(parts), labs, environment=data["environment"], **patterns)
@@ -121,7 +123,12 @@ def load(text: str, roles: list[str]) -> Suite:
 
 def read() -> Suite:
     """The parts of this checkout."""
-    return load(
+    suite = load(
         (ROOT / FILE).read_text(encoding="utf-8"),
         sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir()),
     )
+    imports = Imports(ROOT)
+    parts = (
+        dataclasses.replace(part, covers=part.covers + imports.used_by(part.run, part.covers)) for part in suite.parts
+    )
+    return dataclasses.replace(suite, parts=tuple(parts))

@@ -3,28 +3,24 @@
 from __future__ import annotations
 
 from .choice import Choice
-from .parts import ROOT
-from .running import FAILED, LOGS, PASSED, SKIPPED, Plan, Result, causes
+from .parts import ROOT, Part
+from .running import FAILED, LOGS, PASSED, SKIPPED, Result, causes
 
 
-def listing(choice: Choice, plan: Plan) -> None:
+def listing(choice: Choice, touched: list[Part]) -> None:
     """One line for each part, then the counts."""
-    stages = {part.name: f"waiting {number}" for number, part in enumerate(plan.waiting, 1)}
-    stages |= {part.name: "touched" for part in plan.touched} | {part.name: "core" for part in plan.required}
     parts = choice.suite.parts
-    print(f"{'part':26} {'usual':>7}  {'make test':10}  {'last passed (UTC)':28}  state")
+    print(f"{'part':26} {'usual':>7}  {'run by':12}  {'last passed (UTC)':28}  state")
     for part in parts:
         entry = choice.entries[part.name]
         usual = f"{entry.seconds} s" if entry.checksum else "?"
-        print(
-            f"{part.name:26} {usual:>7}  {stages.get(part.name, '-'):10}  {choice.last_pass(part):28}  "
-            f"{choice.state(part)}"
-        )
+        target = "test" if part.core else "test-changed" if part in touched else "-"
+        print(f"{part.name:26} {usual:>7}  {target:12}  {choice.last_pass(part):28}  {choice.state(part)}")
     current = sum(map(choice.is_current, parts))
     never = sum(not choice.entries[part.name].checksum for part in parts)
     print(
-        "\n`make test` runs the core, then the touched parts, then the waiting ones with the lowest numbers, "
-        "while there is time.\nA + after a commit means: with uncommitted changes.\n"
+        "\nA + after a commit means: with uncommitted changes.\n"
+        f"The recorded times add up to {sum(entry.seconds for entry in choice.entries.values()) / 3600:.1f} hours.\n"
         f"{len(parts)} parts: {current} up to date, {len(parts) - current - never} outdated or failed, "
         f"{never} never passed"
     )
@@ -39,9 +35,10 @@ def summary(results: list[Result], seconds: float) -> None:
         if result.verdict == FAILED:
             log = LOGS / f"{result.part.name}.log"
             print(f"\nFAILED: {result.part.name} ({log.relative_to(ROOT)})", *causes(log), sep="\n")
+    if left_out := [result.part.name for result in results if result.verdict == SKIPPED]:
+        print(f'\nNot tested. To run them: make test PART="{" ".join(left_out)}"')
     count = {verdict: sum(result.verdict == verdict for result in results) for verdict in (PASSED, FAILED, SKIPPED)}
     print(
-        f"\nAfter {seconds / 60:.0f} minutes (`make test-all` runs every part that is not up to date):\n"
-        f"{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped",
+        f"\nAfter {seconds / 60:.0f} minutes:\n{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped",
         flush=True,
     )

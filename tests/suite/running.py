@@ -21,8 +21,9 @@ LOGS = ROOT / ".cache/test"
 # A part times out after this many times its usual duration, but not before so many seconds; the long timeout is for
 # idle parts and for those that were never timed.
 TIMEOUT_FACTOR, TIMEOUT_SECONDS, LONG_TIMEOUT_SECONDS = 5, 1800, 4500
-# Estimates can be wrong, so a part outside the core is stopped at this multiple of the budget.
-DEADLINE_FACTOR = 1.3
+# Estimates can be wrong, so an optional part is stopped at this multiple of the budget.
+DEADLINE_FACTOR = 1.1
+PROGRESS_SECONDS = 60
 # A part that is stopped there has hung if it ran for TIMEOUT_FACTOR times its estimate, and at least so long.
 HUNG_SECONDS = 300
 PASSED, FAILED, SKIPPED = "passed", "FAILED", "skipped"
@@ -49,24 +50,23 @@ class Result:
 
 @dataclasses.dataclass
 class Plan:
-    """What to run, in three stages."""
+    """What to run; each stage is in the suite's order."""
 
     required: list[Part]  # whatever the time
-    touched: list[Part] = dataclasses.field(default_factory=list)  # in the suite's order
-    waiting: list[Part] = dataclasses.field(default_factory=list)  # longest without a run first
+    optional: list[Part] = dataclasses.field(default_factory=list)  # as far as they fit into the budget
 
     def lane(self, idle: bool) -> Plan:
         """Only the idle parts, or only the others."""
-        stages = (self.required, self.touched, self.waiting)
-        return Plan(*([part for part in stage if part.idle == idle] for stage in stages))
+        return Plan(*([part for part in stage if part.idle == idle] for stage in (self.required, self.optional)))
 
 
 class Run:
     """One run of a plan.
 
     :param usual: ``{part: seconds}`` that they took when they last passed
-    :param limit: seconds within which the parts that are not required are expected to end
+    :param limit: seconds within which the optional parts are expected to end
     :param keep: leave labs up
+    :param snapshots: save a snapshot of each lab that is built
     :param finished: called with each result at once
     """
 
@@ -77,15 +77,17 @@ class Run:
         *,
         limit: float = math.inf,
         keep: bool = False,
+        snapshots: bool = False,
         finished: Callable[[Result], None] = lambda result: None,
     ) -> None:
         self.suite, self.usual, self.limit, self.finished = suite, usual, limit, finished
-        self.labs = Labs(suite, keep, say, save=limit == math.inf and not keep)
+        self.labs = Labs(suite, keep, say, save=snapshots)
         self.began = time.monotonic()
         self.results: dict[str, Result] = {}
         self._lock = threading.Lock()
         self._running: set[subprocess.Popen] = set()
         self._stopped = False
+        self._planned = 0
 
     def command(
         self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False, timeout: float = TIMEOUT_SECONDS
@@ -107,7 +109,7 @@ class Run:
             )
             self._running.add(process)
         try:
-            code = process.wait(timeout)
+            code = wait(process, timeout, log)
         except subprocess.TimeoutExpired:
             machine.end(process)
             with open(log, "ab") as out:
@@ -142,14 +144,14 @@ class Run:
         """Expected seconds; a part that was never timed may be a long one."""
         return self.usual[part.name] * self.slowdown() if part and part.name in self.usual else self.limit / 4
 
-    def _fits(self, parts: list[Part], limit: float) -> bool:
-        """Whether these parts, and building the labs that they need, are expected to end within `limit`."""
-        members = {member for part in parts for member in self.suite.group(part)}
-        makers = [part for part in self.suite.parts if part.makes]
+    def _fits(self, part: Part, limit: float) -> bool:
+        """Whether a part and its group, and building the lab that they need, are expected to end within `limit`."""
+        members = set(self.suite.group(part))
+        makers = [other for other in self.suite.parts if other.makes]
         seconds = sum(map(self._duration, members))
-        for lab in {part.lab for part in members if self.labs.needs_build(part)}:
+        for lab in {member.lab for member in members if self.labs.needs_build(member)}:
             # A lab without a part that times its build is estimated like the first one that has such a part.
-            own = [part for part in makers if part.lab == lab]
+            own = [maker for maker in makers if maker.lab == lab]
             if not members.intersection(own):
                 seconds += self._duration(next(iter(own + makers), None))
         return self.spent() + seconds <= limit
@@ -165,7 +167,7 @@ class Run:
         if not part.idle and not self.labs.prepare(part, build, self._remove):
             late = self.spent() >= deadline
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
-        say(f"{part.name} ...")
+        say(f"{part.name} ..." + (f" usually {self.usual[part.name]} s" if part.name in self.usual else ""))
         began = self.spent()
         timeout = max(
             LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
@@ -196,7 +198,8 @@ class Run:
                 return
             self.results[name] = result
             self.finished(result)
-        say(f"{name}: {result.verdict}" + (f", {result.reason}" if result.reason else f" after {result.seconds} s"))
+        detail = f", {result.reason}" if result.reason else f" after {result.seconds} s"
+        say(f"{name}: {result.verdict}{detail} ({len(self.results)} of {self._planned})")
         if result.verdict == FAILED:
             log = LOGS / f"{name}.log"
             print(f"---- the end of {log.relative_to(ROOT)}\n{tail(log, 60)}\n----", flush=True)
@@ -204,31 +207,19 @@ class Run:
     def _stage(self, parts: list[Part], limit: float, deadline: float) -> None:
         """Run parts in the suite's order, each with its group, as far as they fit into `limit`."""
         for part in self.suite.parts:
-            if part in parts and part.name not in self.results and self._fits([part], limit):
+            if part in parts and part.name not in self.results and self._fits(part, limit):
                 for member in self.suite.group(part):
                     if not self._stopped and self.spent() < deadline:
                         self._note(self._attempt(member, deadline))
 
     def _lane(self, plan: Plan) -> None:
-        deadline = self.limit * DEADLINE_FACTOR
         self._stage(plan.required, math.inf, math.inf)
-        self._stage(plan.touched, self.limit, deadline)
-        # Age decides which parts get the remaining time, but they run in the suite's order, which needs fewest labs.
-        waiting = plan.waiting
-        while True:
-            batch: list[Part] = []
-            for part in waiting:
-                if part.name not in self.results and self._fits([*batch, part], self.limit):
-                    batch.append(part)
-            if not batch:
-                return
-            # The oldest part may come last, and a small delay before it must not cost it its turn.
-            self._stage(batch, deadline, deadline)
-            waiting = [part for part in waiting if part not in batch]
+        self._stage(plan.optional, self.limit, self.limit * DEADLINE_FACTOR)
 
     def all(self, plan: Plan) -> None:
         """Run a plan. Parts for which there was no time have no result."""
         errors: list[Exception] = []
+        self._planned = len({member for part in plan.required + plan.optional for member in self.suite.group(part)})
 
         def idle_lane() -> None:
             try:
@@ -243,6 +234,19 @@ class Run:
         idle.join()
         if errors:
             raise errors[0]
+
+
+def wait(process: subprocess.Popen, timeout: float, log: pathlib.Path) -> int:
+    """Like `process.wait`, with the last line of the log as progress."""
+    began = time.monotonic()
+    while (spent := time.monotonic() - began) + PROGRESS_SECONDS < timeout:
+        try:
+            return process.wait(PROGRESS_SECONDS)
+        except subprocess.TimeoutExpired:
+            lines = [line for line in tail(log, 30).splitlines() if line.strip()] or ["no output yet"]
+            latest = next((line for line in reversed(lines) if line.startswith("TASK [")), lines[-1])
+            say(f"  {log.stem}, {(spent + PROGRESS_SECONDS) / 60:.0f} min: {latest.rstrip(' *')[:90]}")
+    return process.wait(max(0, timeout - spent))
 
 
 def say(text: str) -> None:

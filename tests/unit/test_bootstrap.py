@@ -74,6 +74,16 @@ def test_too_little_memory(checkout, tmp_path):
     assert text == "ha-mail: the lab needs 7000 MB of free memory (found: 2000 MB).\n"
 
 
+def test_no_namespaces(checkout):
+    text = bootstrap(checkout, "setpriv", "--bounding-set=-sys_admin")
+    assert text.startswith("ha-mail: the lab needs to create mount and network namespaces") and text.count("\n") == 1
+
+
+def test_no_loop_devices(checkout, tmp_path):
+    text = bootstrap(checkout, *with_file("/dev/loop-control", "", tmp_path))
+    assert text.startswith("ha-mail: the lab needs loop devices") and text.count("\n") == 1
+
+
 def test_no_package_index(checkout):
     text = bootstrap(checkout, "unshare", "--net", PIP_RETRIES="0")
     assert (

@@ -43,7 +43,14 @@ def test_no_two_files_that_make_unit_collects_have_one_name():
 
 def test_a_role_is_tested_by_what_covers_it_and_nothing_else():
     found = runs_after("roles/haproxy/templates/haproxy.cfg.j2")
-    assert {"role-haproxy", "render-loadbalancer", "lose-loadbalancers", "service", "lab", "again"} <= found
+    assert {
+        "role-haproxy",
+        "render-loadbalancer",
+        "failover-loadbalancers",
+        "service",
+        "lab-build",
+        "idempotence",
+    } <= found
     assert not found & {
         "check-mode",
         "role-postfix",
@@ -57,8 +64,8 @@ def test_a_role_is_tested_by_what_covers_it_and_nothing_else():
 
 def test_check_mode_is_tried_when_tasks_change():
     for name in ("roles/haproxy/tasks/configure.yml", "playbooks/group_vars/all/wiring/haproxy.yml"):
-        assert {"check-mode", "again-check-mode", "again"} <= runs_after(name)
-    assert "again-check-mode" in runs_after("plugins/modules/mail_account.py")
+        assert {"check-mode", "idempotence-check-mode", "idempotence"} <= runs_after(name)
+    assert "idempotence-check-mode" in runs_after("plugins/modules/mail_account.py")
 
 
 def test_every_tracked_file_is_assigned():
@@ -67,18 +74,39 @@ def test_every_tracked_file_is_assigned():
     assert changes.unassigned(SUITE, tracked) == [], "add these to a part's `covers` or to an area in tests/parts.yml"
 
 
-@pytest.mark.parametrize(
-    "name",
-    ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py", "a/new/place"],
-)
+@pytest.mark.parametrize("name", ["ansible.cfg", "a/new/place"])
 def test_common_and_unassigned_files_count_for_all(name):
     assert runs_after(name) == {part.name for part in SUITE.parts}
+
+
+@pytest.mark.parametrize(
+    "name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py"]
+)
+def test_a_fix_in_the_wiring_builds_a_site_and_outdates_few_parts(name):
+    assert {"three-build", "lab-build", "playbooks"} <= runs_after(name) and len(runs_after(name)) < 15
+
+
+def test_a_part_depends_on_the_test_files_that_it_imports(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "true tests/e2e/test_a.py"}, b={"covers": ["tests/e2e/test_b*"]}, c={})
+    checkout.write("tests/e2e/test_a.py", "from tests.support import (\n    mail,\n)\n")
+    checkout.write("tests/e2e/test_b.py", "import neighbour\n")
+    checkout.write("tests/support/mail.py", "from .nodes import on\n")
+    for name, expected in (("support/nodes.py", "a"), ("e2e/neighbour.py", "b"), ("e2e/conftest.py", "a b")):
+        checkout.write(f"tests/{name}", "")
+        checkout.run("--all")
+        checkout.write(f"tests/{name}", "# changed")
+        assert checkout.run("--all") == expected
+
+
+def test_the_core_builds_one_lab():
+    core = [part for part in SUITE.parts if part.core]
+    assert {part.lab for part in core} == {"", "three"} and next(part for part in core if part.lab).makes
 
 
 def test_documentation_invalidates_only_the_parts_that_read_it():
     readers = {
         "docs/operations.md": {"operations-manual"},
-        "roles/upgrade/README.md": {"upgrade-goes-wrong"},
+        "roles/upgrade/README.md": {"upgrade-failures"},
         "roles/firewall_pair/README.md": {"firewalls-simulated"},
         "docs/first-site.md": {"playbooks"},
         "docs/disaster-recovery.md": {"disaster-recovery"},
@@ -212,16 +240,28 @@ def passed_on(day, seconds=100):
     return {"passed": f"2020-01-{day:02}T00:00:00Z", "seconds": seconds}
 
 
-def test_a_part_that_is_up_to_date_counts_as_skipped(tmp_path):
+def test_the_core_is_the_same_whatever_has_changed_or_passed(tmp_path):
+    checkout = Checkout(tmp_path, a={**ON_LAB, "core": True}, b={})
+    checkout.write("src/b", "2")
+    for _ in range(2):
+        assert checkout.run() == "core +cluster a -cluster"
+        assert (
+            checkout.last_line == "2 passed, 0 failed, 0 skipped" and "a: passed after 0 s (2 of 2)" in checkout.output
+        )
+
+
+def test_the_core_fails_unless_all_of_it_ran(tmp_path):
+    checkout = Checkout(tmp_path, a={"core": True, "run": "echo '2 skipped in 0.1s'"})
+    checkout.run(code=1)
+    checkout.run(code=1, LIMIT="100")
+
+
+def test_a_part_that_is_up_to_date_is_not_repeated(tmp_path):
     checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB, beside={"idle": True})
-    assert checkout.run().replace("beside", "").split() == ["core", "+cluster", "a", "b", "-cluster"]
+    assert checkout.run("--all").replace("beside", "").split() == ["core", "+cluster", "a", "b", "-cluster"]
     assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
-    assert checkout.run() == "core"
-    assert checkout.last_line == "1 passed, 0 failed, 3 skipped"
-    assert checkout.run("--all") == ""
-    assert checkout.last_line == "0 passed, 0 failed, 4 skipped"
-    checkout.amend_record(b=passed_on(1))
-    assert checkout.run() == "core +cluster b -cluster", "an old pass is repeated"
+    assert checkout.run("--all") == checkout.run("--changed") == ""
+    assert checkout.last_line.startswith("Nothing to run")
 
 
 def test_a_failure_keeps_the_other_passes_and_cancels_its_own(tmp_path):
@@ -230,8 +270,8 @@ def test_a_failure_keeps_the_other_passes_and_cancels_its_own(tmp_path):
     assert checkout.last_line == "2 passed, 1 failed, 0 skipped" and "FAILED: a" in checkout.output
     assert checkout.run("--all") == "a"
     checkout.run("a", code=1, BREAK="1")
-    assert checkout.run() == "core a"
-    assert checkout.run() == "core"
+    assert checkout.run("--changed") == "a"
+    assert checkout.run("--changed") == ""
 
 
 @pytest.mark.parametrize("signal, code", [("KILL", -9), ("TERM", 130)])
@@ -247,7 +287,7 @@ def test_a_part_whose_tests_all_skip_has_not_passed(tmp_path):
     checkout = Checkout(
         tmp_path, a={"run": "echo '2 skipped, 1 deselected in 0.1s'"}, b={"run": "echo '1 passed, 2 skipped in 0.1s'"}
     )
-    checkout.run()
+    checkout.run("--all", code=1)
     assert checkout.last_line == "2 passed, 0 failed, 1 skipped"
     assert set(checkout.record()) == {"core", "b"}
     checkout.run("a", code=1)
@@ -256,79 +296,80 @@ def test_a_part_whose_tests_all_skip_has_not_passed(tmp_path):
 def test_a_pass_holds_for_the_files_that_it_began_with(tmp_path):
     checkout = Checkout(tmp_path, a={"run": "echo 2 >src/a"}, b={})
     checkout.write("src/b", "not committed")
-    checkout.run()
+    checkout.run("--all")
     assert checkout.record()["b"]["uncommitted"] and "uncommitted" not in checkout.record()["core"]
     checkout.commit()
     assert checkout.run("--all") == "a"
 
 
-@pytest.fixture(name="aged")
-def fixture_aged(tmp_path):
-    """All parts are outdated and take 100 s. The last commit touches c and d; of the others b has waited longest."""
+@pytest.fixture(name="changed")
+def fixture_changed(tmp_path):
+    """All parts take 100 s. Part a is outdated by an older commit; the last one touches c and d."""
     checkout = Checkout(tmp_path, a={}, b={}, c={}, d={}, e={"core": True})
-    checkout.run()
-    checkout.amend_record(a=passed_on(2), b=passed_on(1), c=passed_on(4), d=passed_on(3))
+    checkout.run("--all")
+    checkout.amend_record(**{name: {"seconds": 100} for name in "abcd"})
+    checkout.write("src/a", "2")
     checkout.commit()
-    for name in ("shared", "src/c", "src/d"):
+    for name in ("src/c", "src/d"):
         checkout.write(name, "2")
     checkout.commit()
     return checkout
 
 
-def test_core_then_touched_then_oldest(aged):
-    assert aged.run(LIMIT="90") == "core e"
-    assert aged.last_line == "2 passed, 0 failed, 4 skipped"
-    assert aged.run(LIMIT="140") == "core e c d a b", "the first two were quick, so both others fit"
+def test_with_a_limit_the_core_is_followed_by_what_fits_and_the_rest_is_named(changed):
+    assert changed.run(LIMIT="90") == "core e"
+    assert changed.last_line == "2 passed, 0 failed, 2 skipped" and 'make test PART="c d"' in changed.output
+    assert changed.run(LIMIT="140") == "core e c d"
 
 
-@pytest.mark.parametrize("depth, expected", [("1", "core e b"), ("9", "core e c d")])
-def test_a_fresh_clone_finds_the_change_unless_it_is_shallow(aged, depth, expected):
-    aged.git("clone", "--quiet", "--depth", depth, aged.root.as_uri(), "../clone")
-    aged.root = aged.base / "clone"
-    assert aged.run(LIMIT="140").startswith(expected)
+def test_changed_fails_if_a_touched_part_was_left_out(changed):
+    assert changed.run("--changed", code=1, LIMIT="90") == "" and 'make test PART="c d"' in changed.output
+    assert changed.run("--changed") == "c d"
 
 
-def test_base_says_where_the_change_begins(aged):
-    assert aged.run(LIMIT="140", BASE="HEAD").startswith("core e b")
+def test_a_common_file_touches_all_parts(changed):
+    changed.write("shared", "2")
+    assert changed.run("--changed") == "core a b c d e"
 
 
-def test_a_part_that_never_passed_has_waited_longest(tmp_path):
-    checkout = Checkout(tmp_path, a={}, b={})
-    checkout.run("a")
-    checkout.amend_record(a=passed_on(1, seconds=900))
-    assert checkout.run(LIMIT="1000") == "core b a"
+@pytest.mark.parametrize("depth, expected", [("1", ""), ("9", "c d")])
+def test_a_fresh_clone_finds_the_change_unless_it_is_shallow(changed, depth, expected):
+    changed.git("clone", "--quiet", "--depth", depth, changed.root.as_uri(), "../clone")
+    changed.root = changed.base / "clone"
+    assert changed.run("--changed") == expected
 
 
-def test_the_oldest_part_keeps_its_turn_when_one_before_it_is_late(monkeypatch):
-    first, oldest = (parts.Part(name, "true", ()) for name in ("first", "oldest"))
-    run = running.Run(dataclasses.replace(SUITE, parts=(first, oldest)), {"first": 10, "oldest": 90}, limit=100)
-    monkeypatch.setattr(run, "spent", lambda: 15 * len(run.results))
-    monkeypatch.setattr(run, "_attempt", lambda part, deadline: running.Result(part, running.PASSED))
-    run.all(running.Plan([], waiting=[oldest, first]))
-    assert list(run.results) == ["first", "oldest"]
+def test_base_says_where_the_change_begins(changed):
+    assert changed.run("--changed", BASE="HEAD") == ""
+    assert changed.run(BASE="HEAD~2") == "core e a c d"
+
+
+def test_a_former_name_selects_its_part(tmp_path):
+    checkout = Checkout(tmp_path, idempotence={"formerly": "again"})
+    assert checkout.run("again") == "idempotence"
 
 
 def test_the_estimate_includes_building_the_lab(tmp_path):
     checkout = Checkout(tmp_path, make={**ON_LAB, "makes": True}, a=ON_LAB)
-    checkout.run()
-    checkout.amend_record(make={"seconds": 300}, a=passed_on(1, seconds=100))
+    checkout.run("--all")
+    checkout.amend_record(make={"seconds": 300}, a={"seconds": 100})
+    checkout.write("src/a", "2")
     assert checkout.run(LIMIT="350") == "core"
     assert checkout.run(LIMIT="450") == "core +cluster a -cluster"
 
 
 def test_a_part_that_overruns_the_budget_is_stopped_and_skipped(tmp_path):
     checkout = Checkout(tmp_path, a={"run": "sleep 60"})
+    checkout.write("src/a", "2")
     assert checkout.run(LIMIT="8") == "core a"
     assert checkout.last_line == "1 passed, 0 failed, 1 skipped"
     assert "a" not in checkout.record()
 
 
-def test_a_part_that_is_due_takes_the_place_of_one_in_the_core(tmp_path):
-    checkout = Checkout(tmp_path, a={"core": True, "instead": ["b"]}, b={})
-    assert checkout.run() == "core a b"
-    assert checkout.run() == "core a"
-    checkout.write("src/b", "2")
-    assert checkout.run(LIMIT="0") == "core b"
+def test_a_long_part_shows_progress(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(running, "PROGRESS_SECONDS", 0.2)
+    assert running.Run(SUITE, {}).command("printf 'TASK [base : Deploy] ***\\nok: [a]\\n'; sleep 2", tmp_path / "a.log")
+    assert "a, 0 min: TASK [base : Deploy]\n" in capsys.readouterr().out
 
 
 def test_parts_that_belong_together_run_together_or_not_at_all(tmp_path):
@@ -347,15 +388,18 @@ def test_a_half_built_lab_is_finished_by_the_part_that_makes_it(tmp_path):
         make={**ON_LAB, "makes": True, "core": True},
         a=ON_LAB,
     )
-    assert checkout.run() == "core -cluster make -cluster half make a -cluster"
+    checkout.write("shared", "2")
+    assert checkout.run(LIMIT="100") == "core -cluster make -cluster half make a -cluster"
     assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
 
 
 def test_an_altered_lab_is_rebuilt_for_earlier_parts_only(tmp_path):
-    checkout = Checkout(tmp_path, a=ON_LAB, upgrade={**ON_LAB, "alters": True}, b=ON_LAB, c={"lab": "other"})
-    checkout.write("src/upgrade", "2")
-    assert checkout.run() == "core +cluster upgrade -cluster +cluster a b -cluster +other c -other"
+    checkout = Checkout(
+        tmp_path, a=ON_LAB, upgrade={**ON_LAB, "alters": True, "core": True}, b=ON_LAB, c={"lab": "other"}
+    )
     checkout.write("shared", "2")
+    assert checkout.run(LIMIT="100") == "core +cluster upgrade -cluster +cluster a b -cluster +other c -other"
+    checkout.write("shared", "3")
     assert checkout.run("--all") == "core +cluster a upgrade b -cluster +other c -other"
 
 
@@ -382,9 +426,10 @@ def test_a_whole_run_saves_its_lab_and_later_runs_start_from_that(tmp_path):
         checkout.amend_record(b={"checksum": "outdated"})
         return checkout.run(*arguments, **environment)
 
-    assert checkout.run() == "core +cluster a b -cluster", "a run with a time limit does not save"
+    checkout.write("shared", "2")
+    assert checkout.run("--changed") == "core +cluster a b -cluster", "only a whole run saves"
     assert outdated("--all") == "+cluster save b -cluster"
-    assert outdated() == "core restore b -cluster"
+    assert outdated("--changed") == "restore b -cluster"
     checkout.write("src/a", "newer than the snapshot, and not covered by b")
     checkout.run("--all")
     assert outdated("--all") == "restore +cluster b -cluster"
@@ -397,7 +442,7 @@ def test_a_whole_run_saves_its_lab_and_later_runs_start_from_that(tmp_path):
 
 def test_a_lab_that_cannot_be_built_fails_its_parts(tmp_path):
     checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB)
-    assert checkout.run(code=1, NO_LAB="1") == "core +cluster -cluster"
+    assert checkout.run("--all", code=1, NO_LAB="1") == "core +cluster -cluster"
     assert checkout.last_line == "1 passed, 2 failed, 0 skipped"
     assert set(checkout.record()) == {"core"}
 
@@ -445,7 +490,6 @@ def test_a_part_that_hangs_is_ended_with_all_it_started(tmp_path):
     [
         ({"covers": ["wep"]}, "covers wep, which is no role, no area and no path"),
         ({"lab": "moon"}, "wants the lab moon, expected one of cluster"),
-        ({"instead": ["wbe"]}, "may give way to wbe, which is no part"),
         ({"together": ["wbe"]}, "runs together with wbe, which is no part"),
         ({"coer": True}, "has coer, which is no field of a part"),
     ],
