@@ -14,7 +14,6 @@
 #   makes     builds its lab, from nothing or from what a bare part just left
 #   bare      creates nodes itself, so labs are removed first
 #   removes   removes its lab
-#   idle      has no timing assertions, so it runs beside the others at idle priority
 
 # A lab with `snapshots` is saved after `make test-all` has built it, and later runs start from that (lab/snapshot).
 labs:
@@ -183,9 +182,9 @@ areas:
             'plugins/*/probe.py', 'playbooks/tasks/show-*', 'playbooks/templates/*']
 
 parts:
-  # ---- beside everything else ----
-  lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true, idle: true}
-  sanity: {run: lab/enter tests/run-sanity, covers: [collection, tests/run-sanity], reads: ['plugins/*'], idle: true}
+  # ---- without a lab ----
+  lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true}
+  sanity: {run: lab/enter tests/run-sanity, covers: [collection, tests/run-sanity], reads: ['plugins/*']}
   playbooks:
     run: >-
       lab/enter tests/run-unit tests/playbooks
@@ -195,20 +194,16 @@ parts:
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     reads: [docs/first-site.md, 'tests/layouts/*']
-    idle: true
   compatibility:
     run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
     covers: [tests/playbooks/interface.py, tests/playbooks/python_interface.py,
              plugins/__init__.py, 'plugins/*/_compat/*']
     reads: [meta/runtime.yml, 'roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
-    idle: true
   firewalls-simulated:
     run: lab/enter pytest -q -n 3 --dist worksteal tests/firewall
     covers: [firewall_pair]
     reads: [roles/firewall_pair/README.md]
-    idle: true
 
-  # ---- without a lab ----
   unit:
     run: lab/enter tests/run-unit tests/unit node/tests
     covers: [tests/run-unit, tools/environment, pytest.ini]
@@ -272,7 +267,7 @@ parts:
 
   # ---- the default lab, from bare nodes to a delivered message ----
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
-  # all at once and beside all else, hence the timeout.
+  # all at once, hence the timeout.
   check-mode:
     run: >-
       lab/enter lab/build-image &&

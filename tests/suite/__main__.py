@@ -116,7 +116,6 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float, mode: s
         run.all(plan)
     except KeyboardInterrupt:
         interrupted = True
-        run.stop()
         print("\nInterrupted. The passes so far are recorded.")
     results = list(run.results.values())
     for part in plan.required + plan.optional:

@@ -30,7 +30,6 @@ class Part:
     core: bool = False
     formerly: str = ""
     together: tuple[str, ...] = ()
-    idle: bool = False
     bare: bool = False
     makes: bool = False
     alters: bool = False

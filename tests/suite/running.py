@@ -1,4 +1,8 @@
-"""Run parts within a time budget: one at a time, because many assert on timing, and the idle ones beside them."""
+"""Run parts within a time budget.
+
+They run one at a time. Many assert on timing, and work at idle priority beside them still counts as CPU pressure, under
+which the nodes' health checks wait longer.
+"""
 
 from __future__ import annotations
 
@@ -7,19 +11,17 @@ import math
 import os
 import pathlib
 import re
+import signal
 import subprocess
-import sys
-import threading
 import time
 from collections.abc import Callable
 
-from . import machine
 from .labs import Labs
 from .parts import ROOT, Part, Suite
 
 LOGS = ROOT / ".cache/test"
 # A part times out after this many times its usual duration, but not before so many seconds; the long timeout is for
-# idle parts and for those that were never timed.
+# parts that were never timed.
 TIMEOUT_FACTOR, TIMEOUT_SECONDS, LONG_TIMEOUT_SECONDS = 5, 1800, 4500
 # Estimates can be wrong, so an optional part is stopped at this multiple of the budget.
 DEADLINE_FACTOR = 1.1
@@ -55,10 +57,6 @@ class Plan:
     required: list[Part]  # whatever the time
     optional: list[Part] = dataclasses.field(default_factory=list)  # as far as they fit into the budget
 
-    def lane(self, idle: bool) -> Plan:
-        """Only the idle parts, or only the others."""
-        return Plan(*([part for part in stage if part.idle == idle] for stage in (self.required, self.optional)))
-
 
 class Run:
     """One run of a plan.
@@ -84,22 +82,15 @@ class Run:
         self.labs = Labs(suite, keep, say, save=snapshots)
         self.began = time.monotonic()
         self.results: dict[str, Result] = {}
-        self._lock = threading.Lock()
-        self._running: set[subprocess.Popen] = set()
-        self._stopped = False
         self._planned = 0
 
-    def command(
-        self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False, timeout: float = TIMEOUT_SECONDS
-    ) -> bool:
+    def command(self, text: str, log: pathlib.Path, lab: str = "", timeout: float = TIMEOUT_SECONDS) -> bool:
         """Run a bash command from the root of the checkout; whether it succeeded."""
         environment = {**os.environ, **self.suite.environment, **(self.suite.labs[lab].environment if lab else {})}
         log.parent.mkdir(parents=True, exist_ok=True)
-        with self._lock, open(log, "wb") as out:
-            if self._stopped:
-                return False
+        with open(log, "wb") as out:
             process = subprocess.Popen(
-                [*machine.prefix(idle), "bash", "-euo", "pipefail", "-c", text],
+                ["bash", "-euo", "pipefail", "-c", text],
                 cwd=ROOT,
                 env=environment,
                 stdin=subprocess.DEVNULL,
@@ -107,25 +98,16 @@ class Run:
                 stderr=subprocess.STDOUT,
                 start_new_session=True,
             )
-            self._running.add(process)
         try:
-            code = wait(process, timeout, log)
+            return wait(process, timeout, log) == 0
         except subprocess.TimeoutExpired:
-            machine.end(process)
+            end(process)
             with open(log, "ab") as out:
                 out.write(f"\nerror: stopped after {timeout:.0f} s\n".encode())
-            code = 1
-        with self._lock:
-            self._running.discard(process)
-        return code == 0
-
-    def stop(self) -> None:
-        """End all running commands."""
-        with self._lock:
-            self._stopped = True
-            running = list(self._running)
-        for process in running:
-            machine.end(process)
+            return False
+        except KeyboardInterrupt:
+            end(process)
+            raise
 
     def spent(self) -> float:
         """Seconds since the run began."""
@@ -135,8 +117,8 @@ class Run:
         """How many times slower than the record this run has been so far."""
         known = [
             (result.seconds, self.usual[name])
-            for name, result in list(self.results.items())
-            if result.verdict == PASSED and not result.part.idle and self.usual.get(name, 0) > 20
+            for name, result in self.results.items()
+            if result.verdict == PASSED and self.usual.get(name, 0) > 20
         ]
         return max(0.5, sum(now for now, _ in known) / sum(then for _, then in known)) if known else 1.0
 
@@ -164,20 +146,19 @@ class Run:
             timeout = min(TIMEOUT_SECONDS, deadline - self.spent())
             return self.command(text, log, lab, timeout=timeout)
 
-        if not part.idle and not self.labs.prepare(part, build, self._remove):
+        if not self.labs.prepare(part, build, self._remove):
             late = self.spent() >= deadline
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
         say(f"{part.name} ..." + (f" usually {self.usual[part.name]} s" if part.name in self.usual else ""))
         began = self.spent()
         timeout = max(
-            LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
+            LONG_TIMEOUT_SECONDS if part.name not in self.usual else TIMEOUT_SECONDS,
             TIMEOUT_FACTOR * self.usual.get(part.name, 0),
         )
-        good = self.command(part.run, log, part.lab, part.idle, min(timeout, deadline - began))
+        good = self.command(part.run, log, part.lab, min(timeout, deadline - began))
         seconds = round(self.spent() - began)
-        if not part.idle:
-            self.labs.finish(part, good)
-        hung = not part.idle and seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
+        self.labs.finish(part, good)
+        hung = seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
         if not good and self.spent() >= deadline and not hung:
             return Result(part, SKIPPED, seconds, NO_TIME)
         if good and ONLY_SKIPS.match(tail(log, 1)):
@@ -189,15 +170,12 @@ class Run:
 
     def _note(self, result: Result) -> None:
         name = result.part.name
-        with self._lock:
-            if self._stopped:
-                return
-            # A part may run again together with another one; that neither hides a failure nor undoes a pass.
-            earlier = self.results.get(name)
-            if earlier and (earlier.verdict == FAILED or result.verdict == SKIPPED):
-                return
-            self.results[name] = result
-            self.finished(result)
+        # A part may run again together with another one; that neither hides a failure nor undoes a pass.
+        earlier = self.results.get(name)
+        if earlier and (earlier.verdict == FAILED or result.verdict == SKIPPED):
+            return
+        self.results[name] = result
+        self.finished(result)
         detail = f", {result.reason}" if result.reason else f" after {result.seconds} s"
         say(f"{name}: {result.verdict}{detail} ({len(self.results)} of {self._planned})")
         if result.verdict == FAILED:
@@ -209,31 +187,27 @@ class Run:
         for part in self.suite.parts:
             if part in parts and part.name not in self.results and self._fits(part, limit):
                 for member in self.suite.group(part):
-                    if not self._stopped and self.spent() < deadline:
+                    if self.spent() < deadline:
                         self._note(self._attempt(member, deadline))
-
-    def _lane(self, plan: Plan) -> None:
-        self._stage(plan.required, math.inf, math.inf)
-        self._stage(plan.optional, self.limit, self.limit * DEADLINE_FACTOR)
 
     def all(self, plan: Plan) -> None:
         """Run a plan. Parts for which there was no time have no result."""
-        errors: list[Exception] = []
         self._planned = len({member for part in plan.required + plan.optional for member in self.suite.group(part)})
-
-        def idle_lane() -> None:
-            try:
-                self._lane(plan.lane(idle=True))
-            except Exception as error:  # otherwise its parts would count as skipped
-                errors.append(error)
-
-        idle = threading.Thread(target=idle_lane, daemon=True)
-        idle.start()
-        self._lane(plan.lane(idle=False))
+        self._stage(plan.required, math.inf, math.inf)
+        self._stage(plan.optional, self.limit, self.limit * DEADLINE_FACTOR)
         self.labs.remove_others("", self._remove)
-        idle.join()
-        if errors:
-            raise errors[0]
+
+
+def end(process: subprocess.Popen) -> None:
+    """End a command with all that it started and did not detach."""
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        try:
+            os.killpg(process.pid, number)
+            process.wait(10)
+        except ProcessLookupError:
+            return
+        except subprocess.TimeoutExpired:
+            continue
 
 
 def wait(process: subprocess.Popen, timeout: float, log: pathlib.Path) -> int:
@@ -251,9 +225,7 @@ def wait(process: subprocess.Popen, timeout: float, log: pathlib.Path) -> int:
 
 def say(text: str) -> None:
     """One line of progress."""
-    # In one piece, as several parts run at once.
-    sys.stdout.write(f"{time.strftime('%T')}  {text}\n")
-    sys.stdout.flush()
+    print(f"{time.strftime('%T')}  {text}", flush=True)
 
 
 def tail(log: pathlib.Path, lines: int) -> str:

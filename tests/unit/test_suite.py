@@ -139,7 +139,7 @@ def test_parts_that_run_together_are_neighbours_on_one_lab():
         group = SUITE.group(part)
         first = SUITE.parts.index(group[0])
         assert list(SUITE.parts[first : first + len(group)]) == group
-        assert {(member.lab, member.idle) for member in group} == {(part.lab, part.idle)}
+        assert {member.lab for member in group} == {part.lab}
 
 
 class Checkout:
@@ -257,8 +257,8 @@ def test_the_core_fails_unless_all_of_it_ran(tmp_path):
 
 
 def test_a_part_that_is_up_to_date_is_not_repeated(tmp_path):
-    checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB, beside={"idle": True})
-    assert checkout.run("--all").replace("beside", "").split() == ["core", "+cluster", "a", "b", "-cluster"]
+    checkout = Checkout(tmp_path, a=ON_LAB, b=ON_LAB, c={})
+    assert checkout.run("--all") == "core +cluster a b c -cluster"
     assert checkout.last_line == "4 passed, 0 failed, 0 skipped"
     assert checkout.run("--all") == checkout.run("--changed") == ""
     assert checkout.last_line.startswith("Nothing to run")
