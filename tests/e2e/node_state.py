@@ -47,6 +47,7 @@ IGNORED = (
     "/var/lib/ha-mail-lock",
     # Rewritten by daemons, ldconfig and useradd.
     "/etc/patroni/ha-mail.d/rank.yml",
+    "/var/lib/dovecot/sieve/*.svbin",
     "/etc/ld.so.cache",
     "/etc/*-",
 )
