@@ -7,9 +7,9 @@ import tempfile
 import time
 import uuid
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "e2e"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from moving_in import HASHES, IMPORT, OPS, PASSWORD, drop_domain, play, problems, sql, step, users
+from tests.support.lab.moving_in import HASHES, IMPORT, OPS, PASSWORD, drop_domain, play, problems, sql, step, users
 
 DOMAIN = f"b{uuid.uuid4().hex[:6]}.test"
 INVENTORY = {"mail_domains": [{"name": DOMAIN}], "mail_accounts": [], "mail_aliases": []}

@@ -16,7 +16,10 @@ import tempfile
 
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from tests.support import ROOT, playbooks
+
 NETWORK = ipaddress.ip_network("198.18.0.0/22")
 SEATS_PER_SERVER, ACCOUNTS_PER_DOMAIN = 4, 1000
 WIRING = """
@@ -91,7 +94,7 @@ def write_site(directory, servers, accounts):
 
 def measure(inventory, playbook):
     with tempfile.TemporaryFile("w+") as output:
-        command = ["ansible-playbook", "--inventory", inventory, "--check", playbook]
+        command = playbooks.command("--inventory", inventory, "--check", playbook)
         process = subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         _pid, status, usage = os.wait4(process.pid, 0)
         if status:

@@ -2,12 +2,16 @@
 
 import contextlib
 import json
-import os
+import pathlib
 import subprocess
 import sys
 import time
 
-LAB = os.environ["LAB"]
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from tests.support import playbooks
+from tests.support.nodes import container, exec_command, podman
+
 MAILSERVERS = ("mail1", "mail2", "mail3")
 MONITORS = ("ops1", "mail3")
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
@@ -19,7 +23,7 @@ def run(*command, stdin=""):
 
 
 def on(node, *command, stdin=""):
-    return run("podman", "exec", "-i", f"{LAB}-{node}", *command, stdin=stdin)
+    return run(*exec_command(container(node), *command, has_input=True), stdin=stdin)
 
 
 def seats():
@@ -67,10 +71,10 @@ def probers_stopped():
 
 
 def bring_clients():
-    run(
-        "ansible-playbook", "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only"
+    playbooks.run(
+        "playbooks/test-service.yml", "--limit", "outside", "-e", "test_service_args=--collect-only", timeout=None
     )
-    run("podman", "cp", "tests/bench/load.py", f"{LAB}-outside:/root/e2e/load.py")
+    podman("cp", "tests/bench/load.py", container("outside") + ":/root/e2e/load.py", timeout=None)
 
 
 def load(what, *numbers, site="site.json"):

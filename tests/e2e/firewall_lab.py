@@ -2,14 +2,16 @@
 
 import contextlib
 import json
-import os
-import pathlib
 import socket
-import subprocess
-import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
+from tests.support import playbooks
+from tests.support.lab import LAB  # noqa: F401 - for the tests in .config/lint-exempt.txt
+from tests.support.nodes import (
+    on,
+    podman,  # noqa: F401 - for the tests in .config/lint-exempt.txt
+)
+from tests.support.waiting import wait_for, wait_for_value
+
 MEMBERS = ["fw1", "fw2"]
 
 # python3 -c SERVE PORT: gives everything back that comes.
@@ -79,30 +81,16 @@ print(json.dumps({"gaps": gaps, "errors": errors, "counts": {name: len(found) fo
 """
 
 
-def node(name, *command, check=True, timeout=120, **options):
-    """Run a command on a node."""
-    done = subprocess.run(
-        ["podman", "exec", "-i", f"{LAB}-{name}", *command],
-        capture_output=True,
-        text=True,
-        timeout=timeout,
-        check=False,
-        **options,
-    )
-    assert not check or done.returncode == 0, f"{name}: {command}: {done.stderr}"
-    return done.stdout
-
-
-def podman(*arguments):
-    """What happens to a whole machine."""
-    subprocess.run(["podman", *arguments], check=True, capture_output=True, timeout=120)
+def node(name, *command, check=True, input=""):
+    """For the tests in .config/lint-exempt.txt; the others use tests.support.nodes."""
+    return on(name, *command, check=check, stdin=input)
 
 
 def status(member):
     """Facts of a member, as its own program tells them; an empty dict if it says nothing."""
     lines = [
         line.partition(" ")
-        for line in node(member, "/usr/local/sbin/ha-mail-firewall", "status", check=False).splitlines()
+        for line in on(member, "/usr/local/sbin/ha-mail-firewall", "status", check=False).splitlines()
     ]
     found = {name: rest for name, _space, rest in lines if name != "address"}
     found["addresses"] = [rest.split()[-1] for name, _space, rest in lines if name == "address"]
@@ -111,48 +99,46 @@ def status(member):
 
 def providers(member):
     """What a member says of what lies behind its uplinks: {(name, version of IP): state}."""
-    lines = node(member, "/usr/local/sbin/ha-mail-firewall", "status").splitlines()
+    lines = on(member, "/usr/local/sbin/ha-mail-firewall", "status").splitlines()
     return {(line.split()[1], int(line.split()[2])): line.split()[3] for line in lines if line.startswith("uplink ")}
 
 
+def members_in(found, state, addresses):
+    return [
+        name for name in MEMBERS if found[name].get("state") == state and set(found[name]["addresses"]) == {addresses}
+    ]
+
+
+def is_healthy(found):
+    """One member has all addresses, the other none, and both know it."""
+    return len(members_in(found, "MASTER", "here")) == len(members_in(found, "BACKUP", "elsewhere")) == 1 and all(
+        one["peer"] in ("MASTER", "BACKUP") and one["conntrackd"] == "active" for one in found.values()
+    )
+
+
 def roles():
-    """(active, standby), once the pair is whole: one member has all addresses, the other none, and both know it."""
-    deadline = time.monotonic() + 60
-    while True:
-        found = {member: status(member) for member in MEMBERS}
-        active = [
-            member
-            for member in MEMBERS
-            if found[member].get("state") == "MASTER" and set(found[member]["addresses"]) == {"here"}
-        ]
-        standby = [
-            member
-            for member in MEMBERS
-            if found[member].get("state") == "BACKUP" and set(found[member]["addresses"]) == {"elsewhere"}
-        ]
-        if len(active) == len(standby) == 1 and all(
-            one["peer"] in ("MASTER", "BACKUP") and one["conntrackd"] == "active" for one in found.values()
-        ):
-            return active[0], standby[0]
-        assert time.monotonic() < deadline, f"the pair is not whole: {found}"
-        time.sleep(1)
+    """(active, standby), once the pair is healthy."""
+    found = wait_for_value(
+        lambda: {member: status(member) for member in MEMBERS}, is_healthy, 60, "the pair is not healthy: {}".format
+    )
+    return members_in(found, "MASTER", "here")[0], members_in(found, "BACKUP", "elsewhere")[0]
 
 
 def wait_for_ssh(member):
     """Whoever was restarted has another MAC address, and this machine asks for it only when the old one has not answered for a while."""
-    address = node(member, "ip", "-4", "-o", "address", "show", "dev", "eth0").split()[3].partition("/")[0]
-    deadline = time.monotonic() + 120
-    while True:
-        try:
-            socket.create_connection((address, 22), 3).close()
-            return
-        except OSError:
-            assert time.monotonic() < deadline, f"{member} does not answer at {address}:22"
+    address = on(member, "ip", "-4", "-o", "address", "show", "dev", "eth0").split()[3].partition("/")[0]
+
+    def accepts():
+        with contextlib.suppress(OSError), socket.create_connection((address, 22), 3):
+            return True
+        return False
+
+    wait_for(accepts, 120, f"{member} does not answer at {address}:22", interval=0)
 
 
 def own(name, device, version):
     """Global addresses of a node on a device."""
-    listing = json.loads(node(name, "ip", f"-{version}", "-json", "address", "show", "dev", device, "scope", "global"))
+    listing = json.loads(on(name, "ip", f"-{version}", "-json", "address", "show", "dev", device, "scope", "global"))
     return [entry["local"] for part in listing for entry in part.get("addr_info", []) if "local" in entry]
 
 
@@ -162,17 +148,17 @@ def borrowed(name, device, *addresses):
     for address in addresses:
         # As keepalived does: who opens a connection and does not say from where takes another one (RFC 6724 section 5, rule 3).
         more = ["nodad", "preferred_lft", "0"] if ":" in address else []
-        node(name, "ip", "address", "replace", f"{address}/{128 if ':' in address else 32}", "dev", device, *more)
+        on(name, "ip", "address", "replace", f"{address}/{128 if ':' in address else 32}", "dev", device, *more)
     try:
         yield
     finally:
         for address in addresses:
-            node(name, "ip", "address", "del", f"{address}/{128 if ':' in address else 32}", "dev", device)
+            on(name, "ip", "address", "del", f"{address}/{128 if ':' in address else 32}", "dev", device)
 
 
 def install(name, package):
     """A Debian package that the lab's image carries (lab/package_list.py) on a node, if it is not there."""
-    node(
+    on(
         name,
         "env",
         "DEBIAN_FRONTEND=noninteractive",
@@ -188,15 +174,7 @@ def install(name, package):
 
 def show_policy():
     """The policy of the layout as data."""
-    done = subprocess.run(
-        ["ansible-playbook", "playbooks/show-firewall-policy.yml", "-e", "show_firewall_format=json"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=120,
-        check=False,
-    )
-    assert done.returncode == 0, done.stdout
+    done = playbooks.run("playbooks/show-firewall-policy.yml", "-e", "show_firewall_format=json", timeout=120)
     return json.loads(done.stdout)
 
 
@@ -214,7 +192,7 @@ def mail_server():
     """A Postfix behind the pair that answers at all addresses of the service and stores mail for root@localhost; these addresses."""
     vips, _ports, _limit = service_addresses(show_policy())
     install("mail1", "postfix")
-    node(
+    on(
         "mail1",
         "sh",
         "-ec",
@@ -224,11 +202,9 @@ def mail_server():
         try:
             yield vips
         finally:
-            node("mail1", "systemctl", "stop", "postfix")
+            on("mail1", "systemctl", "stop", "postfix")
 
 
 def running(member):
     """What a member runs, and what it would start with."""
-    return node(member, "/usr/local/sbin/ha-mail-firewall", "show", "running"), node(
-        member, "/usr/local/sbin/ha-mail-firewall", "show", "saved"
-    )
+    return tuple(on(member, "/usr/local/sbin/ha-mail-firewall", "show", which) for which in ("running", "saved"))

@@ -3,61 +3,35 @@
 Runs on the control host of a lab (LAB) that is up, with accounts. Each change is made by playbooks/accounts.yml, with a program that stays logged in.
 """
 
+import functools
 import json
 import os
-import pathlib
 import signal
-import subprocess
 import threading
 import time
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
-MAILSERVERS = ("mail1", "mail2", "mail3")
-PASSWORD = "what-nobody-guesses"
+from tests.support import nodes, playbooks
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.account_changes import PASSWORD, account_variables
+from tests.support.lab.clients import install_clients, start_client
+from tests.support.waiting import wait_for
+
 # Seconds for which the person stays: a run of the playbook, and what Postfix needs for mail that was put off.
 STAY = float(os.environ.get("STAY", "120"))
 # Seconds for which nobody gets in. The pause is some seconds long, and a shared machine takes longer for each task.
 OUTSIDE = 20 * float(os.environ.get("ALLOWANCE", "1"))
-# Instead of those of the inventory, whose catch-all leads to an account that is not named here.
-OTHERS = {"mail_domains": [{"name": "alpha.test"}, {"name": "beta.test"}], "mail_aliases": []}
 MOVER, MOVED = "mover@alpha.test", "moved@alpha.test"
 
-
-def on(node, *command, given=None, check=True):
-    """Run a command on a node; return what it prints."""
-    done = subprocess.run(
-        ["podman", "exec", "-i", f"{LAB}-{node}", *command],
-        input=given,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    assert not check or done.returncode == 0, f"{' '.join(command)} on {node}: {done.stdout}{done.stderr}"
-    return done.stdout
-
-
-def command(*entries, **extra):
-    """The command that sets accounts."""
-    accounts = [{"password": PASSWORD, "quota": "1GB", **entry} for entry in entries]
-    return [
-        "ansible-playbook",
-        "playbooks/accounts.yml",
-        "-e",
-        json.dumps({"mail_accounts": accounts, **OTHERS, **extra}),
-    ]
+on = functools.partial(nodes.on, timeout=300)
 
 
 def change(*entries, code=0, **extra):
     """Set accounts; return what the playbook says."""
-    done = subprocess.run(
-        command(*entries, **extra), capture_output=True, text=True, timeout=600, check=False, cwd=ROOT
-    )
-    assert done.returncode == code, done.stdout[-4000:] + done.stderr[-2000:]
-    return done.stdout
+    return playbooks.run(
+        "playbooks/accounts.yml", variables=account_variables(*entries, **extra), code=code, timeout=600
+    ).stdout
 
 
 def served(user):
@@ -73,17 +47,8 @@ def served(user):
 def is_paused(user):
     """Asked as a session would ask: with the replicated store, doveadm's own lookups ignore a pause."""
     return "being changed" in on(
-        "mail1", "sh", "-c", f"doveadm exec imap -u {user} 2>&1", given="a logout\r\n", check=False
+        "mail1", "sh", "-c", f"doveadm exec imap -u {user} 2>&1", stdin="a logout\r\n", check=False
     )
-
-
-def until(condition, seconds, message):
-    """Wait for a true result, and return it."""
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, message
-        time.sleep(1)
-    return result
 
 
 class Stay:
@@ -92,32 +57,13 @@ class Stay:
     def __init__(self, user=MOVER, address=MOVER, seconds=STAY, sender="ben@alpha.test"):
         self.user, self.doubled, self.over = user, [], threading.Event()
         who = json.dumps({"user": user, "password": PASSWORD, "address": address, "sender": sender})
-        self.process = subprocess.Popen(
-            [
-                "podman",
-                "exec",
-                "-i",
-                "--env",
-                "E2E_SITE=/root/e2e/site.json",
-                "--workdir",
-                "/root/e2e",
-                f"{LAB}-outside",
-                "python3",
-                "stay.py",
-                str(seconds),
-            ],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            text=True,
-        )
+        self.process = start_client("stay.py", str(seconds))
         self.process.stdin.write(who)
         self.process.stdin.close()
         self.process.stdin = None
         self.watch = threading.Thread(target=self.look, daemon=True)  # where a test fails, nobody ends it
         self.watch.start()
-        deadline = time.monotonic() + 30
-        while not served(user):
-            assert time.monotonic() < deadline, "he cannot log in before anything changes"
+        wait_for(lambda: served(user), 30, "he cannot log in before anything changes", interval=0)
 
     def look(self):
         """Note moments with two nodes; one look takes a moment for each node, so only two looks in a row count."""
@@ -153,28 +99,15 @@ def assert_he_came_back(seen):
 @pytest.fixture(scope="module", autouse=True)
 def fixture_clients():
     """The programs on `outside`, and nothing left of the accounts at the end."""
-    subprocess.run(
-        [
-            "ansible-playbook",
-            "playbooks/test-service.yml",
-            "--limit",
-            "outside",
-            "-e",
-            "test_service_args=--collect-only",
-        ],
-        capture_output=True,
-        timeout=300,
-        check=True,
-        cwd=ROOT,
-    )
+    install_clients()
     yield
     change(
         {"address": MOVER, "state": "absent"},
         {"address": MOVED, "state": "absent"},
         mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
     )
-    # OTHERS has replaced the settings of the inventory's domains.
-    subprocess.run(["ansible-playbook", "playbooks/accounts.yml"], timeout=600, check=True, cwd=ROOT)
+    # account_variables has replaced the settings of the inventory's domains.
+    playbooks.run("playbooks/accounts.yml", timeout=600)
 
 
 @pytest.fixture(autouse=True)
@@ -193,7 +126,7 @@ def test_another_seat():
     before = served(MOVER)
     # seat01 is on mail1 and mail3. mail2 serves seat06, and has no copy of this mailbox yet.
     change({"address": MOVER, "seat": "seat06"})
-    after = until(lambda: served(MOVER), OUTSIDE, "he does not come back")
+    after = wait_for(lambda: served(MOVER), OUTSIDE, "he does not come back")
     assert "changed=0" in change({"address": MOVER, "seat": "seat06"}).rsplit("localhost", 1)[1].splitlines()[0]
     assert_he_came_back(person.end())
     assert before and not before & after, "another node serves him now"
@@ -274,21 +207,14 @@ def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back():
 
 def test_a_run_that_dies_leaves_nobody_outside():
     """Killed with all its processes as soon as the accounts are paused."""
-    run = subprocess.Popen(
-        command({"address": MOVER, "seat": "seat03"}),
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        cwd=ROOT,
-        start_new_session=True,
-    )
+    run = playbooks.start("playbooks/accounts.yml", variables=account_variables({"address": MOVER, "seat": "seat03"}))
     for line in run.stdout:
         if "End the sessions of the accounts that change" in line:
             os.killpg(run.pid, signal.SIGKILL)
             break
     run.wait()
-    until(lambda: is_paused(MOVER), 10, "the run was not killed during the pause")
-    until(lambda: not is_paused(MOVER), 150, "still paused")
+    wait_for(lambda: is_paused(MOVER), 10, "the run was not killed during the pause")
+    wait_for(lambda: not is_paused(MOVER), 150, "still paused")
     assert "/srv/mail/" in on("mail1", "doveadm", "user", "-f", "home", MOVER)
     change({"address": MOVER, "seat": "seat03"})
     assert on("mail1", "doveadm", "auth", "lookup", "-f", "host", MOVER).strip().endswith("203")

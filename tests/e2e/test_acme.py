@@ -9,8 +9,12 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from test_node_loss import BUDGET, LAB, REJOIN, ROOT, fixture_clients, healthy, power_off, run  # noqa: F401
-from test_remedies import MAIL, on, wait_for
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import FAILOVER_SECONDS, REJOIN_SECONDS, wait_for_health
+from tests.support.nodes import on
 
 USER, DOMAIN = "anna@alpha.test", "alpha.test"
 DOWN = ("mail2", "lb1")
@@ -20,8 +24,8 @@ SETTLE_SECONDS = 35
 
 
 def field(node, option):
-    file = "service.crt" if node in MAIL else f"web/{DOMAIN}.pem"
-    return on(node, "openssl", "x509", "-noout", option, "-in", f"/etc/ha-mail/tls/{file}")
+    file = "service.crt" if node in MAILSERVERS else f"web/{DOMAIN}.pem"
+    return on(node, "openssl", "x509", "-noout", option, "-in", f"/etc/ha-mail/tls/{file}", timeout=60, strip=True)
 
 
 def serials(nodes):
@@ -30,7 +34,7 @@ def serials(nodes):
 
 def renew(node):
     command = ["/usr/local/lib/ha-mail/acme", "renew", "--force", RENEWED[node]]
-    result = run("podman", "exec", f"{LAB}-{node}", *command, timeout=300, check=False)
+    result = nodes.run(node, *command, timeout=300, check=False)
     assert f"installed {RENEWED[node]}" in result.stdout and result.returncode in (0, 3), result
 
 
@@ -38,31 +42,31 @@ def renew(node):
 def fixture_nodes_down():
     try:
         for node in DOWN:
-            power_off(node)
-        time.sleep(BUDGET)  # the failover has its own tests
+            nodes.power_off(node)
+        time.sleep(FAILOVER_SECONDS)  # the failover has its own tests
         yield
     finally:
         for node in DOWN:
-            run("podman", "start", f"{LAB}-{node}")
-        wait_for(lambda: healthy().returncode == 0, 2 * REJOIN, lambda: healthy().stdout[-3000:])
+            nodes.power_on(node)
+        wait_for_health(2 * REJOIN_SECONDS, interval=3)
 
 
 def test_each_mail_server_has_its_own_public_certificate_for_one_key():
-    assert all("Pebble" in field(node, "-issuer") for node in MAIL)
-    assert len(serials(MAIL)) == len(MAIL) and len({field(node, "-pubkey") for node in MAIL}) == 1
+    assert all("Pebble" in field(node, "-issuer") for node in MAILSERVERS)
+    assert len(serials(MAILSERVERS)) == len(MAILSERVERS) and len({field(node, "-pubkey") for node in MAILSERVERS}) == 1
 
 
 def test_playbooks_keep_the_public_certificate():
     before = serials(["mail1"])
-    run("ansible-playbook", "playbooks/site.yml", "--tags=certificates", "--limit=mail1", timeout=400)
-    run("ansible-playbook", "playbooks/renew-certificates.yml", "--limit=mail1", timeout=400)
-    run("ansible-playbook", "playbooks/check-certificates.yml", timeout=400)
+    playbooks.run("playbooks/site.yml", "--tags=certificates", "--limit=mail1", timeout=400)
+    playbooks.run("playbooks/renew-certificates.yml", "--limit=mail1", timeout=400)
+    playbooks.run("playbooks/check-certificates.yml", timeout=400)
     assert serials(["mail1"]) == before
 
 
 @pytest.mark.usefixtures("nodes_down")
 def test_a_renewal_with_nodes_down_fails_no_handshake_and_closes_no_session():
-    site = json.loads(on("outside", "cat", "/root/e2e/site.json"))
+    site = json.loads(on("outside", "cat", "/root/e2e/site.json", timeout=60, strip=True))
     settings = {
         "addresses": site["vips"],
         "name": site["service_name"],
@@ -71,9 +75,8 @@ def test_a_renewal_with_nodes_down_fails_no_handshake_and_closes_no_session():
         "password": site["passwords"][USER],
     }
     program = (ROOT / "tests/e2e/renewal_client.py").read_text()
-    command = ["podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", program]
     old = serials(RENEWED)
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
+    with nodes.start("outside", "python3", "-c", program, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         print(json.dumps(settings), file=client.stdin, flush=True)
         assert client.stdout.readline() == "ready\n"
         with ThreadPoolExecutor() as pool:

@@ -3,18 +3,18 @@
 Runs on the control host of a healthy lab (LAB) with monitoring.
 """
 
-import json
+import functools
 import re
 import time
-from pathlib import Path
 
 import pytest
 import yaml
-from test_paging import playbook
-from test_remedies import on, wait_for
 
-CASES = Path(__file__).resolve().parents[1] / "monitoring/rule_cases"
-DIRECTORY = "/etc/ha-mail/monitoring"
+from tests.support import ROOT, nodes, playbooks
+from tests.support.lab.alerts import CONFIGURATION, query
+from tests.support.waiting import wait_for
+
+CASES = ROOT / "tests/monitoring/rule_cases"
 # Not functions, recorded series or ALERTS.
 SELECTOR = re.compile(r'(?<![\w:"])(up|[a-z]+_\w+)(?![\w:(])(?:\{(.*?)\})?')
 MATCHER = re.compile(r'(\w+)(=~|!~|!=|=)"(.*?)"')
@@ -31,17 +31,12 @@ MAY_BE_ABSENT = {
 # The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks this value with one.
 EMAIL_ONLY = {("alertmanager_notifications_failed_total", "receiver_name", ".+/failures")}
 
-
-def query(monitor, expression):
-    url = re.search(r"--web.external-url=(\S+)", on(monitor, "cat", "/etc/systemd/system/prometheus.service"))[1]
-    options = [f"--http.config.file={DIRECTORY}/client.yml", "--format=json"]
-    answer = on(monitor, "promtool", "query", "instant", *options, url, expression)
-    return [sample["metric"] for sample in json.loads(answer)]
+on = functools.partial(nodes.on, timeout=60, strip=True)
 
 
 def requirements(monitor):
     """Yields (metric, label, pattern): some series of that metric must have a matching value."""
-    for group in yaml.safe_load(on(monitor, "cat", f"{DIRECTORY}/rules.yml"))["groups"]:
+    for group in yaml.safe_load(on(monitor, "cat", f"{CONFIGURATION}/rules.yml"))["groups"]:
         for name, matchers in SELECTOR.findall("\n".join(rule["expr"] for rule in group["rules"])):
             yield name, "node", ".+"
             # Excluded values too, because a misspelled one excludes nothing. File systems depend on the host.
@@ -68,7 +63,7 @@ def unmet(monitor, required):
 
 @pytest.fixture(scope="module", autouse=True)
 def fixture_firewall_metrics():
-    playbook("check-health")
+    playbooks.run("playbooks/check-health.yml", timeout=400)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -81,7 +76,7 @@ def fixture_metrics_of_timers():
 def test_the_rules_use_only_metrics_and_labels_that_exist(monitor):
     required = set(requirements(monitor)) - EMAIL_ONLY
     assert ("ha_mail_check_ok", "check", "postfix_queue") in required
-    wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)))
+    wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)), interval=3)
 
 
 def test_metrics_that_appear_only_after_an_event_reach_the_other_monitor():
@@ -94,7 +89,9 @@ def test_metrics_that_appear_only_after_an_event_reach_the_other_monitor():
     path = "/run/ha-mail-metrics/test.prom"
     on("mail3", "sh", "-c", 'printf %s "$1" > "$2"', "sh", text, path)
     try:
-        wait_for(lambda: all(query("ops1", f'{name}{{account="test"}}') for name in samples), 60, lambda: text)
+        wait_for(
+            lambda: all(query("ops1", f'{name}{{account="test"}}') for name in samples), 60, lambda: text, interval=3
+        )
     finally:
         on("mail3", "rm", path)
 

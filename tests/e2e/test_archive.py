@@ -1,8 +1,8 @@
 """docs/archive.md on a lab that has an archive on ops1. The tests run in this order, and share its contents."""
 
+import functools
 import json
 import os
-import pathlib
 import subprocess
 import sys
 import tarfile
@@ -11,19 +11,19 @@ import uuid
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
-
-from mail_clients import PASSWORD, new_mark, submit  # noqa: E402
-
-from lab.game_day import runbooks  # noqa: E402
-from tests.torture import archive  # noqa: E402
-from tests.torture.lab import Lab, Node, run, wait_until  # noqa: E402
+from lab.game_day import runbooks
+from tests.support import ROOT, nodes, playbooks, waiting
+from tests.support.commands import one_line
+from tests.support.mail import PASSWORD, new_mark, submit
+from tests.torture import archive
+from tests.torture.lab import Lab, Node, run
 
 DOMAIN = f"d{uuid.uuid4().hex[:8]}.test"
 HELD, RENAMED, OTHER, ALIAS = (f"{name}@{DOMAIN}" for name in ("held", "renamed", "other", "team"))
 LAB = Lab(ROOT / ".cache")
 SETTINGS = "/etc/ha-mail/archive/settings.json"
+
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def host():
@@ -31,9 +31,8 @@ def host():
 
 
 def play(name, *arguments, succeeds=True, **variables):
-    command = ["ansible-playbook", f"mail.ha.{name}", *arguments, *(["-e", json.dumps(variables)] * bool(variables))]
-    done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    output = " ".join((done.stdout + done.stderr).split())
+    done = playbooks.run(f"mail.ha.{name}", *arguments, variables=variables, check=False, timeout=None)
+    output = one_line(done.output)
     assert (done.returncode == 0) == succeeds, output[-4000:]
     return output
 
@@ -48,7 +47,7 @@ def found(**criteria):
 
 
 def one(**criteria):
-    wait_until(lambda: found(**criteria), 60, f"the archive has {criteria}")
+    wait_for(lambda: found(**criteria), 60, f"the archive has {criteria}")
     [message] = found(**criteria)
     return message
 
@@ -100,7 +99,7 @@ def test_a_new_archive_takes_in_the_mailboxes_from_before():
     try:
         host().run(archive.PROGRAM, "init")
         host().run("systemctl", "start", archive.UNIT)
-        wait_until(lambda: found(subject=mark), 600, "the old message was taken in")
+        wait_for(lambda: found(subject=mark), 600, "the old message was taken in")
     finally:
         host().run("systemctl", "stop", archive.UNIT)
         configure(**before)
@@ -132,7 +131,7 @@ def test_a_forward_is_stored_once():
     mark = new_mark()
     accounts({"address": OTHER, "password": PASSWORD, "forward": ["far@foreign.test"]})
     LAB.nodes["mail1"].run("sendmail", "-f", "x@elsewhere.test", OTHER, stdin=f"Subject: {mark}\n\ntext\n")
-    wait_until(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 90, "it is forwarded")
+    wait_for(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 90, "it is forwarded")
     archive.wait_until_confirmed(LAB, 120)
     assert "far@foreign.test" in one(subject=mark)["recipients"]
 
@@ -148,7 +147,7 @@ def test_a_replay_to_another_server_is_not_stored_again():
         node.run("mv", path, "/var/spool/postfix/corrupt/")
     finally:
         node.run("nft", "delete table inet archive")
-    wait_until(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 120, "it is replayed")
+    wait_for(lambda: LAB.outside.run("grep", "-rl", mark, "/var/mail/foreign", check=False), 120, "it is replayed")
     node.run("rm", f"/var/spool/postfix/corrupt/{os.path.basename(path)}")
     archive.wait_until_confirmed(LAB, 120)
     one(subject=mark)
@@ -187,7 +186,7 @@ def test_a_hold_follows_a_rename_and_unheld_mail_leaves_all_places():
 def test_account_changes_and_restores_are_in_the_audit_trail():
     play("backup")
     play("restore", what="mail", address=OTHER, reason="it's lost", person="dana")
-    wait_until(lambda: "restore  dana: it's lost" in ask("audit")["text"], 60, "the restore is recorded")
+    wait_for(lambda: "restore  dana: it's lost" in ask("audit")["text"], 60, "the restore is recorded")
     output = play("show_audit_trail", limit=200)
     assert "account Zoë: a 'new' \\team" in output and "{{ x }}" in output and "ARGON" not in output
 
@@ -264,7 +263,7 @@ def test_a_stopped_archive_pages_early_and_defers_mail_only_at_the_limit():
     try:
         fill(0.3)
         assert send().startswith("250")
-        wait_until(pages, 360, "it pages")
+        wait_for(pages, 360, "it pages")
         print(f"paged after {time.time() - began:.0f} s")
         fill(1)
         assert send().startswith("451")
@@ -278,7 +277,7 @@ def test_a_stopped_archive_pages_early_and_defers_mail_only_at_the_limit():
                 else:
                     (host() if where == "backups" else node).run("sh", "-c", command, check=step == "Repair")
     one(subject=mark)
-    wait_until(lambda: send().startswith("250"), 30, "mail is accepted again")
+    wait_for(lambda: send().startswith("250"), 30, "mail is accepted again")
 
 
 def without_numbers(messages):
@@ -293,14 +292,9 @@ def test_a_destroyed_host_is_rebuilt_by_one_command(tmp_path):
     assert submit(text(recent), OTHER, OTHER).startswith("250")
     one(subject=recent)
     before = without_numbers(found(address=OTHER))
-    run("podman", "rm", "--force", "--time=0", host().container)
+    nodes.remove("ops1")
     assert submit(text(mark), OTHER, OTHER).startswith("250")
-    subprocess.run(
-        ["ansible-playbook", "playbooks/lab-up.yml", "-e", "lab_only=ops1"],
-        cwd=ROOT,
-        check=True,
-        stdin=subprocess.DEVNULL,
-    )
+    playbooks.run("playbooks/lab-up.yml", "-e", "lab_only=ops1", timeout=None)
     began = time.monotonic()
     play("rebuild_node", node="ops1")
     print(f"rebuild_node took {time.monotonic() - began:.0f} s")

@@ -1,16 +1,16 @@
 """Jobs in AWX's form on a lab (LAB) that was built from the command line. Renews the certificates of mail2."""
 
-import os
-import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "playbooks"))
-from awx_project import ROOT, Project
+from tests.support import ROOT, playbooks
+from tests.support.lab import LAB
+from tests.support.nodes import on
 
-LAB = os.environ["LAB"]
+sys.path.append(str(ROOT / "tests/playbooks"))
+from awx_project import Project
+
 INVENTORY = ROOT / "inventories/lab"
 
 
@@ -32,8 +32,8 @@ def fixture_job(tmp_path_factory):
 
 def checksums():
     """{name: checksum} of the certificates and keys of mail2."""
-    command = ["podman", "exec", f"{LAB}-mail2", "sh", "-c", "cd /etc/ha-mail/tls && sha256sum *.crt *.key"]
-    return dict(line.split()[::-1] for line in subprocess.check_output(command, text=True, timeout=90).splitlines())
+    lines = on("mail2", "sh", "-c", "cd /etc/ha-mail/tls && sha256sum *.crt *.key", timeout=90).splitlines()
+    return dict(line.split()[::-1] for line in lines)
 
 
 def test_the_upgrade_plan_drains_no_node(job):
@@ -42,7 +42,7 @@ def test_the_upgrade_plan_drains_no_node(job):
 
 def test_site_skips_the_roles_that_a_run_from_the_command_line_has_applied(job):
     # Earlier tests run roles alone and renew certificates, which rightly makes the next run apply those roles.
-    subprocess.run(["ansible-playbook", "playbooks/site.yml"], cwd=ROOT, stdin=subprocess.DEVNULL, check=True)
+    playbooks.run("playbooks/site.yml", timeout=None)
     stats = job("site", "--diff")
     assert "Roles to apply: none." in stats["output"] and stats["changed"] == {}
 

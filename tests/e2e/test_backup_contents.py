@@ -13,12 +13,23 @@ import subprocess
 import time
 
 import pytest
-from test_ledger import LAB, run
-from test_node_loss import fixture_clients  # noqa: F401
-from test_restore_requests import delete, fixture_user, lose, mail, program, whole  # noqa: F401
-from test_restores import KEPT, save
-from test_second_copies import on, settled, stopped, until
-from test_store_cases import DELETED, DOMAIN, SEAT, fixture_domain, fixture_new_account, sql  # noqa: F401
+
+from tests.support import nodes
+from tests.support.lab.accounts import (
+    DELETED,
+    DOMAIN,
+    SEAT,
+    fixture_domain,  # noqa: F401
+    fixture_new_account,  # noqa: F401
+    fixture_user,  # noqa: F401
+)
+from tests.support.lab.backups import BACKUPS, program, save
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import stopped
+from tests.support.lab.directory import sql
+from tests.support.lab.replication import settled, until
+from tests.support.lab.restores import delete, lose, restore_mail, restore_mailbox
+from tests.support.nodes import on
 
 FORMAT_2 = "9194cbd"
 NAMES = [
@@ -78,9 +89,7 @@ def fixture_alone(user):
     def alone(code, library=""):
         """Run code on the backup host; what it prints last is JSON."""
         script = PRELUDE.format(library=library, folder=folder, name=user.home.removeprefix("/srv/mail/")) + code
-        done = run(
-            "podman", "exec", "-i", f"{LAB}-ops1", "runuser", "-u", "ha-mail-backup", "--", "python3", "-", input=script
-        )
+        done = nodes.run("ops1", "runuser", "-u", "ha-mail-backup", "--", "python3", "-", timeout=600, stdin=script)
         return json.loads(done.stdout.splitlines()[-1])
 
     yield alone
@@ -121,7 +130,7 @@ def test_generated_names_are_data(new_account, seed):
     before = user.everything()
     assert user.address in program("prove")["mailboxes"]
     lose(user)
-    whole(user)
+    restore_mailbox(user)
     after = user.everything()
     assert after["folders"] == before["folders"] and after["subscribed"] == before["subscribed"]
     assert [sorted(lines) for lines in user.sieve("LISTSCRIPTS", 'GETSCRIPT "x.lock"')] == list(map(sorted, scripts))
@@ -145,12 +154,12 @@ def test_generated_names_are_data(new_account, seed):
             user.imap("close")
     delete(user, DELETED)
     for number, name in enumerate(chosen, 1):
-        mail(user, "--merge", f"--folder={name}")
+        restore_mail(user, "--merge", f"--folder={name}")
         wanted = tuple(f"{encoded(one)}/" for one in chosen[:number])
         assert contents() == {
             name: messages if f"{name}/".startswith(wanted) else [] for name, messages in expected.items()
         }
-    mail(user, "--merge")
+    restore_mail(user, "--merge")
     assert contents() == expected
 
 
@@ -173,7 +182,7 @@ def test_different_messages_with_one_guid_are_backed_up_and_restored(user):
                 "-r",
                 "1000000000",
             ]
-            run("podman", "exec", "-i", f"{LAB}-{user.primary}", *command, input=f"Subject: {subject}\n\ntext\n")
+            nodes.run(user.primary, *command, timeout=600, stdin=f"Subject: {subject}\n\ntext\n")
 
     def subjects(folder):
         return sorted(subject for _uid, subject in user.uids(folder)[1])
@@ -186,16 +195,16 @@ def test_different_messages_with_one_guid_are_backed_up_and_restored(user):
     save()
     delete(user, "INBOX", "b", "e", for_good=True)
     add("INBOX", "f", "g")
-    assert [mail(user, "--merge")["messages"] for _ in range(2)] == [2, 0]
+    assert [restore_mail(user, "--merge")["messages"] for _ in range(2)] == [2, 0]
     assert subjects("INBOX") == [*"abdefg", "longer"] and subjects("Work") == ["c", "other"]
     delete(user, "Work", "c", for_good=True)
     add("Work", "h")
-    whole(user)
+    restore_mailbox(user)
     assert subjects("Work") == ["c", "h", "other"]
     before = user.everything()["folders"]
     save()
     lose(user)
-    whole(user)
+    restore_mailbox(user)
     assert user.everything()["folders"] == before
 
 
@@ -328,12 +337,12 @@ def test_a_restore_waits_for_no_backup_and_no_restore_test(user):
     user.append("INBOX", ["one"])
     save()
     delete(user, "INBOX", for_good=True)
-    locks = f"flock {KEPT}/locks/backup flock {KEPT}/locks/remotes flock -s {KEPT}/locks/archive sh -c 'echo; cat'"
-    with subprocess.Popen(
-        ["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-c", locks], stdin=subprocess.PIPE, stdout=subprocess.PIPE
-    ) as holder:
+    locks = (
+        f"flock {BACKUPS}/locks/backup flock {BACKUPS}/locks/remotes flock -s {BACKUPS}/locks/archive sh -c 'echo; cat'"
+    )
+    with nodes.start("ops1", "sh", "-c", locks, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
         holder.stdout.readline()
-        assert mail(user, "--merge")["messages"] == 1
+        assert restore_mail(user, "--merge")["messages"] == 1
 
 
 def test_an_archive_of_format_2_restores_whole_and_goes_on_growing(user, alone):
@@ -341,11 +350,8 @@ def test_an_archive_of_format_2_restores_whole_and_goes_on_growing(user, alone):
     source = subprocess.run(
         ["git", "archive", f"{FORMAT_2}:roles/backup/files", "ha_mail_backup"], capture_output=True, check=True
     ).stdout
-    subprocess.run(
-        ["podman", "exec", "-i", f"{LAB}-ops1", "sh", "-ec", f"mkdir -p {library}; tar -xC {library}"],
-        input=source,
-        check=True,
-    )
+    unpack = ["sh", "-ec", f"mkdir -p {library}; tar -xC {library}"]
+    subprocess.run(nodes.exec_command(nodes.container("ops1"), *unpack, has_input=True), input=source, check=True)
     user.fill("Work", ["one", "two"])
     user.append("INBOX", ["zero"])
     user.imap("subscribe", "Work")

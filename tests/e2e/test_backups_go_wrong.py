@@ -3,38 +3,41 @@
 Runs on the control host of a lab (LAB) that is up, with accounts.
 """
 
+import functools
 import json
 import subprocess
 import time
 
 import pytest
-from test_ledger import LAB, on, run
-from test_node_loss import power_off
-from test_restores import ANNA, KEPT, PROGRAM, leader, put
 
+from tests.support import nodes
+from tests.support.lab.backups import BACKUPS, PROGRAM, put
+from tests.support.lab.cluster import wait_for_health
+from tests.support.lab.directory import database_leader
+
+ANNA = "anna@alpha.test"
 ROOM = "/var/tmp/small"
+
+on = functools.partial(nodes.on, timeout=600)
 
 
 def backup():
     """One run -> (whether all was saved, what it says)."""
-    done = run("podman", "exec", f"{LAB}-ops1", *PROGRAM, "run", check=False)
+    done = nodes.run("ops1", *PROGRAM, "run", timeout=600, check=False)
     return done.returncode == 0, done.stderr
 
 
 def begin():
     """One that has begun."""
     put(ANNA, "Test", "something new")
-    started = subprocess.Popen(["podman", "exec", f"{LAB}-ops1", *PROGRAM, "run"], stderr=subprocess.PIPE, text=True)
+    started = nodes.start("ops1", *PROGRAM, "run", stderr=subprocess.PIPE)
     time.sleep(1.5)
     assert started.poll() is None, "it was over before anything could go wrong"
     return started
 
 
-def whole_again(seconds=180):
-    deadline = time.monotonic() + seconds
-    while run("ansible-playbook", "playbooks/check-health.yml", check=False).returncode:
-        assert time.monotonic() < deadline
-        time.sleep(2)
+def whole_again():
+    wait_for_health(180, timeout=600, interval=2)
 
 
 @pytest.fixture(autouse=True, scope="module")
@@ -52,8 +55,8 @@ def test_a_full_disk():
         "ops1",
         "sh",
         "-c",
-        f"mkdir -p {ROOM} && mount -t tmpfs -o size=$(($(du -sk {KEPT}/archive | cut -f1) + 2000))k none {ROOM} && "
-        f"cp -a {KEPT}/archive/. {ROOM}/ && chown ha-mail-backup: {ROOM} && mount --move {ROOM} {KEPT}/archive",
+        f"mkdir -p {ROOM} && mount -t tmpfs -o size=$(($(du -sk {BACKUPS}/archive | cut -f1) + 2000))k none {ROOM} && "
+        f"cp -a {BACKUPS}/archive/. {ROOM}/ && chown ha-mail-backup: {ROOM} && mount --move {ROOM} {BACKUPS}/archive",
     )
     try:
         on(
@@ -67,7 +70,7 @@ def test_a_full_disk():
         shown = json.loads(on("ops1", *PROGRAM, "show"))
         assert any("no space left" in problem for problem in shown["run"]["problems"])
     finally:
-        on("ops1", "umount", f"{KEPT}/archive")
+        on("ops1", "umount", f"{BACKUPS}/archive")
         on("mail1", "doveadm", "expunge", "-u", ANNA, "mailbox", "INBOX", "subject", "large")
     good, said = backup()
     assert good, said
@@ -75,9 +78,9 @@ def test_a_full_disk():
 
 def test_the_backup_host_dies():
     started = begin()
-    power_off("ops1")
+    nodes.power_off("ops1")
     started.communicate(timeout=60)
-    run("podman", "start", f"{LAB}-ops1")
+    nodes.power_on("ops1", timeout=600)
     whole_again()
     good, said = backup()
     assert good, said
@@ -85,26 +88,26 @@ def test_the_backup_host_dies():
 
 def test_a_mailserver_dies():
     started = begin()
-    power_off("mail3")
+    nodes.power_off("mail3")
     try:
         said = started.communicate(timeout=300)[1]
         # Seats are with others within seconds, so nobody's mail is left out.
         assert started.returncode == 0, said
     finally:
-        run("podman", "start", f"{LAB}-mail3")
+        nodes.power_on("mail3", timeout=600)
     whole_again()
 
 
 def test_another_database_leads():
     """While the directory is copied whole."""
-    on("ops1", "sh", "-c", f"rm -rf {KEPT}/present/directory/base")
+    on("ops1", "sh", "-c", f"rm -rf {BACKUPS}/present/directory/base")
     started = begin()
-    now = leader()
+    now = database_leader(timeout=600)
     on(now, "patronictl", "switchover", "--leader", now, "--force")
     said = started.communicate(timeout=300)[1]
     if started.returncode:
         assert "Directory: " in said
         good, said = backup()
         assert good, said
-    assert run("podman", "exec", f"{LAB}-ops1", "sh", "-c", f"ls -d {KEPT}/present/directory/base/*Z").stdout
+    assert on("ops1", "sh", "-c", f"ls -d {BACKUPS}/present/directory/base/*Z")
     whole_again()

@@ -8,19 +8,23 @@ import os
 import time
 
 import pytest
-from test_node_loss import LAB, power_off, run, users
-from test_nodes_come_and_go import empty_machine, ledger, playbook
-from test_second_copies import MAILSERVERS, all_same, holders, mails, on, states, until
+
+from tests.support import nodes
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.directory import users
+from tests.support.lab.ledger import ledger
+from tests.support.lab.operations import empty_machine, playbook
+from tests.support.lab.replication import SERVICE, TUNNEL, all_same, holders, mails, states, until
+from tests.support.nodes import on
 
 RUNS = int(os.environ.get("RUNS") or 1)
-REPLICATOR, TUNNEL = "ha-mail-replicator", "ha-mail-replicator-tunnel"
 # Seconds for which a fault lasts.
 LASTS = 8
 # For a node: starts the replicator, and cuts the network at the first transfer of its catch-up.
 CUT_WHILE_CATCHING_UP = f"""
 import contextlib, json, subprocess, time, urllib.request
 port = json.load(open("/etc/ha-mail/replicator.json"))["port"]
-subprocess.run(["systemctl", "start", "--no-block", "{REPLICATOR}"], check=True)
+subprocess.run(["systemctl", "start", "--no-block", "{SERVICE}"], check=True)
 while True:
     with contextlib.suppress(OSError):
         if json.load(urllib.request.urlopen(f"http://127.0.0.1:{{port}}/"))["counters"]["catch_up_requests"]:
@@ -59,18 +63,18 @@ def frozen(node, unit):
 
 def lose(node):
     """The others take mail for its mailboxes, and then it is back."""
-    power_off(node)
+    nodes.power_off(node)
     time.sleep(LASTS)
-    run("podman", "start", f"{LAB}-{node}")
+    nodes.power_on(node)
 
 
 def replicator_killed(node):
-    on(node, "systemctl", "kill", "--signal=KILL", REPLICATOR)
+    on(node, "systemctl", "kill", "--signal=KILL", SERVICE)
     time.sleep(LASTS)
 
 
 def replicator_frozen(node):
-    with frozen(node, REPLICATOR):
+    with frozen(node, SERVICE):
         time.sleep(LASTS)
 
 
@@ -101,7 +105,7 @@ def cut_with_mail_on_both_sides(node):
 
 def lost_while_comparing(node):
     """It has mail that the other holders lack, and they take more before it is back."""
-    on(node, "systemctl", "stop", REPLICATOR)
+    on(node, "systemctl", "stop", SERVICE)
     time.sleep(LASTS)
     on(node, "timeout", "30", "python3", "-c", CUT_WHILE_CATCHING_UP)
     lose(node)
@@ -115,11 +119,11 @@ def one_holder_after_the_other(node):
 
 def lost_for_good(node):
     """With mail that is in its mailboxes alone, mail in its queue, and mail that is just coming."""
-    on(node, "systemctl", "stop", REPLICATOR)
+    on(node, "systemctl", "stop", SERVICE)
     time.sleep(LASTS)
     on(node, "pkill", "-STOP", "-x", "qmgr")
     until(lambda: len(on(node, "ls", "/var/spool/postfix/incoming").split()) >= 3, 60, "mail waits in its queue")
-    power_off(node)
+    nodes.power_off(node)
     time.sleep(21)  # until then it may be back
     playbook("replay-journal", "-e", f"node={node}", "-e", "gone=true")
     # The others replay once more when they meet the new machine.

@@ -1,13 +1,12 @@
 """The module deploy with systemd, apt and handlers, on a unit of its own. Runs on the control host of a lab."""
 
 import json
-import os
-import pathlib
-import subprocess
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import playbooks
+from tests.support.nodes import on
+
 NODE, NAME = "mail2", "deploy-test"
 UNIT = f"""[Service]
 ExecStartPre=/bin/sh -c 'echo start >>/run/{NAME}.log'
@@ -20,8 +19,7 @@ SECRET = "never-show-this"
 
 
 def on_node(script):
-    argv = ["podman", "exec", f"{os.environ['LAB']}-{NODE}", "sh", "-c", script]
-    return subprocess.run(argv, capture_output=True, text=True, check=False).stdout.split()
+    return on(NODE, "sh", "-c", script, check=False, timeout=None).split()
 
 
 def events():
@@ -58,10 +56,9 @@ def fixture_deploy(tmp_path):
             "handlers": [{"name": "Restart", "command": f"systemctl restart {NAME}"}],
         }
         (tmp_path / "play.yml").write_text(json.dumps([play], indent=2))
-        argv = ["ansible-playbook", tmp_path / "play.yml", "--diff", "-vvv", *arguments]
-        done = subprocess.run(argv, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-        assert done.returncode == (2 if interrupted else 0), done.stdout[-4000:] + done.stderr[-2000:]
-        assert SECRET not in done.stdout + done.stderr
+        code = 2 if interrupted else 0
+        done = playbooks.run(tmp_path / "play.yml", "--diff", "-vvv", *arguments, code=code, timeout=None)
+        assert SECRET not in done.output
         return done.stdout
 
     yield deploy

@@ -3,8 +3,8 @@
 import re
 import uuid
 
-from two_sites import (
-    ROOT,
+from tests.support import ROOT
+from tests.support.lab.two_sites import (
     SITES,
     executed,
     find,
@@ -16,8 +16,8 @@ from two_sites import (
     status,
     wait_for_leader,
     wait_for_modes,
-    wait_until,
 )
+from tests.support.waiting import wait_for
 
 DOCUMENTED = re.findall(r"^ansible-playbook -i (.*)$", (ROOT / "docs/disaster-recovery.md").read_text(), re.MULTILINE)
 
@@ -63,7 +63,7 @@ def test_a_disaster_after_a_cut_line_and_the_way_back():
     finally:
         power("site_a", "on")
         link("restore")
-    wait_until(lambda: status("mail1").get("active") == "site_b", 90, "site_a to learn of the switch")
+    wait_for(lambda: status("mail1").get("active") == "site_b", 90, "site_a to learn of the switch", interval=0.5)
     wait_for_modes(site_a="closed", site_b="active")
     wait_for_leader()
     assert "site_a is not ready" in run("site_b mail.ha.switch_site -e to=site_a", succeeds=False)
@@ -87,7 +87,7 @@ def test_a_lone_site_is_forced_open():
         power("site_b", "on")
     wait_for_modes(site_b="passive")
     run("site_a mail.ha.rejoin_site -e site=site_b")
-    wait_until(lambda: len(find("far1", subject)) == 1, 30, "far1 has the message")
+    wait_for(lambda: len(find("far1", subject)) == 1, 30, "far1 has the message", interval=0.5)
 
 
 def test_the_drill_passes():

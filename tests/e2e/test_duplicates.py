@@ -7,21 +7,34 @@ import email.utils
 import re
 import time
 
-import lab_internet
 import pytest
-from test_junk import SENDER, activate, deliver, fixture_subject, fixture_user  # noqa: F401 - fixtures
-from test_node_loss import fixture_clients  # noqa: F401 - a fixture that all tests here use
-from test_second_copies import HERE, MAILSERVERS, until
-from test_store_cases import DELETED, fixture_domain, fixture_new_account  # noqa: F401 - fixtures
-from test_trace_message import on, report
+
+from tests.support.lab import MAILSERVERS, internet
+from tests.support.lab.accounts import (
+    DELETED,
+    fixture_domain,  # noqa: F401
+    fixture_new_account,  # noqa: F401
+    fixture_user,  # noqa: F401
+)
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.playbook_reports import report
+from tests.support.lab.replication import HERE, until
+from tests.support.mail import (
+    deliver_over_lmtp,
+    fixture_subject,  # noqa: F401
+    sendmail,
+)
+from tests.support.nodes import on
+
+SENDER = "shop@foreign.test"
 
 
 def compose(user, subject, body=b"Hello\r\n"):
-    return lab_internet.compose(SENDER, user.address, subject, body).decode()
+    return internet.compose(SENDER, user.address, subject, body).decode()
 
 
 def submit(node, user, message):
-    on(node, "/usr/sbin/sendmail", "-f", SENDER, user.address, input=message)
+    sendmail(node, "-f", SENDER, user.address, message=message, timeout=60)
 
 
 def wait_for_inbox(user, count):
@@ -31,7 +44,7 @@ def wait_for_inbox(user, count):
 def first_message(user):
     """The stored text from Postfix's Received header on, and its queue id."""
     wait_for_inbox(user, 1)
-    text = on(user.primary, *HERE, "fetch", "-u", user.address, "text", "mailbox", "INBOX", "1")
+    text = on(user.primary, *HERE, "fetch", "-u", user.address, "text", "mailbox", "INBOX", "1", timeout=60)
     found = re.search(r"^Received: by \S+ \(Postfix[^)]*\)\s+id (\w+)", text, re.MULTILINE)
     return text[found.start() :], found[1]
 
@@ -48,11 +61,11 @@ def received(queue_id):
 
 
 def over_lmtp(user, text):
-    deliver(user, re.sub(r"\r?\n", "\r\n", text).encode())
+    deliver_over_lmtp(user.replica, user.address, re.sub(r"\r?\n", "\r\n", text).encode())
 
 
 def suppressed(node, kind):
-    return int(on(node, "sh", "-c", f"cat /run/lock/ha-mail-duplicates.{kind} || echo 0"))
+    return int(on(node, "sh", "-c", f"cat /run/lock/ha-mail-duplicates.{kind} || echo 0", timeout=60))
 
 
 @pytest.mark.parametrize("is_purged", [False, True])
@@ -86,20 +99,20 @@ def test_a_repeated_delivery_is_suppressed_counted_and_traced(user, subject):
 
 
 def test_sieve_redirects_each_delivery_once_whatever_its_message_id(user, subject):
-    activate(user, 'redirect "away@foreign.test";')
+    user.activate_script('redirect "away@foreign.test";')
     message, before = compose(user, subject), suppressed(user.primary, "redirect")
     for queue_id in ("4ONE", "4TWO", "4ONE", "4THREE"):
         over_lmtp(user, received(queue_id) + message)
         time.sleep(1)  # within one second, Pigeonhole stores the message instead
     assert suppressed(user.primary, "redirect") == before + 1
-    assert len(lab_internet.arrived(subject, count=3, seconds=60)) == 3
+    assert len(internet.arrived(subject, count=3, seconds=60)) == 3
     user.expect({})
 
 
 def test_a_redirect_loop_ends_in_a_mailbox(user, new_account, subject):
     colleague = new_account("seat02")
-    activate(user, f'redirect "{colleague.address}";')
-    activate(colleague, f'redirect "{user.address}";')
+    user.activate_script(f'redirect "{colleague.address}";')
+    colleague.activate_script(f'redirect "{user.address}";')
     submit(user.primary, user, compose(user, subject))
     wait_for_inbox(user, 1)
     user.expect({"INBOX": [subject]})
@@ -108,6 +121,14 @@ def test_a_redirect_loop_ends_in_a_mailbox(user, new_account, subject):
 def test_an_uploaded_copy_does_not_stand_for_a_delivery(user, subject):
     earlier = email.utils.formatdate(time.time() - 3600)
     top = f"Return-Path: <>\nDelivered-To: {user.address}\nReceived: from x\n\tby mail1 with LMTP; {earlier}\n"
-    on(user.primary, "doveadm", "save", "-u", user.address, input=top + received("4Q") + compose(user, "changed"))
+    on(
+        user.primary,
+        "doveadm",
+        "save",
+        "-u",
+        user.address,
+        timeout=60,
+        stdin=top + received("4Q") + compose(user, "changed"),
+    )
     over_lmtp(user, f"X-HA-Mail-Repeated: 4Q\n{received('4Q')}{compose(user, subject)}")
     user.expect({"INBOX": ["changed", subject]})

@@ -3,34 +3,33 @@
 Runs on the control host of a lab (LAB) that is up and whole, and leaves it so.
 """
 
-import os
-import pathlib
 import re
 import shutil
 import subprocess
-import time
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
+from tests.support import ROOT, commands, playbooks
+from tests.support.commands import one_line
+from tests.support.lab import LAB
+from tests.support.waiting import wait_for
+
 SECRETS = ROOT / "inventories/lab/secrets" / LAB
 
 
-def run(*command, **environment):
-    """Exit code, and all that was said."""
-    done = subprocess.run(
-        command,
-        cwd=ROOT,
-        text=True,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        stdin=subprocess.DEVNULL,
-        timeout=1200,
+def play(secrets, environment, playbook, *arguments):
+    """Exit code and output, with every task in it."""
+    environment = environment | {"ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"}
+    done = playbooks.run(
+        "-e",
+        f"mail_secrets_dir={secrets}",
+        f"playbooks/{playbook}",
+        *arguments,
+        env=environment,
         check=False,
-        env={**os.environ, "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default", **environment},
+        timeout=1200,
     )
-    return done.returncode, done.stdout
+    return done.returncode, done.output
 
 
 def content(directory):
@@ -56,22 +55,16 @@ def fixture_encrypted(tmp_path_factory):
     shutil.copytree(SECRETS, secrets)
     password.write_text("made for this test\n", encoding="utf-8")
     environment = {"ANSIBLE_VAULT_PASSWORD_FILE": str(password), "SSH_AUTH_SOCK": str(base / "agent")}
-    code, said = run("ansible-vault", "encrypt", *(str(secrets / name) for name in content(secrets)), **environment)
-    assert code == 0, said
+    commands.run(
+        "ansible-vault", "encrypt", *(secrets / name for name in content(secrets)), env=environment, timeout=1200
+    )
     assert all(text.startswith(b"$ANSIBLE_VAULT;") for text in content(secrets).values())
     with subprocess.Popen(["ssh-agent", "-D", "-a", environment["SSH_AUTH_SOCK"]], stdout=subprocess.DEVNULL) as agent:
         try:
             # It makes its socket a moment after its start.
-            limit = time.monotonic() + 30
-            while not (base / "agent").exists() and time.monotonic() < limit:
-                time.sleep(0.05)
-            code, said = run(
-                "bash",
-                "-c",
-                f"set -o pipefail; ansible-vault view '{secrets}/ssh/id_ed25519' | ssh-add -",
-                **environment,
-            )
-            assert code == 0, said
+            wait_for((base / "agent").exists, 30, "ssh-agent has no socket", interval=0.05)
+            add_key = f"set -o pipefail; ansible-vault view '{secrets}/ssh/id_ed25519' | ssh-add -"
+            commands.run("bash", "-c", add_key, env=environment, timeout=1200)
             yield secrets, environment
         finally:
             agent.terminate()
@@ -91,14 +84,7 @@ def fixture_encrypted(tmp_path_factory):
 def test_playbooks(playbook, changes_nothing, encrypted):
     secrets, environment = encrypted
     before = content(secrets)
-    code, said = run(
-        "ansible-playbook",
-        "-e",
-        f"mail_secrets_dir={secrets}",
-        f"playbooks/{playbook[0]}",
-        *playbook[1:],
-        **environment,
-    )
+    code, said = play(secrets, environment, *playbook)
     assert code == 0, said[-5000:]
     # test-service.yml puts its tests on `outside` anew each time.
     assert not changes_nothing or changes(said) == []
@@ -107,15 +93,7 @@ def test_playbooks(playbook, changes_nothing, encrypted):
 
 def test_without_the_vault_password(encrypted):
     secrets, environment = encrypted
-    code, said = run(
-        "ansible-playbook",
-        "-e",
-        f"mail_secrets_dir={secrets}",
-        "playbooks/site.yml",
-        "--check",
-        SSH_AUTH_SOCK=environment["SSH_AUTH_SOCK"],
-    )
-    assert code == 2 and "is encrypted with ansible-vault, and no vault password was given" in " ".join(said.split()), (
-        said[-5000:]
-    )
+    code, said = play(secrets, {"SSH_AUTH_SOCK": environment["SSH_AUTH_SOCK"]}, "site.yml", "--check")
+    refusal = "is encrypted with ansible-vault, and no vault password was given"
+    assert code == 2 and refusal in one_line(said), said[-5000:]
     assert "no host was touched" in said

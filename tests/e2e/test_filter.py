@@ -2,22 +2,27 @@
 
 import base64
 import concurrent.futures
+import functools
 import random
-import subprocess
 import time
 
-import lab_internet as internet
 import pytest
-from mail_clients import PASSWORD, new_mark, playbook, stored, submit
-from test_forwards import Mail, changed, every_node, sql, write_directory
-from test_ledger import on
-from test_replay_journal import MAILSERVERS, wait_for
+
+from tests.support import nodes, playbooks
+from tests.support.lab import MAILSERVERS, internet
+from tests.support.lab.cluster import changed
+from tests.support.lab.directory import sql, write_directory
+from tests.support.lab.forwards import Mail, every_node
+from tests.support.mail import PASSWORD, new_mark, stored, submit
+from tests.support.waiting import wait_for
 
 USER, ALIAS, TARGET = f"{new_mark()}@beta.test", f"{new_mark()}@alpha.test", "target@strict.test"
 CONFIG = "/etc/ha-mail/rspamd/rspamd.conf"
 MULTIPART = b"multipart/mixed; boundary=b"
 ATTACHMENT = b"--b\r\nContent-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n\r\n"
 BASE64 = base64.encodebytes(random.Random(1).randbytes(5700)).replace(b"\n", b"\r\n")
+
+on = functools.partial(nodes.on, timeout=600)
 
 
 def compose(author, mark, body=b"Hello\r\n", headers=b""):
@@ -52,7 +57,11 @@ def account():
         f"INSERT INTO mail.aliases (address) VALUES ('{ALIAS}'); "
         f"INSERT INTO mail.alias_destinations VALUES ('{ALIAS}', '{USER}')"
     )
-    wait_for(lambda: all(sql(node, f"SELECT mail.destinations('{ALIAS}')") for node in MAILSERVERS))
+    wait_for(
+        lambda: all(sql(f"SELECT mail.destinations('{ALIAS}')", node, timeout=600) for node in MAILSERVERS),
+        30,
+        interval=0.5,
+    )
     yield
     write_directory(
         f"DELETE FROM mail.aliases WHERE address = '{ALIAS}'; DELETE FROM mail.accounts WHERE address = '{USER}'"
@@ -231,9 +240,11 @@ def test_frozen_scanners_are_replaced_and_let_nothing_through():
     with changed(node, f"pkill -STOP -f {scanners}", f"pkill -CONT -f {scanners}"):
         frozen, began = set(on(node, "sh", "-c", f"pgrep -f {scanners}").split()), time.monotonic()
         assert submit(compose(USER, new_mark()), USER, TARGET, node=node).startswith("451")
-        while frozen & set(on(node, "pgrep", "-f", "^rspamd: ").split()):
-            assert time.monotonic() - began < 90
-            time.sleep(1)
+        wait_for(
+            lambda: not frozen & set(on(node, "pgrep", "-f", "^rspamd: ").split()),
+            began + 90 - time.monotonic(),
+            "the frozen scanners are still there",
+        )
         print(f"replaced after {time.monotonic() - began:.0f} s")
         assert signatures(node) == [("beta.test", "dkim1", "pass")]
 
@@ -251,19 +262,25 @@ def test_rspamd_learns_after_it_has_started_without_valkey():
         Mail().send(node, USER)
     text = compose(TARGET, new_mark(), " ".join(new_mark() for _ in range(30)).encode()).decode()
     learn = "rspamc -h /run/rspamd/controller.sock learn_spam || true"
-    wait_for(lambda: "success = true" in on(node, "sh", "-c", learn, input=text))
+    wait_for(lambda: "success = true" in on(node, "sh", "-c", learn, stdin=text), 30, interval=0.5)
 
 
 def test_a_key_is_rotated_with_one_node_down():
     *running, down = MAILSERVERS
     seen = set()
-    subprocess.run(["podman", "stop", f"{internet.LAB}-{down}"], check=True, capture_output=True)
+    nodes.podman("stop", nodes.container(down), timeout=None)
     try:
         with concurrent.futures.ThreadPoolExecutor() as pool:
             # The first key is not published, so it must not be used.
             selectors = ["unpublished", "dkim2", "dkim1"]
             rotation = pool.submit(
-                playbook, "site", "--tags=rspamd", f"--limit=localhost,all,!{down}", mail_dkim_selectors=selectors
+                lambda: playbooks.run(
+                    "playbooks/site.yml",
+                    "--tags=rspamd",
+                    f"--limit=localhost,all,!{down}",
+                    variables={"mail_dkim_selectors": selectors},
+                    timeout=None,
+                )
             )
             while not rotation.done():
                 seen.update(signatures())
@@ -272,16 +289,22 @@ def test_a_key_is_rotated_with_one_node_down():
             assert signatures(node) == [("beta.test", "dkim2", "pass")]
         assert {result for _, _, result in seen} == {"pass"}
     finally:
-        subprocess.run(["podman", "start", f"{internet.LAB}-{down}"], check=True, capture_output=True)
+        nodes.power_on(down, timeout=None)
         on(down, "sh", "-c", "sleep 5; systemctl is-system-running --wait || true")
-        playbook("site", "--tags=rspamd")
+        playbooks.run("playbooks/site.yml", "--tags=rspamd", timeout=None)
     assert signatures(down) == [("beta.test", "dkim1", "pass")]
 
 
 def test_a_virus_is_refused_and_a_dead_scanner_stops_no_mail():
     node, virus = MAILSERVERS[0], compose(USER, new_mark(), b"ha-mail-lab-virus\r\n")
     try:
-        playbook("site", "--tags=clamav,rspamd", f"--limit=localhost,{node}", mail_virus_scan=True)
+        playbooks.run(
+            "playbooks/site.yml",
+            "--tags=clamav,rspamd",
+            f"--limit=localhost,{node}",
+            variables={"mail_virus_scan": True},
+            timeout=None,
+        )
         assert "554 5.7.1 The message contains the virus Lab.Virus" in submit(virus, USER, TARGET, node=node)
         inbound = Mail(signed=False).send(node, USER)
         inbound.content += b"ha-mail-lab-virus\r\n"
@@ -289,4 +312,4 @@ def test_a_virus_is_refused_and_a_dead_scanner_stops_no_mail():
         with changed(node, "systemctl kill -s STOP clamav-daemon", "systemctl kill -s CONT clamav-daemon"):
             assert signatures(node) == [("beta.test", "dkim1", "pass")]
     finally:
-        playbook("site", "--tags=rspamd,untagged", f"--limit=localhost,{node}")
+        playbooks.run("playbooks/site.yml", "--tags=rspamd,untagged", f"--limit=localhost,{node}", timeout=None)

@@ -14,21 +14,12 @@ import time
 
 import pytest
 import yaml
-from firewall_lab import (
-    LAB,
-    MEMBERS,
-    PROBE,
-    ROOT,
-    SERVE,
-    mail_server,
-    node,
-    own,
-    podman,
-    roles,
-    running,
-    status,
-    wait_for_ssh,
-)
+from firewall_lab import MEMBERS, PROBE, SERVE, mail_server, own, roles, running, status, wait_for_ssh
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.nodes import on
+from tests.support.waiting import wait_for, wait_for_value
 
 RUNS = int(os.environ.get("RUNS") or 1)
 BUDGET = float(os.environ.get("PAIR_BUDGET") or 5)
@@ -104,14 +95,20 @@ with smtplib.SMTP(address, timeout=30) as smtp:
 
 def connections(member):
     """Source ports of the connections to the server that a member knows as established."""
-    listing = node(member, "conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--dport", "7000", check=False)
+    listing = on(member, "conntrack", "-L", "-p", "tcp", "--state", "ESTABLISHED", "--dport", "7000", check=False)
     return {line.split("sport=")[1].split()[0] for line in listing.splitlines() if "sport=" in line}
 
 
 def live():
     """Source ports of the connections that the client really has."""
-    listing = node("outside", "ss", "-Htn", "state", "established", "dport = :7000")
+    listing = on("outside", "ss", "-Htn", "state", "established", "dport = :7000")
     return {line.split()[2].rpartition(":")[2] for line in listing.splitlines()}
+
+
+def hold_session(server):
+    return nodes.start(
+        "outside", "python3", "-c", HOLD, server[4], "7000", stdin=subprocess.PIPE, stderr=subprocess.PIPE
+    )
 
 
 def wait_for_sessions(number):
@@ -128,10 +125,10 @@ def wait_for_sessions(number):
 def fixture_server():
     """Something that answers behind the pair; its addresses, by the version of IP."""
     # A run that was killed left it.
-    node("mail1", "systemctl", "stop", "pair-server", check=False)
-    node("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
+    on("mail1", "systemctl", "stop", "pair-server", check=False)
+    on("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
     yield {version: own("mail1", "dmz0", version)[0] for version in (4, 6)}
-    node("mail1", "systemctl", "stop", "pair-server")
+    on("mail1", "systemctl", "stop", "pair-server")
 
 
 @pytest.fixture(name="results", scope="module")
@@ -149,39 +146,38 @@ def fixture_results():
 
 
 def planned_switchover(active, _standby):
-    node(active, "/usr/local/sbin/ha-mail-firewall", "yield")
+    on(active, "/usr/local/sbin/ha-mail-firewall", "yield")
 
 
 def kill(active, _standby):
-    podman("kill", "--signal", "KILL", f"{LAB}-{active}")
+    nodes.kill(active)
 
 
 def power_off(active, _standby):
-    node(active, "sh", "-c", "for device in dmz0 upa0 upb0 sync0 eth0; do ip link set $device down; done")
-    podman("kill", "--signal", "KILL", f"{LAB}-{active}")
+    on(active, "sh", "-c", "for device in dmz0 upa0 upb0 sync0 eth0; do ip link set $device down; done")
+    nodes.kill(active)
 
 
 def start_again(active, _standby):
-    # podman does this too, but a node that starts before gets the interfaces as they were left: down.
-    podman("container", "cleanup", f"{LAB}-{active}")
-    podman("start", f"{LAB}-{active}")
+    nodes.clean_up(active)
+    nodes.power_on(active)
 
 
 def cut(side, victim):
     def act(active, standby):
-        node(active if victim == "active" else standby, "nft", "-f", "-", input=CUT.format(side))
+        on(active if victim == "active" else standby, "nft", "-f", "-", stdin=CUT.format(side))
 
     return act
 
 
 def heal(active, standby):
     for member in (active, standby):
-        node(member, "nft", "destroy table netdev cut")
+        on(member, "nft", "destroy table netdev cut")
 
 
 def kill_daemon(name):
     def act(active, _standby):
-        node(active, "pkill", "--signal", "KILL", "-x", name)
+        on(active, "pkill", "--signal", "KILL", "-x", name)
 
     return act
 
@@ -206,13 +202,9 @@ def test_sessions_live_on(fault, server, results):
     hurt, mend, moves = FAULTS[fault]
     for _run in range(RUNS):
         active, standby = roles()
-        assert node(active, "sysctl", "-n", "net.netfilter.nf_conntrack_tcp_loose").strip() == "0"
+        assert on(active, "sysctl", "-n", "net.netfilter.nf_conntrack_tcp_loose").strip() == "0"
         probes = {
-            version: subprocess.Popen(
-                ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", "9"],
-                stdout=subprocess.PIPE,
-                text=True,
-            )
+            version: nodes.start("outside", "python3", "-c", PROBE, address, "7000", "9", stdout=subprocess.PIPE)
             for version, address in server.items()
         }
         try:
@@ -242,8 +234,7 @@ def test_sessions_live_on(fault, server, results):
 def test_the_standby_knows_what_the_active_member_knows(server):
     active, standby = roles()
     # For longer than all that is looked at takes on a busy machine.
-    command = ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, server[4], "7000", "15"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as probe:
+    with nodes.start("outside", "python3", "-c", PROBE, server[4], "7000", "15", stdout=subprocess.PIPE) as probe:
         time.sleep(1.5)
         sooner = live()
         time.sleep(2)
@@ -255,8 +246,7 @@ def test_the_standby_knows_what_the_active_member_knows(server):
 
 def test_who_comes_back_learns_the_sessions_that_are_older(server):
     active, standby = roles()
-    command = ["podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", HOLD, server[4], "7000"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as held:
+    with hold_session(server) as held:
         try:
             wait_for_sessions(1)
             kill(active, standby)
@@ -275,14 +265,14 @@ def test_who_comes_back_learns_the_sessions_that_are_older(server):
 def connect_from_fixed_ports(server):
     """How many of 40 connections were answered, by IP version."""
     said = {
-        version: node("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
+        version: on("outside", "python3", "-c", AGAIN, own("outside", "wan0", version)[0], address, "7000", "40")
         for version, address in server.items()
     }
     return {version: json.loads(numbers) for version, numbers in said.items()}
 
 
 def restart_conntrackd(_active, standby):
-    node(standby, "systemctl", "restart", "conntrackd")
+    on(standby, "systemctl", "restart", "conntrackd")
 
 
 @pytest.mark.parametrize(
@@ -305,12 +295,12 @@ def test_what_a_standby_remembers_does_not_end_connections_of_the_active_member(
 def add_entries(member, count):
     """Adds entries to the kernel's table; no packet is sent."""
     lines = (f"-I -p udp -s 192.0.2.9 -d 192.0.2.10 --sport {1 + port} --dport 9 -t 90\n" for port in range(count))
-    node(member, "conntrack", "--load-file", "-", input="".join(lines))
+    on(member, "conntrack", "--load-file", "-", stdin="".join(lines))
 
 
 def dropped_events(member):
     """How often conntrackd's event socket was full, by the kernel's count."""
-    sockets = [line.split() for line in node(member, "cat", "/proc/net/netlink").splitlines()[1:]]
+    sockets = [line.split() for line in on(member, "cat", "/proc/net/netlink").splitlines()[1:]]
     return sum(int(row[8]) for row in sockets if row[1] == "12" and int(row[3], 16))  # NETLINK_NETFILTER, with groups
 
 
@@ -321,17 +311,17 @@ def fixture_overrun():
     @contextlib.contextmanager
     def overrun(member):
         before = dropped_events(member)
-        node(member, "pkill", "--signal", "STOP", "-x", "conntrackd")
+        on(member, "pkill", "--signal", "STOP", "-x", "conntrackd")
         try:
             add_entries(member, 20_000)
             assert dropped_events(member) > before
             yield
         finally:
-            node(member, "pkill", "--signal", "CONT", "-x", "conntrackd")
+            on(member, "pkill", "--signal", "CONT", "-x", "conntrackd")
 
     yield overrun
     for member in MEMBERS:
-        node(member, "conntrack", "-D", "-s", "192.0.2.9", check=False)
+        on(member, "conntrack", "-D", "-s", "192.0.2.9", check=False)
 
 
 def test_an_event_overrun_on_the_standby_does_not_end_connections_of_the_active_member(overrun, server):
@@ -347,18 +337,15 @@ def test_an_event_overrun_on_the_standby_does_not_end_connections_of_the_active_
 
 
 def wait_until_copied(standby):
-    deadline = time.monotonic() + 45  # includes the pause after an earlier resync
-    while not live() <= connections(standby):
-        assert time.monotonic() < deadline, "the standby does not have the session"
-        time.sleep(0.5)
+    # The limit includes the pause after an earlier resync.
+    wait_for(lambda: live() <= connections(standby), 45, "the standby does not have the session", interval=0.5)
 
 
 def test_a_session_that_begins_during_an_event_overrun_survives_a_failover(overrun, server):
     active, standby = roles()
-    command = ["podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", HOLD, server[4], "7000"]
     with contextlib.ExitStack() as stack:
         with overrun(active):
-            held = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE))
+            held = stack.enter_context(hold_session(server))
             stack.callback(held.kill)
             wait_for_sessions(1)
         wait_until_copied(standby)
@@ -369,6 +356,18 @@ def test_a_session_that_begins_during_an_event_overrun_survives_a_failover(overr
     assert held.returncode == 0, errors
 
 
+def wait_for_lines(name, count):
+    """The lines of a message in root's mailbox."""
+
+    def read():
+        mailbox = on("mail1", "cat", "/var/mail/root", check=False)
+        return [line for line in mailbox.splitlines() if line.startswith(f"{name} ")]
+
+    return wait_for_value(
+        read, lambda lines: len(lines) >= count, 20, lambda lines: f"{len(lines)} lines of {count}", interval=0.2
+    )
+
+
 @pytest.mark.parametrize("fault", ["planned switchover", "active member killed"])
 def test_a_message_on_its_way_arrives_whole(fault):
     hurt, mend, _moves = FAULTS[fault]
@@ -376,13 +375,10 @@ def test_a_message_on_its_way_arrives_whole(fault):
         active, standby = roles()
         name = f"on-its-way-{time.time_ns()}"
         with mail_server() as vips:
-            with subprocess.Popen(
-                ["podman", "exec", f"{LAB}-outside", "python3", "-c", SEND, vips[0], name, "50"],
-                stdout=subprocess.PIPE,
-                stderr=subprocess.PIPE,
-                text=True,
+            with nodes.start(
+                "outside", "python3", "-c", SEND, vips[0], name, "50", stdout=subprocess.PIPE, stderr=subprocess.PIPE
             ) as sending:
-                while sending.poll() is None and not node("mail1", "ss", "-Htn", "state", "established", "sport = :25"):
+                while sending.poll() is None and not on("mail1", "ss", "-Htn", "state", "established", "sport = :25"):
                     time.sleep(0.1)
                 # What has only just begun when its firewall dies is known to nobody else yet.
                 time.sleep(1)
@@ -394,15 +390,7 @@ def test_a_message_on_its_way_arrives_whole(fault):
             code, took = said.split() if said else (None, None)
             assert code == "250" and float(took) < BUDGET, (said, errors)
             # Every line of it, and each once.
-            deadline, lines = time.monotonic() + 20, []
-            while len(lines) < 5000:
-                assert time.monotonic() < deadline, f"{len(lines)} lines of 5000"
-                lines = [
-                    line
-                    for line in node("mail1", "cat", "/var/mail/root", check=False).splitlines()
-                    if line.startswith(f"{name} ")
-                ]
-                time.sleep(0.2)
+            lines = wait_for_lines(name, 5000)
         assert [line.split()[1] for line in lines] == [f"{number:06d}" for number in range(5000)]
         assert roles() == (standby, active)
 
@@ -410,20 +398,22 @@ def test_a_message_on_its_way_arrives_whole(fault):
 def test_states_that_do_not_get_through_are_seen_by_both():
     active, standby = roles()
 
-    def wait_for(*expected):
-        deadline = time.monotonic() + 20
-        while (found := [status(member).get("states") for member in (active, standby)]) != list(expected):
-            assert time.monotonic() < deadline, found
-            time.sleep(0.5)
+    def expect_states(*expected):
+        wait_for_value(
+            lambda: tuple(status(member).get("states") for member in (active, standby)),
+            lambda found: found == expected,
+            20,
+            interval=0.5,
+        )
 
-    wait_for("heard heard", "heard heard")
-    node(standby, "nft", "-f", "-", input=STATELESS)
+    expect_states("heard heard", "heard heard")
+    on(standby, "nft", "-f", "-", stdin=STATELESS)
     try:
         # What the active member sends does not arrive, and it says so itself.
-        wait_for("heard silent", "silent heard")
+        expect_states("heard silent", "silent heard")
     finally:
-        node(standby, "nft", "destroy table netdev cut")
-    wait_for("heard heard", "heard heard")
+        on(standby, "nft", "destroy table netdev cut")
+    expect_states("heard heard", "heard heard")
 
 
 # ---- changes
@@ -433,32 +423,16 @@ def test_without_networks_of_administrators_nothing_is_touched():
     for member in MEMBERS:
         wait_for_ssh(member)
     before = [running(member) for member in MEMBERS]
-    done = subprocess.run(
-        ["ansible-playbook", "playbooks/firewalls.yml", "-e", '{"mail_admin_networks": []}'],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    assert done.returncode != 0 and "mail_admin_networks: the list is empty" in " ".join(done.stdout.split()), (
-        done.stdout + done.stderr
-    )
+    done = playbooks.run("playbooks/firewalls.yml", "-e", '{"mail_admin_networks": []}', timeout=300, check=False)
+    assert done.returncode != 0 and "mail_admin_networks: the list is empty" in one_line(done.stdout), done.output
     assert [running(member) for member in MEMBERS] == before
 
 
 def test_a_second_run_changes_nothing():
     for member in MEMBERS:
         wait_for_ssh(member)
-    done = subprocess.run(
-        ["ansible-playbook", "playbooks/firewalls.yml"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    assert done.returncode == 0 and done.stdout.count("changed=0") == 2, done.stdout + done.stderr
+    done = playbooks.run("playbooks/firewalls.yml", timeout=300, check=False)
+    assert done.returncode == 0 and done.stdout.count("changed=0") == 2, done.output
 
 
 def play(tmp_path, change, state="present", deadline=30):
@@ -491,12 +465,10 @@ def play(tmp_path, change, state="present", deadline=30):
     place = ROOT / "playbooks" / f".test-pair-{os.getpid()}.yml"
     place.write_text((tmp_path / "play.yml").read_text(encoding="utf-8"), encoding="utf-8")
     try:
-        done = subprocess.run(
-            ["ansible-playbook", str(place)], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False
-        )
+        done = playbooks.run(str(place), timeout=300, check=False)
     finally:
         place.unlink()
-    return done.returncode, done.stdout + done.stderr
+    return done.returncode, done.output
 
 
 def test_a_policy_that_does_not_let_us_in_is_refused_before_anything_is_touched(tmp_path):
@@ -551,10 +523,7 @@ def test_the_control_node_dies_between_apply_and_confirm(tmp_path):
     code, said = play(tmp_path, {"firewall_pair_silent_after": 450}, state="armed")
     assert code == 0, said
     assert int(status(standby)["armed"]) > 0 and running(standby)[0] != before[0] and running(standby)[1] == before[1]
-    deadline = time.monotonic() + 60
-    while status(standby)["armed"] != "-":
-        assert time.monotonic() < deadline
-        time.sleep(1)
+    wait_for(lambda: status(standby)["armed"] == "-", 60, "the rollback is still armed")
     assert running(standby) == before
 
 
@@ -566,7 +535,7 @@ def test_the_control_node_dies_between_apply_and_confirm(tmp_path):
 def test_the_connection_drops_in_mid_push(tmp_path, moment):
     _active, standby = roles()
     before = running(standby)
-    node(
+    on(
         standby,
         "systemd-run",
         "--quiet",
@@ -578,11 +547,11 @@ def test_the_connection_drops_in_mid_push(tmp_path, moment):
     )
     try:
         code, said = play(tmp_path, {"firewall_pair_silent_after": 450})
-        assert node(standby, "systemctl", "is-active", "pair-cutter", check=False).strip() == "inactive", (
+        assert on(standby, "systemctl", "is-active", "pair-cutter", check=False).strip() == "inactive", (
             "nothing was cut"
         )
     finally:
-        node(standby, "systemctl", "stop", "pair-cutter", check=False)
+        on(standby, "systemctl", "stop", "pair-cutter", check=False)
     assert code != 0 and "The old policy is in force again" in said, said
     assert running(standby) == before and status(standby)["armed"] == "-"
 
@@ -592,16 +561,9 @@ def test_a_run_waits_for_what_a_killed_one_left_armed(tmp_path):
     before = running(standby)
     code, said = play(tmp_path, {"firewall_pair_silent_after": 450}, state="armed", deadline=45)
     assert code == 0 and running(standby)[0] != before[0], said
-    done = subprocess.run(
-        ["ansible-playbook", "playbooks/firewalls.yml"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
+    done = playbooks.run("playbooks/firewalls.yml", timeout=300, check=False)
     assert done.returncode == 0 and "FAILED - RETRYING" in done.stdout and done.stdout.count("changed=0") == 2, (
-        done.stdout + done.stderr
+        done.output
     )
     assert running(standby) == before and status(standby)["armed"] == "-"
 
@@ -611,7 +573,7 @@ def test_a_reboot_before_the_confirmation_ends_with_the_saved_policy(tmp_path):
     before = running(standby)
     code, said = play(tmp_path, {"firewall_pair_silent_after": 450}, state="armed", deadline=600)
     assert code == 0, said
-    podman("restart", "--time", "0", f"{LAB}-{standby}")
+    nodes.podman("restart", "--time", "0", nodes.container(standby))
     roles()
     wait_for_ssh(standby)
     assert running(standby) == before and status(standby)["armed"] == "-"
@@ -620,7 +582,7 @@ def test_a_reboot_before_the_confirmation_ends_with_the_saved_policy(tmp_path):
 def test_what_was_changed_by_hand_is_seen_and_mended(tmp_path):
     _active, standby = roles()
     before = running(standby)
-    node(standby, "nft", "insert", "rule", "inet", "ha_mail_firewall", "pass", "accept")
+    on(standby, "nft", "insert", "rule", "inet", "ha_mail_firewall", "pass", "accept")
     assert "changed by hand" in running(standby)[0]
     code, said = play(tmp_path, {})
     assert code == 0 and "changed=1" in said, said

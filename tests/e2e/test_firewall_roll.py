@@ -14,14 +14,10 @@ import time
 import pytest
 import yaml
 from firewall_lab import (
-    LAB,
     PROBE,
-    ROOT,
     SERVE,
     mail_server,
-    node,
     own,
-    podman,
     roles,
     running,
     service_addresses,
@@ -29,6 +25,11 @@ from firewall_lab import (
     status,
     wait_for_ssh,
 )
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.nodes import on
+from tests.support.waiting import wait_for
 
 WRAPPER = """#!/bin/sh
 case "$*" in *--check*) echo refused on purpose >&2; exit 1 ;; esac
@@ -53,16 +54,9 @@ exec /root/conntrackd.real "$@"
 
 def roll(*arguments, playbook="roll-firewalls.yml"):
     """Run the playbook; return (exit code, what it said)."""
-    done = subprocess.run(
-        ["ansible-playbook", f"playbooks/{playbook}", *arguments],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=400,
-        check=False,
-    )
+    done = playbooks.run(f"playbooks/{playbook}", *arguments, timeout=400, check=False)
     # As the screen breaks no lines, a sentence is one.
-    return done.returncode, " ".join((done.stdout + done.stderr).split())
+    return done.returncode, one_line(done.output)
 
 
 def with_rule(**rule):
@@ -87,11 +81,11 @@ def kept():
 @pytest.fixture(name="service", scope="module", autouse=True)
 def fixture_service():
     """A Postfix behind the pair that answers at all addresses of the service, and something that gives back what comes; their addresses."""
-    node("mail1", "systemctl", "stop", "pair-server", check=False)
-    node("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
+    on("mail1", "systemctl", "stop", "pair-server", check=False)
+    on("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
     with mail_server() as vips:
         yield {"vips": vips, "echo": own("mail1", "dmz0", 4)[0]}
-    node("mail1", "systemctl", "stop", "pair-server")
+    on("mail1", "systemctl", "stop", "pair-server")
 
 
 @pytest.fixture(autouse=True)
@@ -118,10 +112,8 @@ def test_a_change_goes_to_both_members_and_no_session_notices(service):
     active, standby = roles()
     before = kept()
     try:
-        with subprocess.Popen(
-            ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "70"],
-            stdout=subprocess.PIPE,
-            text=True,
+        with nodes.start(
+            "outside", "python3", "-c", PROBE, service["echo"], "7000", "70", stdout=subprocess.PIPE
         ) as probe:
             code, said = roll(*pinhole(7001))
             found = json.loads(probe.communicate(timeout=120)[0])
@@ -178,18 +170,18 @@ def test_a_policy_that_shuts_the_service_is_taken_back_on_both():
 @contextlib.contextmanager
 def covered(member, program, wrapper):
     """A wrapper in a program's place; the program itself is /root/<program>.real meanwhile."""
-    node(
+    on(
         member,
         "sh",
         "-ec",
         f"cp /usr/sbin/{program} /root/{program}.real; cat >/root/{program}; chmod 755 /root/{program}; "
         f"mount --bind /root/{program} /usr/sbin/{program}",
-        input=wrapper,
+        stdin=wrapper,
     )
     try:
         yield
     finally:
-        node(member, "umount", f"/usr/sbin/{program}")
+        on(member, "umount", f"/usr/sbin/{program}")
 
 
 @pytest.mark.parametrize("playbook", ["roll-firewalls.yml", "firewalls.yml"])
@@ -210,7 +202,7 @@ def test_a_switchover_that_no_session_survives_is_taken_back():
         with covered(standby, "conntrackd", FORGETFUL):
             code, said = roll(*pinhole(7006))
     finally:
-        node(standby, "nft", "destroy", "table", "inet", "forgotten")
+        on(standby, "nft", "destroy", "table", "inet", "forgotten")
     taken_back(before, code, said)
     assert "it ended with" in said and "expected it to go on" in said, said
 
@@ -223,7 +215,7 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
         deadline = time.monotonic() + 200
         while status(standby).get("state") != "MASTER" and time.monotonic() < deadline:
             time.sleep(0.2)
-        podman("kill", "--signal", "KILL", f"{LAB}-{active}")
+        nodes.kill(active)
 
     killer = threading.Thread(target=kill_after_the_switchover)
     killer.start()
@@ -237,7 +229,7 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
         ), said
         # The one that is left serves, with the old policy.
         assert running(standby)[0] == before[1 if standby == "fw1" else 2][0] and status(standby)["state"] == "MASTER"
-        node(
+        on(
             "outside",
             "timeout",
             "10",
@@ -246,7 +238,7 @@ def test_a_member_that_dies_after_the_other_was_changed_leaves_the_old_policy(se
             f"exec 3<>/dev/tcp/{service['vips'][0]}/25; read -t 9 line <&3; [[ $line == 220* ]]",
         )
     finally:
-        podman("start", f"{LAB}-{active}")
+        nodes.power_on(active)
     assert roles() == (standby, active)
     assert (running("fw1"), running("fw2")) == before[1:]
 
@@ -255,17 +247,9 @@ def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and
     before = roles(), running("fw1"), running("fw2")
     active, standby = before[0]
     with (
-        subprocess.Popen(
-            ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, service["echo"], "7000", "100"],
-            stdout=subprocess.PIPE,
-            text=True,
-        ) as probe,
-        subprocess.Popen(
-            ["ansible-playbook", "playbooks/roll-firewalls.yml", "-e", "roll_deadline=60", *pinhole(7008)],
-            cwd=ROOT,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            start_new_session=True,
+        nodes.start("outside", "python3", "-c", PROBE, service["echo"], "7000", "100", stdout=subprocess.PIPE) as probe,
+        playbooks.start(
+            "playbooks/roll-firewalls.yml", "-e", "roll_deadline=60", *pinhole(7008), output=subprocess.DEVNULL
         ) as control,
     ):
         deadline = time.monotonic() + 90
@@ -274,10 +258,11 @@ def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and
         assert control.poll() is None, "the run ended by itself"
         os.killpg(control.pid, signal.SIGKILL)
         assert status(standby)["armed"] != "-" and "pinhole 7008" in running(standby)[0], "nothing was to be taken back"
-        deadline = time.monotonic() + 75
-        while any(status(member).get("armed") != "-" for member in (active, standby)):
-            assert time.monotonic() < deadline
-            time.sleep(1)
+        wait_for(
+            lambda: all(status(member).get("armed") == "-" for member in (active, standby)),
+            75,
+            "a rollback is still armed",
+        )
         found = json.loads(probe.communicate(timeout=120)[0])
     assert found["errors"] == [] and found["gaps"]["session"][0] < 5 and found["gaps"]["new"][0] < 5, found
     assert (running("fw1"), running("fw2")) == before[1:]
@@ -290,10 +275,10 @@ def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and
 def test_a_pair_that_is_not_whole_is_not_touched():
     before = roles(), running("fw1"), running("fw2")
     _active, standby = before[0]
-    node(standby, "systemctl", "stop", "conntrackd")
+    on(standby, "systemctl", "stop", "conntrackd")
     try:
         code, said = roll(*pinhole(7005))
     finally:
-        node(standby, "systemctl", "start", "conntrackd")
+        on(standby, "systemctl", "start", "conntrackd")
     assert code != 0 and "out of sync" in said, said
     assert (running("fw1"), running("fw2")) == before[1:]

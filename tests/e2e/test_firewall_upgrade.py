@@ -9,38 +9,33 @@ import threading
 import time
 
 import pytest
-from firewall_lab import LAB, MEMBERS, PROBE, ROOT, SERVE, node, own, podman, roles
+from firewall_lab import MEMBERS, PROBE, SERVE, own, roles
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.nodes import on
 
 
 def upgrade(*arguments, code=0):
     """Run the playbook; what it said, on one line."""
-    done = subprocess.run(
-        ["ansible-playbook", "playbooks/upgrade-firewalls.yml", *arguments],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=900,
-        check=False,
-    )
-    assert done.returncode == code, done.stdout[-5000:] + done.stderr[-1000:]
-    return " ".join(done.stdout.split())
+    return one_line(playbooks.run("playbooks/upgrade-firewalls.yml", *arguments, code=code).stdout)
 
 
 def publish(*packages):
     """Newer packages for both members, as if Debian had just published them."""
     for member in MEMBERS:
-        node(member, "bash", "-s", "--", *packages, input=(ROOT / "tests/newer-packages").read_text(encoding="utf-8"))
+        on(member, "bash", "-s", "--", *packages, stdin=(ROOT / "tests/newer-packages").read_text(encoding="utf-8"))
 
 
 def versions(package):
     """What each member has of a package."""
-    return {member: node(member, "dpkg-query", "--show", "--showformat=${Version}", package) for member in MEMBERS}
+    return {member: on(member, "dpkg-query", "--show", "--showformat=${Version}", package) for member in MEMBERS}
 
 
 def begun(member):
     """When the processes of conntrackd began, and the machine."""
     return [
-        node(member, "systemctl", "show", "--value", "--property", name, *unit)
+        on(member, "systemctl", "show", "--value", "--property", name, *unit)
         for name, *unit in (("ExecMainStartTimestamp", "conntrackd"), ("UserspaceTimestamp",))
     ]
 
@@ -49,25 +44,23 @@ def begun(member):
 def fixture_archive():
     """The only archive is the one with the newer packages: these firewalls reach no other."""
     for member in MEMBERS:
-        node(member, "sed", "-i", "s/^deb /#deb /", "/etc/apt/sources.list")
+        on(member, "sed", "-i", "s/^deb /#deb /", "/etc/apt/sources.list")
     yield
     publish("--remove")
     for member in MEMBERS:
-        node(member, "sed", "-i", "s/^#deb /deb /", "/etc/apt/sources.list")
+        on(member, "sed", "-i", "s/^#deb /deb /", "/etc/apt/sources.list")
 
 
 @pytest.fixture(name="probe", scope="module")
 def fixture_probe():
     """Starts connections through the pair, for so many seconds."""
-    node("mail1", "systemctl", "stop", "pair-server", check=False)
-    node("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
+    on("mail1", "systemctl", "stop", "pair-server", check=False)
+    on("mail1", "systemd-run", "--quiet", "--collect", "--unit=pair-server", "python3", "-c", SERVE, "7000")
     address = own("mail1", "dmz0", 4)[0]
-    yield lambda seconds: subprocess.Popen(
-        ["podman", "exec", f"{LAB}-outside", "python3", "-c", PROBE, address, "7000", str(seconds)],
-        stdout=subprocess.PIPE,
-        text=True,
+    yield lambda seconds: nodes.start(
+        "outside", "python3", "-c", PROBE, address, "7000", str(seconds), stdout=subprocess.PIPE
     )
-    node("mail1", "systemctl", "stop", "pair-server")
+    on("mail1", "systemctl", "stop", "pair-server")
 
 
 def test_both_are_upgraded_while_connections_live_on(probe):
@@ -96,9 +89,9 @@ def test_the_standby_starts_anew():
 
     def power():
         """A container that stops is not started by what would start a machine."""
-        podman("wait", f"{LAB}-{standby}")
-        podman("container", "cleanup", f"{LAB}-{standby}")
-        podman("start", f"{LAB}-{standby}")
+        nodes.podman("wait", nodes.container(standby))
+        nodes.clean_up(standby)
+        nodes.power_on(standby)
 
     machine = threading.Thread(target=power)
     machine.start()

@@ -10,9 +10,10 @@ import shutil
 import time
 
 import pytest
-from hoster_lab import LAB, NODES, ROOT, on, public, run, until
-from reboots import restarting_nodes
-from stock_site import (
+
+from tests.support import ROOT, commands, nodes, playbooks
+from tests.support.lab.hoster import NODES, public
+from tests.support.lab.stock_site import (
     LAB_SECRETS,
     USER,
     answers,
@@ -27,6 +28,7 @@ from stock_site import (
     store_url_command,
     use_lab_internet,
 )
+from tests.support.waiting import wait_for
 
 FOLDER = ROOT / ".cache/first-site"
 SITE, KNOWN_HOSTS, VAULT = FOLDER / "mysite", FOLDER / "known_hosts", FOLDER / "vault-password"
@@ -43,47 +45,48 @@ OPTIONS = [
     LAB_SECRETS / "id_ed25519",
     f"--ssh-common-args=-o UserKnownHostsFile={KNOWN_HOSTS}",
 ]
-ENVIRONMENT = {name: value for name, value in os.environ.items() if name not in ("ANSIBLE_INVENTORY", "LAB", "LAYOUT")}
+# A user has none of these.
+ENVIRONMENT = dict.fromkeys(("ANSIBLE_INVENTORY", "LAB", "LAYOUT"))
 
 
 def playbook(name, *arguments, check=True):
     began = time.monotonic()
-    result = run(
-        "ansible-playbook",
-        *map(str, OPTIONS),
-        f"playbooks/{name}.yml",
-        *arguments,
-        env=ENVIRONMENT,
-        timeout=3600,
-        check=False,
-        input="",
-    )
+    result = playbooks.run(*OPTIONS, f"playbooks/{name}.yml", *arguments, timeout=3600, env=ENVIRONMENT, check=False)
     with open(FOLDER / f"{name}.log", "a", encoding="utf-8") as log:
-        log.write(result.stdout + result.stderr)
-    assert not check or result.returncode == 0, f"{name}.yml:\n{result.stdout[-4000:]}\n{result.stderr[-2000:]}"
+        log.write(result.output)
+    assert not check or result.returncode == 0, result.describe()
     if check:
         print(f"\n{name}.yml {' '.join(arguments)}: {time.monotonic() - began:.0f} s", flush=True)
     return result
 
 
 def carries_mail(subject):
-    password = run("ansible-vault", "view", "--vault-password-file", str(VAULT), str(SITE / "secrets/accounts" / USER))
+    password = commands.run(
+        "ansible-vault", "view", "--vault-password-file", str(VAULT), str(SITE / "secrets/accounts" / USER), timeout=900
+    )
     send_in_and_out(subject, password.stdout)
 
 
 def wait_until_healthy():
-    until(lambda: playbook("check-health", check=False).returncode == 0, 300, "the cluster is fully redundant")
+    wait_for(
+        lambda: playbook("check-health", check=False).returncode == 0,
+        300,
+        "the cluster is fully redundant",
+        interval=0.2,
+    )
 
 
 def boots():
-    return [run("podman", "inspect", "--format={{.State.Pid}}", f"{LAB}-{node}").stdout for node in NODES]
+    return [
+        nodes.podman("inspect", "--format={{.State.Pid}}", nodes.container(node), timeout=900).stdout for node in NODES
+    ]
 
 
 @pytest.fixture(scope="module", autouse=True)
 def fixture_machines():
     yield
     if not os.environ.get("KEEP"):
-        run("lab/down")
+        commands.run("lab/down", timeout=900)
         shutil.rmtree(FOLDER / "mysite", ignore_errors=True)
 
 
@@ -92,10 +95,10 @@ def test_new_site():
     FOLDER.mkdir(parents=True, mode=0o700)
     VAULT.write_text(secrets.token_hex())
     KNOWN_HOSTS.write_text(create_machines())
-    screen = run("tools/new-site", str(SITE), *answers(), "encrypt=yes").stdout
+    screen = commands.run("tools/new-site", str(SITE), *answers(), "encrypt=yes", timeout=900).stdout
     use_lab_internet(SITE)
     log_in_as_root_without_sudo(SITE)
-    run(*store_url_command(screen), env=ENVIRONMENT | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT)})
+    commands.run(*store_url_command(screen), timeout=900, env=ENVIRONMENT | {"ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT)})
     playbook("check-inventory")
 
 
@@ -103,7 +106,7 @@ def test_check_mode_leaves_nothing():
     playbook("site", "--check", "--diff")
     assert [path.name for path in SITE.glob("secrets/**/*") if path.is_file()] == ["alert_url"]
     for node in NODES:
-        on(node, "test ! -e /etc/ha-mail")
+        nodes.shell(node, "test ! -e /etc/ha-mail")
 
 
 def test_build():
@@ -120,7 +123,9 @@ def test_build():
     ]
     assert plain == ["ca.crt"]
     for node in NODES:
-        assert on(node, "systemctl list-units --failed --no-legend 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
+        assert (
+            nodes.shell(node, "systemctl list-units --failed --no-legend 'exim*' 'ha-mail*'; ! pgrep exim").stdout == ""
+        )
 
 
 def test_dns_is_right():
@@ -149,7 +154,7 @@ def test_a_test_page_arrives_and_no_other():
 
 def test_upgrade_with_reboots_and_certificates_that_are_due():
     before = boots()
-    with restarting_nodes(LAB):
+    with nodes.restarting_nodes():
         screen = playbook("upgrade", "-e", "reboot=always", "-e", "certificates_renew_days=398").stdout
     assert not set(before) & set(boots())
     assert all(f"Renewing on {node}" in screen for node in NODES)
@@ -158,19 +163,19 @@ def test_upgrade_with_reboots_and_certificates_that_are_due():
 
 def test_reboot_of_all_three():
     before = boots()
-    with restarting_nodes(LAB):
+    with nodes.restarting_nodes():
         for node in NODES:
-            on(node, "systemctl reboot", check=False)
-        until(lambda: not {*before, "0\n"} & set(boots()), 300, "all three have started again")
+            nodes.shell(node, "systemctl reboot", check=False)
+        wait_for(lambda: not {*before, "0\n"} & set(boots()), 300, "all three have started again", interval=0.2)
     wait_until_healthy()
     carries_mail("rebooted")
     assert_both_monitors_page(lambda: playbook("check-alerts"))
 
 
 def test_rebuild_of_one():
-    run("podman", "rm", "--force", "--time=0", f"{LAB}-mail2")
+    nodes.remove("mail2", timeout=900)
     lab_up("-e", "lab_only=mail2")
-    key = on("mail2", "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").stdout.split()[1]
+    key = nodes.shell("mail2", "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").stdout.split()[1]
     playbook("rebuild-node", "-e", "node=mail2", "-e", f"host_key={key}")
     wait_until_healthy()
     carries_mail("rebuilt")

@@ -4,105 +4,37 @@ Runs on the control host of a lab (LAB) that is up, with accounts and Internet m
 """
 
 import contextlib
+import functools
 import json
-import re
-import uuid
 
-import lab_internet as internet
 import pytest
-from test_ledger import on
-from test_replay_journal import JOURNAL, MAILSERVERS, times, wait_for
-from test_trace_message import report
 
-SERVICE, DAVE = "mail.ha.test", "dave@beta.test"
-ALIAS, BOUNCING_ALIAS, TARGET = "forward-test@beta.test", "bounce-test@beta.test", "target@strict.test"
-LENIENT_ALIAS = "spam-test@beta.test"
-ALIASES = {ALIAS: [TARGET, DAVE], BOUNCING_ALIAS: ["refused@strict.test"], LENIENT_ALIAS: ["target@plain.test"]}
-BODY = "Grüße\r\n.\r\n".encode() + b"a long line " * 250 + b"ends here\r\n"
-# Does what a load balancer does, but for one chosen node.
-CLIENT = r"""
-import json, smtplib, sys
-address, sender, recipient, message = json.load(sys.stdin)
-class Proxied(smtplib.SMTP):
-    def _get_socket(self, *arguments):
-        connection = super()._get_socket(*arguments)
-        connection.sendall(f"PROXY TCP4 {address} 127.0.0.1 40000 25\r\n".encode())
-        return connection
-with Proxied("127.0.0.1", 10025, "mx.foreign.test", timeout=90) as client:
-    client.ehlo()
-    reply = client.docmd(f"MAIL FROM:<{sender}> BODY=8BITMIME")
-    reply = client.rcpt(recipient) if reply[0] == 250 else reply
-    reply = client.data(message.encode("latin-1")) if reply[0] == 250 else reply
-print(reply[0], reply[1].decode())
-"""
+from tests.support import nodes, waiting
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.cluster import changed
+from tests.support.lab.directory import sql
+from tests.support.lab.forwards import (
+    ALIAS,
+    BOUNCING_ALIAS,
+    DAVE,
+    LENIENT_ALIAS,
+    SERVICE_NAME,
+    TARGET,
+    Mail,
+    aliases,  # noqa: F401
+    every_node,
+)
+from tests.support.lab.playbook_reports import report
+from tests.support.mail import count_stored, sendmail
 
-every_node = pytest.mark.parametrize("node", MAILSERVERS)
+JOURNAL = "/var/lib/ha-mail-queue-journal"
 
-
-class Mail:
-    """A signed message from a foreign author, whose mark is in its subject and its sender."""
-
-    def __init__(self, signed=True):
-        self.mark = f"m{uuid.uuid4().hex[:12]}"
-        self.author = f"{self.mark}@strict.test"
-        content = internet.compose(self.author, ALIAS, self.mark, BODY)
-        self.content = internet.sign(content, "strict.test") if signed else content
-
-    def send(self, node, recipient=ALIAS, *, sender=None, expected="250"):
-        (address,) = internet.published("mx.foreign.test", "A")
-        sender = self.author if sender is None else sender
-        request = json.dumps([address, sender, recipient, self.content.decode("latin-1")])
-        reply = on(node, "python3", "-c", CLIENT, input=request)
-        assert reply.startswith(expected), reply
-        return self
-
-    def arrival(self):
-        return internet.wait_for(f"Subject: {self.mark}", seconds=90)
-
-    def assert_forwarded(self):
-        found = self.arrival()
-        assert re.fullmatch(rf"SRS0=.{{8}}=..=strict\.test={self.mark}@{SERVICE}", found.sender)
-        assert (found.recipient, found.spf, found.dmarc) == (TARGET, "pass", "pass")
-        assert (found.arc, found.arc_domain, found.arc_dmarc) == ("pass", SERVICE, "pass")
-
-    def assert_bounced(self):
-        found = self.arrival()
-        assert (found.sender, found.recipient, found.dmarc) == ("", self.author, "pass")
-        assert {(one["domain"], one["result"]) for one in found.dkim} == {(SERVICE, "pass")}
-
-
-def sql(node, statement):
-    return on(node, "runuser", "-u", "postgres", "--", "psql", "-XAt", "mail", "-c", statement).strip()
-
-
-def write_directory(statement):
-    sql(next(node for node in MAILSERVERS if sql(node, "SELECT pg_is_in_recovery()") == "f"), statement)
+on = functools.partial(nodes.on, timeout=600)
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def queued(node, text):
     return [json.loads(line)["queue_id"] for line in on(node, "postqueue", "-j").splitlines() if text in line]
-
-
-@contextlib.contextmanager
-def changed(node, change, undo):
-    try:
-        on(node, "sh", "-ec", change)
-        yield
-    finally:
-        on(node, "sh", "-ec", undo)
-
-
-@pytest.fixture(autouse=True, scope="module")
-def aliases():
-    remove = f"DELETE FROM mail.aliases WHERE address IN {tuple(ALIASES)}"
-    rows = ", ".join(repr((alias, target)) for alias, targets in ALIASES.items() for target in targets)
-    write_directory(
-        f"{remove}; INSERT INTO mail.aliases (address) SELECT unnest(ARRAY{list(ALIASES)}); "
-        f"INSERT INTO mail.alias_destinations VALUES {rows}"
-    )
-    wait_for(lambda: all(sql(node, f"SELECT mail.destinations('{ALIAS}')") for node in MAILSERVERS))
-    yield
-    write_directory(remove)
 
 
 @pytest.fixture(name="forwarded", scope="module")
@@ -117,7 +49,7 @@ def fixture_forwarded():
 def test_an_alias_rewrites_the_sender_of_the_forward_only(node):
     mail = Mail().send(node)
     mail.assert_forwarded()
-    wait_for(lambda: times(DAVE, mail.mark) == 1)
+    wait_for(lambda: count_stored(DAVE, mail.mark) == 1, 30)
     assert f"<{mail.author}>" in on(node, "doveadm", "fetch", "-u", DAVE, "hdr.return-path", "subject", mail.mark)
 
 
@@ -126,9 +58,10 @@ def sieve_user(node, mail, actions):
     """An account whose seat is on this node, and whose script runs these actions on this message."""
     addresses = on(node, "hostname", "-I").split()
     accounts = sql(
-        node,
         "SELECT address, seat_address FROM mail.active_accounts WHERE address NOT LIKE '%@probe.%' "
         "AND address NOT IN (SELECT account FROM mail.account_forwards) ORDER BY address",
+        node,
+        timeout=600,
     )
     users = [user for user, seat in (row.split("|") for row in accounts.split()) if seat in addresses]
     assert users, f"{node} serves no account; are all seats at home?"
@@ -152,9 +85,9 @@ def test_a_redirect_after_fileinto_waits_for_rspamd():
         changed(node, "systemctl stop rspamd", "systemctl start rspamd"),
     ):
         mail.send(other, user)
-        wait_for(lambda: times(user, mail.mark))
+        wait_for(lambda: count_stored(user, mail.mark), 30)
     mail.assert_forwarded()
-    assert times(user, mail.mark) == 1
+    assert count_stored(user, mail.mark) == 1
 
 
 @every_node
@@ -170,9 +103,9 @@ def test_a_late_bounce_returns_through(node, forwarded):
 
 def test_the_srs_domain_has_a_postmaster_and_relays_nothing(forwarded):
     altered = forwarded.arrival().sender.replace(forwarded.mark, "other")
-    for recipient in (altered, f"SRS0={'x' * 1500}@{SERVICE}", f"nobody@{SERVICE}"):
+    for recipient in (altered, f"SRS0={'x' * 1500}@{SERVICE_NAME}", f"nobody@{SERVICE_NAME}"):
         Mail().send("mail1", recipient, sender="", expected="550 5.1.1")
-    Mail().send("mail1", f"postmaster@{SERVICE}")
+    Mail().send("mail1", f"postmaster@{SERVICE_NAME}")
 
 
 @pytest.mark.parametrize("sender", ['"a b"@strict.test', "SRS1=incomplete@strict.test"])
@@ -189,7 +122,7 @@ def test_spam_is_forwarded_with_its_mark():
 def test_only_forwards_and_their_bounces_wait_for_postsrsd(forwarded):
     with changed("mail1", "systemctl stop postsrsd", "systemctl start postsrsd"):
         mail = Mail().send("mail1")
-        wait_for(lambda: times(DAVE, mail.mark) == 1)
+        wait_for(lambda: count_stored(DAVE, mail.mark) == 1, 30)
         Mail().send("mail1", forwarded.arrival().sender, sender="", expected="451")
         assert Mail().send("mail1", sender="").arrival().recipient == TARGET
         assert queued("mail1", mail.mark)
@@ -208,12 +141,14 @@ def test_a_peer_replays_both_passes_and_bounces_of(node, forwarded):
         second_pass = Mail().send(node)
         returning = Mail().send(node, forwarded.arrival().sender, sender="")
         bounce = Mail()
-        on(node, "sendmail", "-f", bounce.author, "x@unreachable.invalid", input=f"Subject: {bounce.mark}\n\nx\n")
+        sendmail(
+            node, "-f", bounce.author, "x@unreachable.invalid", message=f"Subject: {bounce.mark}\n\nx\n", timeout=600
+        )
         texts = [f"={second_pass.mark}@", forwarded.author, f'"address": "{bounce.author}"']
-        wait_for(lambda: all(queued(node, text) for text in texts) and not queued(node, second_pass.author))
+        wait_for(lambda: all(queued(node, text) for text in texts) and not queued(node, second_pass.author), 30)
         on(node, "sh", "-ec", "postconf defer_transports=smtp,forward; postfix reload")
         first_pass = Mail().send(node)
-        wait_for(lambda: times(DAVE, first_pass.mark) == 1)
+        wait_for(lambda: count_stored(DAVE, first_pass.mark) == 1, 30)
         on(node, "systemctl", "stop", "postfix", "ha-mail-queue-journal")
         for text in (*texts, first_pass.author):
             (queue_id,) = queued(node, text)
@@ -223,7 +158,7 @@ def test_a_peer_replays_both_passes_and_bounces_of(node, forwarded):
     bounce.assert_bounced()
     found = returning.arrival()
     assert (found.recipient, found.dmarc) == (forwarded.author, "pass")
-    assert times(DAVE, first_pass.mark) == 1
+    assert count_stored(DAVE, first_pass.mark) == 1
 
 
 def trace(mail):

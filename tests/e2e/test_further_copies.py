@@ -4,33 +4,32 @@ Runs on the control host of a lab (LAB) that is up, with accounts, and leaves it
 """
 
 import json
-import pathlib
 import time
 
 import pytest
 import yaml
-from test_node_loss import LAB, healthy, power_off, run
-from test_second_copies import (
-    ANNA,
-    EX_TEMPFAIL,
+
+from tests.support import ROOT, playbooks
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.cluster import check_health, stopped
+from tests.support.lab.replication import (
     HERE,
-    MAILSERVERS,
     REPLICATOR,
     SERVICE,
     TAKEOVER_SECONDS,
-    deliver_on,
     holders,
     mails,
-    on,
     seat_of,
     seat_state,
     settled,
     states,
-    stopped,
     until,
 )
+from tests.support.mail import EX_TEMPFAIL, deliver_on
+from tests.support.nodes import on, power_off, power_on, run
 
-SITE = pathlib.Path(__file__).resolve().parents[2] / "inventories/lab/group_vars/all/site.yml"
+SITE = ROOT / "inventories/lab/group_vars/all/site.yml"
+ANNA = "anna@alpha.test"
 MAILBOX = "/srv/mail/alpha.test/anna*"
 
 
@@ -61,26 +60,24 @@ def fixture_three_copies():
         {**seat, "further_copies": MAILSERVERS}
         for seat in yaml.safe_load(SITE.read_text(encoding="utf-8"))["mail_seats"]
     ]
-    site = ("ansible-playbook", "playbooks/site.yml", "--tags", "replicator")
+    site = ("playbooks/site.yml", "--tags", "replicator")
     until(settled, 180, "all seats at home")
     store(holders(ANNA)[0])
-    run(*site, "-e", json.dumps({"mail_seats": seats}), timeout=600)
+    playbooks.run(*site, "-e", json.dumps({"mail_seats": seats}), timeout=600)
     yield
-    run(*site, timeout=600)
+    playbooks.run(*site, timeout=600)
     until(settled, 120, "two copies")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "tidy", "/srv/mail")
     assert {
-        node
-        for node in MAILSERVERS
-        if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"test -d {MAILBOX}", check=False).returncode == 0
+        node for node in MAILSERVERS if run(node, "sh", "-c", f"test -d {MAILBOX}", check=False).returncode == 0
     } == set(holders(ANNA))
 
 
 @pytest.fixture(name="nodes")
 def fixture_nodes(three_copies):
     """Who serves anna, the other holder, and who has the further copy."""
-    until(lambda: whole() and healthy().returncode == 0, 180, "a healthy cluster")
+    until(lambda: whole() and check_health().returncode == 0, 180, "a healthy cluster")
     both = holders(ANNA)
     return *both, next(node for node in MAILSERVERS if node not in both)
 
@@ -123,7 +120,7 @@ def test_it_follows_the_other_holder(nodes):
         subject = store(second)
         until(lambda: found(third, subject) == 1, 60, "copied by who serves now")
     finally:
-        run("podman", "start", f"{LAB}-{first}")
+        power_on(first)
     until(whole, 180, "three copies")
     assert [found(node, subject) for node in nodes] == [1, 1, 1]
 

@@ -4,7 +4,6 @@ Runs on the control host of a healthy default lab (LAB).
 """
 
 import os
-import pathlib
 import re
 import select
 import signal
@@ -13,13 +12,11 @@ import sys
 
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
-
 from lab.game_day import game, traffic
 from lab.game_day.cluster import RECOVERY_SECONDS, Cluster
 from lab.game_day.injector import exclusive
 from lab.game_day.scenarios import NUMBERS
-from tests.torture.lab import ROOT
+from tests.support import ROOT
 
 SILENCE_SECONDS = 600
 POWER_ON = "power on"

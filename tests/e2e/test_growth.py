@@ -1,16 +1,19 @@
 """Three machines grow to separate load balancers while mail flows, by docs/layouts.md. Needs LAYOUT=three."""
 
 import json
-import os
 
 import pytest
 import yaml
-from hoster_lab import NODES, ROOT, is_healthy, on, run, until
-from test_nodes_come_and_go import assert_available
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.lab import BALANCERS
+from tests.support.lab.cluster import is_healthy
+from tests.support.lab.hoster import NODES
+from tests.support.lab.ledger import assert_available
+from tests.support.waiting import wait_for
 
 # Beside the layout's hosts file, so that its group_vars and secrets apply.
 GROWN = ROOT / "tests/layouts/three/grown.yml"
-BALANCERS = ("lb1", "lb2")
 
 
 def playbook(name, balancers, *arguments, **options):
@@ -24,13 +27,12 @@ def playbook(name, balancers, *arguments, **options):
     groups["loadbalancers"]["hosts"] = {node: {} for node in balancers}
     GROWN.write_text(yaml.safe_dump(inventory, sort_keys=False), encoding="utf-8")
     try:
-        return run(
-            "ansible-playbook",
+        return playbooks.run(
             f"playbooks/{name}.yml",
             *arguments,
             timeout=2700,
+            env={"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"},
             **options,
-            env=os.environ | {"ANSIBLE_INVENTORY": f"inventories/lab/shared.yml,{GROWN}"},
         )
     finally:
         GROWN.unlink()
@@ -41,11 +43,11 @@ def fixture_ledger():
     settings = {
         "ledger_overrides": {"rate": 0.2, "poll_interval": 5, "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}
     }
-    until(is_healthy, 180, "the cluster is healthy")
-    run("ansible-playbook", "playbooks/ledger-start.yml", "-e", json.dumps(settings))
+    wait_for(is_healthy, 180, "the cluster is healthy", interval=0.2)
+    playbooks.run("playbooks/ledger-start.yml", "-e", json.dumps(settings))
     yield
-    run("ansible-playbook", "playbooks/ledger-stop.yml")
-    print(run("ansible-playbook", "playbooks/ledger-report.yml").stdout[-2500:])
+    playbooks.run("playbooks/ledger-stop.yml")
+    print(playbooks.run("playbooks/ledger-report.yml").stdout[-2500:])
     report = json.loads((ROOT / ".cache/ledger/ledger/report.json").read_text(encoding="utf-8"))
     assert_available(report)
 
@@ -59,7 +61,12 @@ def test_growth_to_separate_load_balancers():
     limited = playbook("site", BALANCERS, "--limit=lb1", "--tags=keepalived", check=False)
     assert limited.returncode and "has left the group loadbalancers, but is unreachable or outside" in limited.stdout
     playbook("site", BALANCERS)
-    until(lambda: playbook("check-health", BALANCERS, check=False).returncode == 0, 120, "the cluster is healthy")
+    wait_for(
+        lambda: playbook("check-health", BALANCERS, check=False).returncode == 0,
+        120,
+        "the cluster is healthy",
+        interval=0.2,
+    )
     playbook("check-service", BALANCERS)
     for node in NODES:
-        on(node, "! systemctl is-active haproxy ha-mail-web && ! grep vip1 /etc/keepalived/keepalived.conf")
+        nodes.shell(node, "! systemctl is-active haproxy ha-mail-web && ! grep vip1 /etc/keepalived/keepalived.conf")

@@ -2,6 +2,7 @@
 
 import collections
 import concurrent.futures
+import functools
 import itertools
 import json
 import subprocess
@@ -9,7 +10,9 @@ import time
 import uuid
 
 import pytest
-from moving_in import (
+
+from tests.support import waiting
+from tests.support.lab.moving_in import (
     HASHES,
     IMPORT,
     LAB,
@@ -23,7 +26,6 @@ from moving_in import (
     sql,
     step,
     users,
-    wait_until,
 )
 
 DOMAIN, SMALL = (f"{kind}{uuid.uuid4().hex[:6]}.test" for kind in "ds")
@@ -37,6 +39,8 @@ MaildirStore near\nPath {path}/\nInbox {path}/INBOX\nSubFolders Verbatim
 
 Channel mail\nFar :far:\nNear :near:\nPatterns INBOX Projects/*\nCreate Near\nSyncState *
 """
+
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -121,11 +125,11 @@ def test_fifty_accounts_move_in_from_a_live_server_despite_kills_and_a_lost_node
                 running = subprocess.Popen(
                     [*OPS.enter(), *IMPORT, "copy", selection, "--accept=used"], stdout=subprocess.DEVNULL
                 )
-                wait_until(lambda count=messages: staged() > count, 600, "the import is under way")
+                wait_for(lambda count=messages: staged() > count, 600, "the import is under way")
                 OPS.run("pkill", "-KILL", "-u", "ha-mail-backup", "-f", "import-mail copy")
                 assert running.wait()
             copying = pool.submit(step, "copy", selection, "--accept=used")
-            wait_until(lambda: staged() > 11000, 600, "the import is under way")
+            wait_for(lambda: staged() > 11000, 600, "the import is under way")
             lost.kill()
             try:
                 degraded = problems(copying.result())
@@ -135,7 +139,7 @@ def test_fifty_accounts_move_in_from_a_live_server_despite_kills_and_a_lost_node
                 "replica" in text or "primary only" in text for found in degraded.values() for text in found
             ), degraded
             assert "UNAVAILABLE" in users("login", MANY[3], PASSWORD)
-            wait_until(
+            wait_for(
                 lambda: (
                     not any(
                         node.failure_of("/usr/local/lib/ha-mail/replicator", "wait", "60") for node in LAB.mailservers
@@ -156,7 +160,7 @@ def test_fifty_accounts_move_in_from_a_live_server_despite_kills_and_a_lost_node
             time.sleep(6)
         finally:
             LAB.outside.run("touch", stop)
-    wait_until(
+    wait_for(
         lambda: not any(DOMAIN in node.run("sh", "-c", "postqueue -f; postqueue -j") for node in LAB.mailservers),
         300,
         "the queues are empty",
@@ -244,7 +248,7 @@ def test_mail_that_is_here_survives_a_cancel_and_an_emptied_source_removes_nothi
         IMPORT[-1], "status"
     )
     sql(f"UPDATE mail.mailboxes SET import_relayed = false WHERE address = '{USED}'")
-    wait_until(lambda: USED in OPS.failure_of(IMPORT[-1], "status"), 10, "the health check names the account")
+    wait_for(lambda: USED in OPS.failure_of(IMPORT[-1], "status"), 10, "the health check names the account")
     home = f"/srv/old/mail/{USED}"
     LAB.outside.run("mv", home, f"{home}.away")
     for name in ("copy", "cut-over", "cancel"):

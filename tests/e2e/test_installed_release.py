@@ -10,10 +10,12 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from hoster_lab import NODES, ROOT, run
 from ordinary_user import OrdinaryUser
 from release_source import build_tarball, commit_working_tree, git
-from stock_site import (
+
+from tests.support import ROOT, commands
+from tests.support.lab.hoster import NODES
+from tests.support.lab.stock_site import (
     LAB_SECRETS,
     USER,
     answers,
@@ -68,7 +70,7 @@ def fixture_machines(user):
         yield
     finally:
         if not os.environ.get("KEEP"):
-            run("lab/down")
+            commands.run("lab/down", timeout=900)
 
 
 def playbook(user, name, *options):

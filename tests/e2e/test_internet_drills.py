@@ -4,10 +4,16 @@ import os
 import subprocess
 import time
 
-import lab_internet as internet
 import pytest
-from mail_clients import new_mark, only_signatures_pass
-from test_forwards import ALIAS, aliases  # noqa: F401 - a fixture
+
+from tests.support import ROOT
+from tests.support.lab import internet
+from tests.support.lab.forwards import (
+    ALIAS,
+    aliases,  # noqa: F401
+)
+from tests.support.lab.internet import only_signatures_pass
+from tests.support.mail import new_mark
 
 
 @pytest.mark.parametrize("how", ["killed", "frozen"])
@@ -16,7 +22,7 @@ def test_nothing_is_lost_or_leaves_unsigned(how):
     run, accepted, deferred = new_mark(), set(), 0
     with (
         only_signatures_pass("alpha.test", "beta.test"),
-        subprocess.Popen([internet.ROOT / "tests/drills"], env=os.environ | {"FAULTS": faults, "RESUME": "0"}) as drill,
+        subprocess.Popen([ROOT / "tests/drills"], env=os.environ | {"FAULTS": faults, "RESUME": "0"}) as drill,
     ):
         while drill.poll() is None:
             subject = f"{run} {new_mark()}"

@@ -1,28 +1,28 @@
 """Internet mail is turned off and on again on the running lab, as docs/going-live.md describes."""
 
-import lab_internet as internet
-import pytest
-from mail_clients import playbook
-from test_ledger import on
-from test_replay_journal import MAILSERVERS
+from tests.support import playbooks
+from tests.support.lab import MAILSERVERS, internet
+from tests.support.nodes import on
 
 DAEMONS = "rspamd|unbound|postsrsd|valkey-.*|tls-policy|sender-lookup"
 
 
 def test_off_and_on():
-    with pytest.raises(AssertionError, match="Found a TLSA record of the old key"):
-        playbook("site", mail_internet=False)
-    on("lb1", "systemctl", "is-active", "ha-mail-web")
-    on("mail1", "/usr/local/lib/ha-mail/check-unbound")
+    refused = playbooks.run("playbooks/site.yml", variables={"mail_internet": False}, check=False, timeout=None)
+    assert refused.returncode and "Found a TLSA record of the old key" in refused.stdout[-8000:], refused.describe()
+    on("lb1", "systemctl", "is-active", "ha-mail-web", timeout=600)
+    on("mail1", "/usr/local/lib/ha-mail/check-unbound", timeout=600)
     try:
         with internet.records(("_25._tcp.mail.ha.test", "TLSA", [])):
-            playbook("site", mail_internet=False)
+            playbooks.run("playbooks/site.yml", variables={"mail_internet": False}, timeout=None)
         for node in MAILSERVERS:
-            assert on(node, "sh", "-c", f"pgrep -lx '{DAEMONS}' || echo none") == "none\n"
-        playbook("check-service", mail_internet=False)
-        with pytest.raises(AssertionError, match="Postfix was not changed"):
-            playbook("site", "--tags=postfix", "--limit=localhost,mail1")
+            assert on(node, "sh", "-c", f"pgrep -lx '{DAEMONS}' || echo none", timeout=600) == "none\n"
+        playbooks.run("playbooks/check-service.yml", variables={"mail_internet": False}, timeout=None)
+        refused = playbooks.run(
+            "playbooks/site.yml", "--tags=postfix", "--limit=localhost,mail1", check=False, timeout=None
+        )
+        assert refused.returncode and "Postfix was not changed" in refused.stdout[-8000:], refused.describe()
     finally:
-        playbook("site")
+        playbooks.run("playbooks/site.yml", timeout=None)
     for check in ("check-service", "check-dns", "check-health"):
-        playbook(check)
+        playbooks.run(f"playbooks/{check}.yml", timeout=None)

@@ -7,30 +7,29 @@ import email.utils
 import random
 import secrets
 import string
-import subprocess
 
-import lab_internet
 import pytest
-from test_node_loss import LAB, fixture_clients  # noqa: F401 - a fixture that all tests here use
-from test_second_copies import on, stopped, until
-from test_store_cases import DOMAIN, SEAT, fixture_domain, fixture_new_account, sql  # noqa: F401 - fixtures
+
+from tests.support.lab import internet
+from tests.support.lab.accounts import (
+    DOMAIN,
+    fixture_domain,  # noqa: F401
+    fixture_new_account,  # noqa: F401
+    fixture_user,  # noqa: F401
+)
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import stopped
+from tests.support.lab.directory import sql
+from tests.support.lab.replication import until
+from tests.support.mail import (
+    deliver_over_lmtp,
+    fixture_subject,  # noqa: F401
+)
+from tests.support.nodes import on
 
 SENDER, COLLEAGUE, SPAM = "shop@foreign.test", "ben@alpha.test", b"X-Lab-Spam: yes\r\n"
 # Postfix's sendmail splits lines at 2048 bytes.
 AWKWARD_BODY = ".\r\n..\r\nFrom here\r\nGrüße \r\n".encode() + b"x" * 2047 + b"\r\n" + b"y" * 5000 + b"\r\n"
-LMTP_CLIENT = (
-    "import smtplib, sys; smtplib.LMTP('/run/dovecot/lmtp-postfix').sendmail('', sys.argv[1], sys.stdin.buffer.read())"
-)
-
-
-@pytest.fixture(name="user")
-def fixture_user(new_account):
-    return new_account(SEAT)
-
-
-@pytest.fixture(name="subject")
-def fixture_subject():
-    return f"Order {secrets.token_hex(6)}"
 
 
 @pytest.fixture(name="alias")
@@ -46,20 +45,9 @@ def fixture_alias(user):
 
 
 def receive(recipient, subject, headers=b"", body=b"Hello\r\n"):
-    message = lab_internet.sign(headers + lab_internet.compose(SENDER, recipient, subject, body))
-    reply = lab_internet.send(message, SENDER, recipient)
+    message = internet.sign(headers + internet.compose(SENDER, recipient, subject, body))
+    reply = internet.send(message, SENDER, recipient)
     assert reply[0] == 250, reply
-
-
-def deliver(user, message):
-    """Over LMTP, as Postfix or the journal would."""
-    command = ["podman", "exec", "-i", f"{LAB}-{user.replica}", "python3", "-c", LMTP_CLIENT, user.address]
-    subprocess.run(command, input=message, check=True, timeout=60)
-
-
-def activate(user, commands):
-    script = f'require ["copy", "enotify", "reject", "vacation"]; {commands}'
-    user.sieve(f'PUTSCRIPT "test" {{{len(script.encode())}+}}\r\n{script}', 'SETACTIVE "test"')
 
 
 def fill(user, folder, count):
@@ -67,8 +55,8 @@ def fill(user, folder, count):
     for _ in range(count):
         words = " ".join("".join(random.choices(string.ascii_lowercase, k=7)) for _ in range(40))
         command = ["doveadm", "save", "-u", user.address, "-m", folder, "-r", "2020-01-01"]
-        message = lab_internet.compose(SENDER, user.address, "old", words.encode())
-        subprocess.run(["podman", "exec", "-i", f"{LAB}-{user.primary}", *command], input=message, check=True)
+        message = internet.compose(SENDER, user.address, "old", words.encode())
+        on(user.primary, *command, stdin=message.decode(), timeout=None)
 
 
 def move(user, source, uids, target):
@@ -84,12 +72,12 @@ def lessons(user, node):
 
 
 def test_spam_is_replicated_in_junk_and_neither_redirected_nor_answered(user, subject):
-    activate(user, 'redirect :copy "away@foreign.test"; vacation "Away";')
+    user.activate_script('redirect :copy "away@foreign.test"; vacation "Away";')
     receive(user.address, f"{subject} spam", SPAM)
     until(user.view, 30, "the spam is stored")
     receive(user.address, f"{subject} good")
-    assert len(lab_internet.arrived(f"{subject} good", count=2, seconds=30)) == 2
-    assert not lab_internet.arrived(f"{subject} spam")
+    assert len(internet.arrived(f"{subject} good", count=2, seconds=30)) == 2
+    assert not internet.arrived(f"{subject} spam")
     user.expect({"Junk": [f"{subject} spam"], "INBOX": [f"{subject} good"]})
     assert len(user.uidls()) == 1
 
@@ -101,12 +89,12 @@ def test_repeated_spam_is_stored_once_and_junk_comes_back(user):
         f"\tby mail1 (Postfix) with ESMTP id {queue_id}; {email.utils.formatdate()}\r\n"
         "X-Spam: Yes\r\nSubject: first\r\n\r\ntext\r\n"
     ).encode()
-    deliver(user, message)
-    deliver(user, message)
+    deliver_over_lmtp(user.replica, user.address, message)
+    deliver_over_lmtp(user.replica, user.address, message)
     user.imap("rename", "Junk", "Old")
-    deliver(user, b"X-Spam: Yes\r\nSubject: second\r\n\r\ntext\r\n")
+    deliver_over_lmtp(user.replica, user.address, b"X-Spam: Yes\r\nSubject: second\r\n\r\ntext\r\n")
     user.imap("delete", "Junk")
-    deliver(user, b"X-Spam: Yes\r\nSubject: third\r\n\r\ntext\r\n")
+    deliver_over_lmtp(user.replica, user.address, b"X-Spam: Yes\r\nSubject: third\r\n\r\ntext\r\n")
     assert user.expect({"Old": ["first"], "Junk": ["third"]}) == ["second"]
 
 
@@ -114,7 +102,7 @@ def test_only_moves_train_rspamd_even_if_it_is_down(user):
     fill(user, "INBOX", 3)
     with stopped("rspamd", user.primary):
         move(user, "INBOX", "1:3", "Junk")
-        deliver(user, b"X-Spam: Yes\r\nSubject: delivered\r\n\r\ntext\r\n")
+        deliver_over_lmtp(user.replica, user.address, b"X-Spam: Yes\r\nSubject: delivered\r\n\r\ntext\r\n")
         status = ("systemctl", "is-active", "ha-mail-junk-learning.service")
         until(lambda: on(user.primary, *status, check=False) == "active\n", 30, "training waits for rspamd")
     assert lessons(user, user.primary) == ["learnt 3 of 3 messages as spam"]
@@ -125,24 +113,24 @@ def test_only_moves_train_rspamd_even_if_it_is_down(user):
 
 
 def test_a_redirect_keeps_its_signature_and_seal(user, subject):
-    activate(user, 'redirect "away@foreign.test";')
+    user.activate_script('redirect "away@foreign.test";')
     receive(user.address, subject, body=AWKWARD_BODY)
-    arrival = lab_internet.wait_for(subject)
+    arrival = internet.wait_for(subject)
     assert (arrival.spf, arrival.dmarc, arrival.arc) == ("pass", "pass", "pass")
     assert arrival.raw.endswith(AWKWARD_BODY.replace(b"\r\n", b"\n"))
 
 
 def test_a_redirect_keeps_a_colleague_as_author(user, subject):
-    activate(user, 'redirect "away@foreign.test";')
-    deliver(user, lab_internet.compose(COLLEAGUE, user.address, subject))
-    arrival = lab_internet.wait_for(subject)
+    user.activate_script('redirect "away@foreign.test";')
+    deliver_over_lmtp(user.replica, user.address, internet.compose(COLLEAGUE, user.address, subject))
+    arrival = internet.wait_for(subject)
     assert (arrival.message["From"], arrival.dmarc) == (COLLEAGUE, "pass")
 
 
 def test_a_vacation_reply_comes_from_the_alias(user, alias, subject):
-    activate(user, 'vacation "Away";')
+    user.activate_script('vacation "Away";')
     receive(alias, subject)
-    arrival = lab_internet.wait_for(subject)
+    arrival = internet.wait_for(subject)
     assert (arrival.message["From"], arrival.dmarc) == (alias, "pass")
 
 
@@ -156,13 +144,13 @@ def test_a_vacation_reply_comes_from_the_alias(user, alias, subject):
     ],
 )
 def test_a_script_sends_only_as_its_owner(user, subject, commands):
-    activate(user, commands)
+    user.activate_script(commands)
     # The accounts' domain is not in the inventory, so it has no records of its own.
     names = [("dkim1._domainkey", "TXT"), ("dkim2._domainkey", "TXT"), ("_dmarc", "TXT")]
-    records = [(f"{name}.{DOMAIN}", kind, lab_internet.published(f"{name}.alpha.test", kind)) for name, kind in names]
-    with lab_internet.records(*records):
+    records = [(f"{name}.{DOMAIN}", kind, internet.published(f"{name}.alpha.test", kind)) for name, kind in names]
+    with internet.records(*records):
         receive(user.address, subject)
-        arrival = lab_internet.wait_for(subject)
+        arrival = internet.wait_for(subject)
     assert (arrival.message.get_all("From"), arrival.dmarc) == ([user.address], "pass")
     assert COLLEAGUE.encode() not in arrival.raw
 

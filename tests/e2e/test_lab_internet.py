@@ -4,8 +4,9 @@ import ipaddress
 import re
 import uuid
 
-import lab_internet as internet
 import pytest
+
+from tests.support.lab import internet
 
 FRIEND, STRICT, FORWARDER = "friend@foreign.test", "someone@strict.test", "forwarder@plain.test"
 PASSING = [{"domain": "foreign.test", "selector": "lab", "result": "pass"}]

@@ -1,14 +1,17 @@
 """docs/ldap.md against two slapd. The tests run in this order, and share their entries."""
 
 import contextlib
+import functools
 import json
 import time
 import uuid
 
 import pytest
-from moving_in import LAB, MAIL1, drop_domain, play, run, settings, sql, users, wait_until
 
 from lab.game_day import runbooks
+from tests.support import waiting
+from tests.support.lab.moving_in import LAB, MAIL1, drop_domain, play, settings, sql, users
+from tests.torture.lab import run
 
 DOMAIN = f"l{uuid.uuid4().hex[:6]}.test"
 UNIT = f"ou={DOMAIN},dc=lab"
@@ -16,6 +19,8 @@ SERVERS = ("ldap1", "ldap2")
 SETTINGS, PROGRAM = "/etc/ha-mail/ldap/settings.json", "/usr/local/lib/ha-mail/ldap-sync"
 PEOPLE, PASSWORD = 450, "from LDAP ü"
 LOCAL = f"local@{DOMAIN}"
+
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def ldap(*command, ldif="", servers=SERVERS):
@@ -63,9 +68,7 @@ def frozen(*servers):
         yield
     finally:
         LAB.outside.run("systemctl", "kill", "--signal=CONT", *(f"lab-{server}" for server in servers))
-        wait_until(
-            lambda: not any("down" in node.run(PROGRAM, "servers") for node in LAB.mailservers), 60, "LDAP is up"
-        )
+        wait_for(lambda: not any("down" in node.run(PROGRAM, "servers") for node in LAB.mailservers), 60, "LDAP is up")
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -94,7 +97,7 @@ def test_all_pages_are_copied_and_a_second_run_changes_nothing():
     sql("INSERT INTO mail.ldap_sync VALUES (true, now(), '{}') ON CONFLICT (only_row) DO UPDATE SET time = now()")
     assert f"account p449@{DOMAIN}: created" in play("sync_ldap", "--check") and enabled() == 0
     sql("DELETE FROM mail.ldap_sync")
-    wait_until(lambda: enabled() == PEOPLE, 180, "the timer has synchronized")
+    wait_for(lambda: enabled() == PEOPLE, 180, "the timer has synchronized")
     assert "needs no change" in play("sync_ldap")
     assert sql(f"SELECT mailbox FROM mail.recipients('team@{DOMAIN}') ORDER BY 1") == [f"p1@{DOMAIN}", f"p2@{DOMAIN}"]
 
@@ -119,17 +122,17 @@ def test_ldap_checks_the_passwords_of_its_accounts_alone():
 def test_logins_survive_a_frozen_server_and_delivery_needs_none():
     with frozen("ldap1"):
         began = time.monotonic()
-        wait_until(lambda: login("p3") == "OK", 30, "the other server answers")
+        wait_for(lambda: login("p3") == "OK", 30, "the other server answers")
         print(f"logged in {time.monotonic() - began:.1f} s after the first server froze")
         assert [login(f"p{number}") for number in range(4, 10)] == ["OK"] * 6
     with frozen(*SERVERS):
         MAIL1.run("sendmail", "-f", "x@foreign.test", f"also.p3@{DOMAIN}", stdin="Subject: x\n\nx\n")
-        wait_until(lambda: MAIL1.run("doveadm", "search", "-u", f"p3@{DOMAIN}", "all"), 60, "the message is delivered")
+        wait_for(lambda: MAIL1.run("doveadm", "search", "-u", f"p3@{DOMAIN}", "all"), 60, "the message is delivered")
         assert "UNAVAILABLE" in login("p3") and login("local", "local") == "OK"
         assert isinstance(sync(), str) and enabled() == PEOPLE
         MAIL1.run("systemctl", "start", "ha-mail-ldap-sync")
         assert MAIL1.run("grep", "-c", "^ha_mail_ldap_server_up.* 0.0", "/run/ha-mail-metrics/ldap.prom") == "2\n"
-    wait_until(lambda: login("p3") == "OK", 60, "logins work again")
+    wait_for(lambda: login("p3") == "OK", 60, "logins work again")
 
 
 def test_the_runbook_repairs_a_stopped_proxy():
@@ -168,5 +171,5 @@ def test_a_rename_keeps_the_mail_and_a_new_person_does_not_inherit_it():
     add(person("successor", "p20"))
     [problem] = sync()["problems"]
     assert "belongs to another account" in problem and "FAILED" in login("p20")
-    wait_until(lambda: login("married") == login("p3") == "OK", 10, "both addresses work")
+    wait_for(lambda: login("married") == login("p3") == "OK", 10, "both addresses work")
     assert MAIL1.run("doveadm", "search", "-u", f"married@{DOMAIN}", "all")

@@ -5,23 +5,21 @@ client on its local socket, so that a former leader is still asked to commit whi
 """
 
 import contextlib
+import functools
 import json
 import os
-import pathlib
 import subprocess
-import sys
 import threading
 import time
 import uuid
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
+from tests.support import waiting
+from tests.support.lab import LAB, MAILSERVERS
+from tests.support.lab.cluster import wait_for_health
+from tests.torture.lab import Node
 
-from tests.torture.lab import Node, wait_until  # noqa: E402
-
-NAMES = ["mail1", "mail2", "mail3"]
 RUNS = int(os.environ.get("RUNS", "1"))
 AIM_SECONDS, RESIGN_SECONDS, TTL_SECONDS = 10, 10, 20
 # For a busy test machine; the lease alone takes longer than that. ALLOWANCE=0 tests the aim itself.
@@ -42,6 +40,8 @@ while True:
     except psycopg2.Error:
         time.sleep(0.25)
 """
+
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def sql(node, statement):
@@ -71,7 +71,7 @@ def wait_for_cluster(nodes):
             and not any(is_fencing(node) for node in nodes)
         )
 
-    wait_until(is_complete, 240, "one leader, two synchronous replicas and no fence")
+    wait_for(is_complete, 240, "one leader, two synchronous replicas and no fence")
     leader = next(member["Member"] for member in members if member["Role"] == "Leader")
     return sorted(nodes, key=lambda node: node.name != leader)
 
@@ -82,14 +82,13 @@ def rearm(node):
 
 @pytest.fixture(name="nodes", scope="module")
 def fixture_nodes():
-    nodes = [Node(os.environ["LAB"], name) for name in NAMES]
+    nodes = [Node(LAB, name) for name in MAILSERVERS]
     sql(wait_for_cluster(nodes)[0], "CREATE TABLE IF NOT EXISTS fence_test (id text)")
     yield nodes
     leader = wait_for_cluster(nodes)[0]
     sql(leader, "DROP TABLE fence_test")
     rearm(leader)
-    check = ["ansible-playbook", "playbooks/check-health.yml"]
-    wait_until(lambda: not subprocess.run(check, cwd=ROOT, capture_output=True, check=False).returncode, 300, "health")
+    wait_for_health(300, timeout=None, interval=0.5)
 
 
 @contextlib.contextmanager
@@ -108,7 +107,7 @@ def writers(nodes):
     for thread in threads:
         thread.start()
     try:
-        wait_until(lambda: len(confirmed) > 20, 60, "commits before the fault")
+        wait_for(lambda: len(confirmed) > 20, 60, "commits before the fault")
         yield confirmed
     finally:
         for node in nodes:
@@ -125,7 +124,7 @@ def fail_over(nodes, fault, armed=True):
     since = int(time.time())
     with writers(nodes) as confirmed:
         with fault(leader, replicas):
-            wait_until(lambda: sum(node is not leader for _, node, _ in confirmed) > 40, 90, "commits at a new leader")
+            wait_for(lambda: sum(node is not leader for _, node, _ in confirmed) > 40, 90, "commits at a new leader")
             # A frozen leader may report a commit after the thaw that a replica had confirmed before the freeze.
             during_fault = list(confirmed)
         new_leader = wait_for_cluster(nodes)[0]
@@ -237,7 +236,7 @@ def test_a_deposed_leader_that_returns_within_its_lease_does_not_promote_itself(
         with cut(leader, replicas):
             yield
             assert f"members/{leader.name}" not in etcd_keys(replicas[0]), "its lease was not revoked"
-            wait_until(lambda: "demoted self" in patroni_log(leader, since), 30, "the leader demotes itself")
+            wait_for(lambda: "demoted self" in patroni_log(leader, since), 30, "the leader demotes itself")
         wait_for_cluster(nodes)
         assert "promoted self" not in patroni_log(leader, since)
 
@@ -278,7 +277,7 @@ def test_one_replica_alone_deposes_no_leader(nodes):
     rearm(leader)
     since = int(time.time())
     with writers(nodes) as confirmed, dropping(replica, chain(replica, "ingress", "tcp sport { 5432, 8008 }")):
-        wait_until(lambda: "it is still the leader" in fence_log([replica], since), 30, "the vote is withdrawn")
+        wait_for(lambda: "it is still the leader" in fence_log([replica], since), 30, "the vote is withdrawn")
     assert {node for _, node, _ in confirmed} == {leader} == {wait_for_cluster(nodes)[0]}
 
 

@@ -4,19 +4,17 @@ Runs on the control host of a lab (LAB) that is up, with accounts. Slow on purpo
 """
 
 import contextlib
+import functools
 import json
-import os
-import pathlib
-import subprocess
 import time
 import uuid
 from xml.etree import ElementTree
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
-MAILSERVERS = ("mail1", "mail2", "mail3")
+from tests.support import ROOT, nodes, playbooks
+from tests.support.waiting import wait_for, wait_for_value
+
 ANNA, BEN = "anna@alpha.test", "ben@alpha.test"
 # Where mail to the Internet ends: this address, this maildir of `outside`.
 SINK, MAILDIR = "ledger-sink@foreign.test", "/var/mail/foreign"
@@ -38,24 +36,14 @@ client.starttls(context=mail_clients.tls_context(site["ca_file"]))
 client.sendmail(site["sender"], [plan.planned(site, number)["to"]], plan.compose(site, run, number, 0))
 """
 
-
-def run(*command, check=True, **kwargs):
-    """Run a command; its output is in the message when it fails."""
-    result = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False, cwd=ROOT, **kwargs)
-    assert not check or result.returncode == 0, (
-        f"{' '.join(command)}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
-    )
-    return result
-
-
-def on(node, *command, **kwargs):
-    """Run a command on a node; return what it prints."""
-    return run("podman", "exec", "-i", f"{LAB}-{node}", *command, **kwargs).stdout
+on = functools.partial(nodes.on, timeout=600)
 
 
 def playbook(name, ledger, *arguments, **kwargs):
     """Run one of the ledger's playbooks."""
-    return run("ansible-playbook", f"playbooks/ledger-{name}.yml", "-e", f"ledger_name={ledger}", *arguments, **kwargs)
+    return playbooks.run(
+        f"playbooks/ledger-{name}.yml", "-e", f"ledger_name={ledger}", *arguments, timeout=600, **kwargs
+    )
 
 
 class Ledger:
@@ -86,11 +74,12 @@ class Ledger:
 
     def wait_for(self, what, count, seconds=300):
         """Wait until so many messages were sent, accepted or seen."""
-        deadline = time.monotonic() + seconds
-        while (status := self.status())[what] < count:
-            assert time.monotonic() < deadline, f"{count} {what} expected: {status}"
-            time.sleep(1)
-        return status
+        return wait_for_value(
+            self.status,
+            lambda status: status[what] >= count,
+            seconds,
+            lambda status: f"{count} {what} expected: {status}",
+        )
 
     def records(self):
         return [json.loads(line) for line in on("outside", "cat", f"{self.dir}/ledger.jsonl").splitlines()]
@@ -187,12 +176,12 @@ def test_a_rehearsal_sends_nothing_and_tells_what_is_in_the_way(ledger):
 def test_nothing_done_nothing_found(ledger):
     # The sink holds mail of another run already.
     on("outside", "install", "-d", "-o", "mail", "-g", "mail", MAILDIR, f"{MAILDIR}/new")
-    on("outside", "tee", ELSE, input="Message-ID: <00000000.0@ledger.invalid>\n\n")
+    on("outside", "tee", ELSE, stdin="Message-ID: <00000000.0@ledger.invalid>\n\n")
     ledger.start()
     refused = playbook("start", ledger.name, check=False)
-    assert refused.returncode and "A ledger is already running" in refused.stdout + refused.stderr
+    assert refused.returncode and "A ledger is already running" in refused.output
     refused = playbook("report", ledger.name, check=False)
-    assert refused.returncode and "is running; stop it first" in refused.stdout + refused.stderr
+    assert refused.returncode and "is running; stop it first" in refused.output
     ledger.wait_for("seen", 20)
     playbook("stop", ledger.name)
     _result, report, folder = ledger.report()
@@ -211,7 +200,7 @@ def test_nothing_done_nothing_found(ledger):
     assert in_mailbox(ANNA, report["run"]) == in_mailbox(BEN, report["run"]) == in_sink(report["run"]) == []
     assert in_sink("00000000") == ["new/of-another-run"]
     refused = playbook("stop", ledger.name, check=False)
-    assert refused.returncode and "is not running" in refused.stdout + refused.stderr
+    assert refused.returncode and "is not running" in refused.output
 
 
 def test_it_says_exactly_what_was_done(ledger):
@@ -220,10 +209,9 @@ def test_it_says_exactly_what_was_done(ledger):
     run_id = ledger.run_id()
     # Refused: one server takes no message for some seconds, and says so with 5xx.
     with changed("mail1", "smtpd_data_restrictions", "reject"):
-        deadline = time.monotonic() + 60
-        while not any(record.get("outcome") == "refused" for record in ledger.records()):
-            assert time.monotonic() < deadline
-            time.sleep(1)
+        wait_for(
+            lambda: any(record.get("outcome") == "refused" for record in ledger.records()), 60, "no message was refused"
+        )
     # Held: what Postfix has at that moment and takes until the release stays in its queue.
     held_on = "mail2"
     on(held_on, "postconf", "-e", "defer_transports=lmtp,smtp")
@@ -240,11 +228,8 @@ def test_it_says_exactly_what_was_done(ledger):
     on("outside", "rm", f"{MAILDIR}/{gone}")
     on("outside", "cp", f"{MAILDIR}/{copied}", f"{MAILDIR}/{copied}-again")
     on("mail1", "doveadm", "expunge", "-u", ANNA, "mailbox", "*", "header", "Message-ID", f"<{run_id}.{lost}@")
-    on("outside", "python3", "-", ledger.dir, run_id, str(twice), input=RESEND)
-    deadline = time.monotonic() + 60
-    while len(in_mailbox(BEN, run_id, twice)) < 2:
-        assert time.monotonic() < deadline
-        time.sleep(1)
+    on("outside", "python3", "-", ledger.dir, run_id, str(twice), stdin=RESEND)
+    wait_for(lambda: len(in_mailbox(BEN, run_id, twice)) >= 2, 60, "the second copy has not arrived")
     result, report, folder = ledger.report(check=False)
     assert result.returncode != 0, "mail was lost and duplicated, and the playbook passed"
     found = states(report)

@@ -1,35 +1,23 @@
 """The cluster lock over ssh. Runs on the control host of a lab (LAB) that is up, and changes no service."""
 
 import json
-import os
-import pathlib
-import subprocess
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.lab import MAILSERVERS
+
 SECONDS = 30
 SITE = ("site.yml", "--limit=lb1", "--tags=resolver")
 
 
 def leases():
     command = ["test", "-e", "/var/lib/ha-mail-lock/lease.json"]
-    return sum(
-        subprocess.run(["podman", "exec", f"{os.environ['LAB']}-{node}", *command], check=False).returncode == 0
-        for node in ("mail1", "mail2", "mail3")
-    )
+    return sum(nodes.run(node, *command, check=False, timeout=None).returncode == 0 for node in MAILSERVERS)
 
 
 def play(name, *arguments, code):
-    done = subprocess.run(
-        ["ansible-playbook", f"playbooks/{name}", *arguments],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    assert done.returncode == code, done.stdout[-3000:] + done.stderr[-1000:]
-    return " ".join(done.stdout.split())
+    return one_line(playbooks.run(f"playbooks/{name}", *arguments, code=code, timeout=300).stdout)
 
 
 def test_a_long_run_excludes_others_until_it_ends(tmp_path):
@@ -52,12 +40,8 @@ def test_a_long_run_excludes_others_until_it_ends(tmp_path):
             ]
         )
     )
-    with subprocess.Popen(
-        ["ansible-playbook", holder, "-e", f"mail_lock_seconds={SECONDS}"],
-        cwd=ROOT,
-        text=True,
-        stdout=subprocess.PIPE,
-        env={**os.environ, "PYTHONUNBUFFERED": "1"},
+    with playbooks.start(
+        holder, "-e", f"mail_lock_seconds={SECONDS}", stderr=None, env={"PYTHONUNBUFFERED": "1"}
     ) as run:
         try:
             assert any("TASK [Hold]" in line for line in run.stdout) and leases() == 3

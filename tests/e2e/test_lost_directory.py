@@ -1,15 +1,14 @@
 """The mail disks meet another directory, or none. Runs on the control host of a lab (LAB) that is up, with accounts."""
 
-from test_nodes_come_and_go import playbook
-from test_second_copies import MAILSERVERS, on, settled, until
-from test_store_cases import database_leader
+from tests.support.commands import one_line
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.directory import sql
+from tests.support.lab.operations import playbook
+from tests.support.lab.replication import settled, until
+from tests.support.nodes import on
 
 ANNA, RECORD, MARK = "anna@alpha.test", "/etc/ha-mail/directory-id", "/srv/mail/.directory"
 FOREIGN = "20200101-100000-000001"
-
-
-def sql(statement, database="mail"):
-    return on(database_leader(), "runuser", "-u", "postgres", "--", "psql", "-XAt", database, "-c", statement).strip()
 
 
 def test_a_foreign_disk_fails_the_probe_and_a_foreign_directory_the_lookup():
@@ -30,11 +29,11 @@ def test_a_lost_directory_is_refused_until_it_is_restored():
     on("mail1", "sh", "-c", f"echo Subject: before the loss | doveadm save -u {ANNA}")
     playbook("backup")
     before = sql(state)
-    sql("DROP DATABASE mail WITH (FORCE)", "postgres")
+    sql("DROP DATABASE mail WITH (FORCE)", database="postgres")
     try:
         output = playbook("site", "--tags", "directory", code=2)
-        assert "mail.ha.restore -e what=directory" in " ".join(output.split())
-        assert not sql("SELECT 1 FROM pg_database WHERE datname = 'mail'", "postgres")
+        assert "mail.ha.restore -e what=directory" in one_line(output)
+        assert not sql("SELECT 1 FROM pg_database WHERE datname = 'mail'", database="postgres")
     finally:
         playbook("restore", "-e", "what=directory")
     assert sql(state) == before

@@ -4,11 +4,15 @@ Runs on the control host of a lab (LAB) that is up, with accounts and the replic
 """
 
 import json
-import subprocess
 import time
 
 import pytest
-from test_node_loss import LAB, ROOT, fixture_clients, healthy  # noqa: F401 - a fixture that all tests here use
+
+from tests.support import ROOT
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import check_health
+from tests.support.nodes import on
+from tests.support.waiting import wait_for
 
 TINY, DAVE = "tiny@beta.test", "dave@beta.test"  # with a quota of 1 MB, and with a larger one
 LIB = "/usr/local/lib/ha-mail"
@@ -62,43 +66,26 @@ start_copy() { systemctl start dovecot ha-mail-replicator; }
 ON_IMAGE = "mountpoint -q /srv/mail && findmnt -no SOURCE /srv/mail | grep -q ^/dev/loop || exit 1\n"
 
 
-def on(node, script, program="bash"):
-    """Run a script on a node; return what it prints."""
-    done = subprocess.run(
-        ["podman", "exec", "-i", f"{LAB}-{node}", program, "-"],
-        input=script,
-        capture_output=True,
-        text=True,
-        timeout=300,
-        check=False,
-    )
-    assert done.returncode == 0, f"{node}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
-    return done.stdout.strip()
+def run_script(node, script, program="bash"):
+    """What it prints."""
+    return on(node, program, "-", stdin=script, timeout=300, strip=True)
 
 
 def client(user, code):
     """Run code as this user, from outside; return its ``result``."""
     script = f"USER = {user!r}\n{SITE}{CLIENT}{code}\nimap.logout()\nprint(json.dumps(result))"
-    return json.loads(on("outside", script, "python3"))
+    return json.loads(run_script("outside", script, "python3"))
 
 
 def holders(user):
     """The two mailservers that store the user's mailbox, the preferred one first."""
-    seat = on("mail1", f"doveadm user -f seat {user}")
-    return json.loads(on("mail1", "cat /etc/ha-mail/replicator.json"))["seats"][seat]
-
-
-def until(condition, seconds, what):
-    """Wait until the condition holds."""
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
-        time.sleep(1)
+    seat = run_script("mail1", f"doveadm user -f seat {user}")
+    return json.loads(run_script("mail1", "cat /etc/ha-mail/replicator.json"))["seats"][seat]
 
 
 def free_bytes(node):
     """Free space of the mail disk, with its reserve."""
-    numbers = on(node, "df --output=avail -B1 /srv/mail | tail -1; du -sB1 /srv/mail/.reserve | cut -f1")
+    numbers = run_script(node, "df --output=avail -B1 /srv/mail | tail -1; du -sB1 /srv/mail/.reserve | cut -f1")
     return sum(int(number) for number in numbers.split())
 
 
@@ -117,15 +104,15 @@ def fixture_small_disks():
     nodes = holders(DAVE)
     try:
         for node in nodes:
-            on(node, OWN_DISK + "to_own_disk")
-            until(lambda: healthy().returncode == 0, 240, f"a healthy cluster after {node} got its disk")
+            run_script(node, OWN_DISK + "to_own_disk")
+            wait_for(lambda: check_health().returncode == 0, 240, f"a healthy cluster after {node} got its disk")
         yield nodes
     finally:
-        on(nodes[0], "rm -f /srv/mail/.test-fill")
-        on(nodes[1], "rm -f /srv/mail/.test-fill")
+        run_script(nodes[0], "rm -f /srv/mail/.test-fill")
+        run_script(nodes[1], "rm -f /srv/mail/.test-fill")
         for node in nodes:
-            on(node, OWN_DISK + "copy_place >$here/brick; from_own_disk")
-            until(lambda: healthy().returncode == 0, 240, f"a healthy cluster after {node} gave its disk back")
+            run_script(node, OWN_DISK + "copy_place >$here/brick; from_own_disk")
+            wait_for(lambda: check_health().returncode == 0, 240, f"a healthy cluster after {node} gave its disk back")
 
 
 def test_users_cannot_store_mail_in_the_folder(tiny):
@@ -149,12 +136,12 @@ result = subjects("INBOX"), subjects(DELETED)""",
 def test_sieve_keeps_in_the_inbox_what_it_would_file_there(tiny, folder):
     primary, sieve = holders(tiny)[0], "doveadm -o doveadm_port=0 sieve"
     script = f'require ["fileinto", "mailbox"]; fileinto :create "{folder}";'
-    on(primary, f"echo '{script}' | {sieve} put -u {tiny} -a limits")
+    run_script(primary, f"echo '{script}' | {sieve} put -u {tiny} -a limits")
     try:
         client(tiny, 'send("filed")')
-        until(lambda: client(tiny, 'result = subjects("INBOX")') == ["filed"], 30, "the message in INBOX")
+        wait_for(lambda: client(tiny, 'result = subjects("INBOX")') == ["filed"], 30, "the message in INBOX")
     finally:
-        on(primary, f"{sieve} delete -u {tiny} -a limits")
+        run_script(primary, f"{sieve} delete -u {tiny} -a limits")
     assert client(tiny, """result = subjects(DELETED), imap.list('""', '"Recently deleted/*"')[1]""") == [[], [None]]
 
 
@@ -166,9 +153,9 @@ for number in range(10):
     assert append("INBOX", f"m{number}", 300)[0] == "OK"
     empty("INBOX")""",
     )
-    until(lambda: client(tiny, "result = subjects(DELETED)") == ["m7", "m8", "m9"], 20, "the three newest are left")
+    wait_for(lambda: client(tiny, "result = subjects(DELETED)") == ["m7", "m8", "m9"], 20, "the three newest are left")
     search = f"doveadm -o doveadm_port=0 search -u {tiny} mailbox 'Recently deleted' | wc -l"
-    until(lambda: [on(node, search) for node in holders(tiny)] == ["3", "3"], 20, "three on each copy")
+    wait_for(lambda: [run_script(node, search) for node in holders(tiny)] == ["3", "3"], 20, "three on each copy")
     assert client(
         tiny,
         """
@@ -188,17 +175,19 @@ imap.create("Limits")
 for number in range(4):
     assert append("Limits", f"large{number}", 1000)[0] == "OK" """,
     )
-    on(small_disks[0], f"{LIB}/replicator wait 60")
+    run_script(small_disks[0], f"{LIB}/replicator wait 60")
     fill = ON_IMAGE + "fallocate -l $(($(df --output=avail -B1 /srv/mail | tail -1) - {left})) /srv/mail/.test-fill"
     for node in small_disks:
-        on(node, fill.format(left="$(df --output=size -B1 /srv/mail | tail -1) / 20"))
-    warned = healthy()
+        run_script(node, fill.format(left="$(df --output=size -B1 /srv/mail | tail -1) / 20"))
+    warned = check_health()
     assert warned.returncode != 0 and "mail_store_min_free_percent" in warned.stdout, warned.stdout[-3000:]
     for node in small_disks:
-        on(node, "rm /srv/mail/.test-fill; sync -f /srv/mail\n" + fill.format(left=262144))
+        run_script(node, "rm /srv/mail/.test-fill; sync -f /srv/mail\n" + fill.format(left=262144))
     for node in small_disks:
-        until(lambda node=node: on(node, "ls /run | grep -cx ha-mail-disk-full; true") == "1", 10, "the flag")
-        assert on(node, f"{LIB}/mail-store-probe").startswith("ok")
+        wait_for(
+            lambda node=node: run_script(node, "ls /run | grep -cx ha-mail-disk-full; true") == "1", 10, "the flag"
+        )
+        assert run_script(node, f"{LIB}/mail-store-probe").startswith("ok")
     time.sleep(10)  # Dovecot reloads, and ends the sessions that began before
     before = free_bytes(small_disks[0])
     client(
@@ -212,16 +201,18 @@ empty("Trash")
 empty("Limits")
 assert {subject!r} not in subjects("INBOX")""",
     )
-    until(lambda: free_bytes(small_disks[0]) > before + 3_000_000, 30, "deleting frees space")
+    wait_for(lambda: free_bytes(small_disks[0]) > before + 3_000_000, 30, "deleting frees space")
     assert subject not in client(DAVE, 'result = subjects("INBOX")'), "the delivery is deferred"
     for node in small_disks:
-        on(node, "rm /srv/mail/.test-fill")
+        run_script(node, "rm /srv/mail/.test-fill")
     for node in small_disks:
-        until(
-            lambda node=node: on(node, "ls /srv/mail/.reserve | wc -l; ls /run | grep -c disk-full; true") == "8\n0",
+        wait_for(
+            lambda node=node: (
+                run_script(node, "ls /srv/mail/.reserve | wc -l; ls /run | grep -c disk-full; true") == "8\n0"
+            ),
             20,
             "a complete reserve, and no flag",
         )
     time.sleep(10)  # as above
-    until(lambda: subject in client(DAVE, 'result = subjects("INBOX")'), 240, "the deferred message")
+    wait_for(lambda: subject in client(DAVE, 'result = subjects("INBOX")'), 240, "the deferred message")
     client(DAVE, 'assert append("Limits", "one more")[0] == imap.delete("Limits")[0] == "OK"')

@@ -8,22 +8,28 @@ import json
 import os
 
 import pytest
-from hoster_lab import on, until
-from test_nodes_come_and_go import LAB, ledger, playbook, run, timed, wait_until_healthy
-from test_paging import received
-from test_second_copies import TUNNEL, stopped
 
-MAILSERVERS = ("mail1", "mail2", "mail3")
+from tests.support import nodes
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.alerts import received
+from tests.support.lab.cluster import stopped
+from tests.support.lab.ledger import ledger
+from tests.support.lab.operations import playbook, timed, wait_until_healthy
+from tests.support.lab.replication import TUNNEL
+from tests.support.waiting import wait_for
+
 # The layout has no monitoring, so the first run of site.yml also turns it on for a shared store.
 MONITORED = ["-e", json.dumps({"mail_monitoring": True})]
 MOVING = [*MONITORED, "-e", "mail_store_next_path=/srv/mailboxes"]
 MOVED = [*MONITORED, "-e", json.dumps({"mail_store_strategy": "replicated", "mail_store_path": "/srv/mailboxes"})]
 DAVE = "dave@beta.test"
 
+on = functools.partial(nodes.on, timeout=3600)
+
 
 def home(node):
     """Where a mailserver finds his mailbox."""
-    return run("podman", "exec", f"{LAB}-{node}", "doveadm", "user", "-f", "home", DAVE).strip()
+    return on(node, "doveadm", "user", "-f", "home", DAVE).strip()
 
 
 @functools.cache
@@ -33,7 +39,8 @@ def mailbox():
 
 
 def has_open_replays(node):
-    return json.loads(on(node, "/usr/local/lib/ha-mail/queue-journal status --json", check=False).stdout)["requests"]
+    status = nodes.shell(node, "/usr/local/lib/ha-mail/queue-journal status --json", check=False)
+    return json.loads(status.stdout)["requests"]
 
 
 def contents(nodes):
@@ -51,37 +58,26 @@ def contents(nodes):
         "mailbox",
         "Sent",
     ]
-    return [
-        sorted(run("podman", "exec", f"{LAB}-{node}", *question).replace("\\Recent", "").replace(" ", "").splitlines())
-        for node in nodes
-    ]
+    return [sorted(on(node, *question).replace("\\Recent", "").replace(" ", "").splitlines()) for node in nodes]
 
 
 def holders():
     """The mailservers that have a copy of his mailbox on their disks."""
-    return [
-        node
-        for node in MAILSERVERS
-        if run("podman", "exec", f"{LAB}-{node}", "sh", "-c", f"ls -d /srv/mailboxes/{mailbox()} || true")
-    ]
+    return [node for node in MAILSERVERS if on(node, "sh", "-c", f"ls -d /srv/mailboxes/{mailbox()} || true")]
 
 
 @pytest.mark.skipif(os.environ.get("LAYOUT") != "shared", reason="nothing is shared there")
 def test_a_site_changes_its_strategy_while_mail_flows():
     assert "expected a directory on the mailservers' own disks" in playbook("migrate-store", code=2)
     for number in range(5):
-        run(
-            "podman",
-            "exec",
-            f"{LAB}-mail1",
+        on(
+            "mail1",
             "sh",
             "-c",
             f"printf 'Subject: {number}\\n\\n{number}\\n' | doveadm -o doveadm_port=0 save -u {DAVE} -m Sent",
         )
-    run(
-        "podman",
-        "exec",
-        f"{LAB}-mail1",
+    on(
+        "mail1",
         "doveadm",
         "-o",
         "doveadm_port=0",
@@ -118,7 +114,12 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         with stopped(TUNNEL, holders()[0]):
             assert "does not answer" in playbook(*back, code=2)
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mailboxes/{mailbox()}"}
-        until(lambda: not any(map(has_open_replays, MAILSERVERS)), 120, "the queue journal has no open replay")
+        wait_for(
+            lambda: not any(map(has_open_replays, MAILSERVERS)),
+            120,
+            "the queue journal has no open replay",
+            interval=0.2,
+        )
         timed(*back)
         assert {home(node) for node in MAILSERVERS} == {f"/srv/mail/{mailbox()}"}
         assert contents(MAILSERVERS) == [before] * 3
@@ -129,5 +130,5 @@ def test_a_site_changes_its_strategy_while_mail_flows():
         timed("site", *MOVED)
         assert "FULL STRENGTH" in wait_until_healthy(*MOVED)
     assert contents(holders()) == [before, before]
-    assert run("podman", "exec", f"{LAB}-mail1", "sh", "-c", "pgrep -l gluster || echo none").strip() == "none"
+    assert on("mail1", "sh", "-c", "pgrep -l gluster || echo none").strip() == "none"
     assert received(0, alertname="Heartbeat") and not received(0, severity="page")

@@ -8,8 +8,11 @@ import secrets
 import time
 
 import pytest
-from test_second_copies import MAILSERVERS, on, seats, settled, until
-from test_store_cases import sql
+
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.directory import sql
+from tests.support.lab.replication import seats, settled, until
+from tests.support.nodes import on
 
 DOMAIN, PASSWORD = f"series{secrets.token_hex(4)}.test", secrets.token_hex(12)
 ACCOUNTS, USED = 2000, 18

@@ -3,13 +3,13 @@
 Runs on the control host of a lab (LAB) that is up. That they do what they say is tested by the scenarios of their roles.
 """
 
-import pathlib
 import re
-import subprocess
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+from tests.support.commands import one_line
+
 COMMANDS = re.findall(
     r"(?m)^    (ansible-playbook .*?)(?: +#.*)?$", (ROOT / "docs/operations.md").read_text(encoding="utf-8")
 )
@@ -28,9 +28,9 @@ def test_there_are_commands():
 
 @pytest.mark.parametrize("command", dict.fromkeys(COMMANDS))
 def test_it_runs(command):
-    words = [*command.split(), "-i", "inventories/lab/hosts.yml", "--check"]
-    done = subprocess.run(words, capture_output=True, text=True, timeout=600, check=False, cwd=ROOT)
+    _program, *arguments = command.split()
+    done = playbooks.run(*arguments, "-i", "inventories/lab/hosts.yml", "--check", check=False, timeout=600)
     refusal = next((sentence for name, sentence in REFUSED.items() if name in command), None)
-    assert done.returncode == (2 if refusal else 0) and (refusal or "") in " ".join(done.stdout.split()), (
+    assert done.returncode == (2 if refusal else 0) and (refusal or "") in one_line(done.stdout), (
         done.stdout[-3000:] + done.stderr[-1000:]
     )

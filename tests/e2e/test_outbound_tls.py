@@ -4,53 +4,47 @@ Runs on the control host of a lab (LAB) with mail_internet. NODES names the mail
 """
 
 import contextlib
+import functools
 import os
-import subprocess
 import time
 import uuid
 
-import lab_internet
 import pytest
 
+from tests.support import nodes, waiting
+from tests.support.lab import internet
+from tests.support.mail import sendmail
+
 NODES = os.environ.get("NODES", "mail1 mail2 mail3").split()
+NODE = NODES[0]
 POLICY_UNIT = "ha-mail-tls-policy"
 NO_PERMITTED_HOST = "server unavailable or unable to receive mail"
 
-
-def on(*command, node=NODES[0], stdin="", check=True):
-    argv = ["podman", "exec", "-i", f"{lab_internet.LAB}-{node}", *command]
-    return subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=90, check=check).stdout.strip()
-
-
-def wait_for(condition, seconds=60):
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline
-        time.sleep(0.5)
-    return found
+on = functools.partial(nodes.on, timeout=90, strip=True)
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def invocation(unit):
-    return on("systemctl", "show", "--value", "--property=InvocationID", unit)
+    return on(NODE, "systemctl", "show", "--value", "--property=InvocationID", unit)
 
 
 def policy(domain):
-    return on("postmap", "-q", domain, "socketmap:unix:/run/ha-mail-tls-policy:policy", check=False)
+    return on(NODE, "postmap", "-q", domain, "socketmap:unix:/run/ha-mail-tls-policy:policy", check=False)
 
 
-def attempt(domain, node=NODES[0]):
+def attempt(domain, node=NODE):
     """Send a message, and return Postfix's log line for the first attempt. A deferred one is deleted."""
     recipient, since = f"tls-{uuid.uuid4().hex}@{domain}", f"--since=@{int(time.time())}"
-    message = lab_internet.compose("anna@alpha.test", recipient, "TLS").decode()
-    on("/usr/sbin/sendmail", "-f", "anna@alpha.test", recipient, node=node, stdin=message)
+    message = internet.compose("anna@alpha.test", recipient, "TLS").decode()
+    sendmail(node, "-f", "anna@alpha.test", recipient, message=message, timeout=90)
     search = ["journalctl", "--quiet", "--output=cat", since, f"--grep=to=<{recipient}>.*status="]
-    line = wait_for(lambda: on(*search, node=node, check=False), 120).splitlines()[0]
+    line = wait_for(lambda: on(node, *search, check=False), 120).splitlines()[0]
     if "status=sent" not in line:
-        on("postsuper", "-d", line.partition(":")[0], node=node)
+        on(node, "postsuper", "-d", line.partition(":")[0])
     return line
 
 
-def assert_deferred(domain, reason, node=NODES[0]):
+def assert_deferred(domain, reason, node=NODE):
     line = attempt(domain, node)
     assert "status=deferred" in line
     assert reason in line
@@ -61,19 +55,19 @@ def uncached(change):
     """Apply a change of the lab's DNS so that the node sees its beginning and its end at once."""
     try:
         with change:
-            on("unbound-control", "reload")
+            on(NODE, "unbound-control", "reload")
             yield
     finally:
-        on("unbound-control", "reload")
+        on(NODE, "unbound-control", "reload")
 
 
 @contextlib.contextmanager
 def stopped(unit):
-    on("systemctl", "stop", f"{unit}.socket", f"{unit}.service")
+    on(NODE, "systemctl", "stop", f"{unit}.socket", f"{unit}.service")
     try:
         yield
     finally:
-        on("systemctl", "start", unit)
+        on(NODE, "systemctl", "start", unit)
 
 
 @pytest.mark.parametrize("domain", ["dane.test", "STS.test", "insecure.test", "plain.test"])
@@ -96,20 +90,20 @@ def test_mail_to_an_unauthenticated_server_is_deferred(node, domain, reason):
 
 
 def test_right_tlsa_records_override_a_wrong_policy():
-    right = lab_internet.published("_25._tcp.mx.dane.test", "TLSA")
-    with uncached(lab_internet.records(("_25._tcp.mx.sts-wrong.test", "TLSA", right))):
+    right = internet.published("_25._tcp.mx.dane.test", "TLSA")
+    with uncached(internet.records(("_25._tcp.mx.sts-wrong.test", "TLSA", right))):
         assert "status=sent" in attempt("sts-wrong.test")
 
 
 def test_a_failed_tlsa_lookup_does_not_fall_back_to_the_policy():
-    with uncached(lab_internet.failing("_tcp.mx.sts-dane-wrong.test")):
+    with uncached(internet.failing("_tcp.mx.sts-dane-wrong.test")):
         assert_deferred("sts-dane-wrong.test", "TLS")
 
 
 def test_a_policy_outlasts_its_record_and_a_restart():
     assert policy("sts-wrong.test").startswith("secure ")
-    with uncached(lab_internet.records(("_mta-sts.sts-wrong.test", "TXT", []))):
-        on("systemctl", "restart", POLICY_UNIT)
+    with uncached(internet.records(("_mta-sts.sts-wrong.test", "TXT", []))):
+        on(NODE, "systemctl", "restart", POLICY_UNIT)
         assert_deferred("sts-wrong.test", NO_PERMITTED_HOST)
 
 
@@ -127,7 +121,7 @@ def test_a_stopped_daemon_downgrades_nothing(unit, domain, reason):
 )
 def test_a_killed_or_frozen_daemon_returns(unit, signal, seconds):
     before = invocation(unit)
-    on("systemctl", "kill", "--kill-whom=main", f"--signal={signal}", unit)
+    on(NODE, "systemctl", "kill", "--kill-whom=main", f"--signal={signal}", unit)
     wait_for(lambda: invocation(unit) not in {before, ""}, seconds)
     assert "status=sent" in attempt("sts.test")
 
@@ -135,21 +129,21 @@ def test_a_killed_or_frozen_daemon_returns(unit, signal, seconds):
 @contextlib.contextmanager
 def dns_dropped(match=""):
     chain = f'chain replies {{ type filter hook input priority 0; iif != "lo" th sport 53 {match} drop; }}'
-    on("nft", f"table inet test_outbound_tls {{ {chain}; }}")
+    on(NODE, "nft", f"table inet test_outbound_tls {{ {chain}; }}")
     try:
         yield
     finally:
-        on("nft", "delete table inet test_outbound_tls")
+        on(NODE, "nft", "delete table inet test_outbound_tls")
 
 
 def test_an_outage_of_dns_defers_mail_and_restarts_nothing():
     before = [invocation("unbound"), invocation(POLICY_UNIT)]
     with dns_dropped():
-        on("unbound-control", "reload")
+        on(NODE, "unbound-control", "reload")
         assert_deferred("sts.test", "try again")
-        on("/usr/local/lib/ha-mail/check-unbound")
-        on("/usr/local/lib/ha-mail/check-tls-policy")
-    wait_for(lambda: policy("sts.test"))
+        on(NODE, "/usr/local/lib/ha-mail/check-unbound")
+        on(NODE, "/usr/local/lib/ha-mail/check-tls-policy")
+    wait_for(lambda: policy("sts.test"), 60)
     assert [invocation("unbound"), invocation(POLICY_UNIT)] == before
 
 
@@ -163,7 +157,7 @@ for number in range(30):
 """
     # The first label begins at byte 21 of the datagram.
     with dns_dropped(f"@th,168,32 0x{b'slow'.hex()}"):
-        on("python3", "-c", queries)
-        assert "slow." in on("unbound-control", "dump_requestlist")
+        on(NODE, "python3", "-c", queries)
+        assert "slow." in on(NODE, "unbound-control", "dump_requestlist")
         wait_for(lambda: policy("sts.test"), 10)
         assert "status=sent" in attempt("dane.test")

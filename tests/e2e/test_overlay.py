@@ -5,7 +5,11 @@ import re
 import time
 
 import pytest
-from hoster_lab import NODES, address, greets, is_healthy, on, public, until
+
+from tests.support import nodes
+from tests.support.lab.cluster import is_healthy
+from tests.support.lab.hoster import NODES, address, greets, public
+from tests.support.waiting import wait_for
 
 CHECK = "/usr/local/lib/ha-mail/overlay check"
 # A VXLAN packet with one broadcast frame.
@@ -18,26 +22,29 @@ socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(frame, (sys.argv[1], 478
 @contextlib.contextmanager
 def router_rules(rules):
     table = f"table inet test {{\nchain forward {{\ntype filter hook forward priority -1;\n{rules}\n}}\n}}\n"
-    on("router1", "nft -f -", input=table)
+    nodes.shell("router1", "nft -f -", stdin=table)
     try:
         yield
     finally:
-        on("router1", "nft delete table inet test")
+        nodes.shell("router1", "nft delete table inet test")
 
 
 def counted(node, what):
-    return sum(map(int, re.findall(r"packets (\d+)", on(node, f"nft list {what}").stdout)))
+    return sum(map(int, re.findall(r"packets (\d+)", nodes.shell(node, f"nft list {what}").stdout)))
 
 
 @pytest.mark.parametrize("node", NODES)
 def test_a_scan_from_outside_finds_only_the_intended_ports(node):
-    on("outside", "command -v nmap || apt-get -qq install --no-install-recommends nmap")
-    scan = on("outside", f"nmap -n -Pn -p- --min-rate 5000 --max-retries 1 -oG - {public(node)}").stdout
+    nodes.shell("outside", "command -v nmap || apt-get -qq install --no-install-recommends nmap")
+    scan = nodes.shell("outside", f"nmap -n -Pn -p- --min-rate 5000 --max-retries 1 -oG - {public(node)}").stdout
     assert {int(port) for port in re.findall(r"(\d+)/open/", scan)} == {22, 25, 465, 587, 993, 995, 4190}
     # A silent UDP port cannot be told from a filtered one, so the firewall is asked too.
     ports = "53,123,4789,5353,5355,10102,51820"
-    assert "/open/" not in on("outside", f"nmap -n -Pn -sU -p {ports} --max-retries 1 -oG - {public(node)}").stdout
-    rules = on(node, "nft list chain inet ha_mail_host input").stdout
+    assert (
+        "/open/"
+        not in nodes.shell("outside", f"nmap -n -Pn -sU -p {ports} --max-retries 1 -oG - {public(node)}").stdout
+    )
+    rules = nodes.shell(node, "nft list chain inet ha_mail_host input").stdout
     assert re.findall(r"^\s*udp dport (\d+) counter", rules, re.MULTILINE) == ["51820"]
 
 
@@ -52,40 +59,42 @@ def test_only_wireguard_crosses_the_router():
 
 def test_a_neighbour_at_the_hoster_cannot_reach_into_the_overlay():
     inside, before = address("mail1", "hamail0"), counted("mail1", "chain inet ha_mail_overlay tunnel_only")
-    on("router1", f"{SEND_FRAME} {public('mail1')}")
+    nodes.shell("router1", f"{SEND_FRAME} {public('mail1')}")
     assert counted("mail1", "chain inet ha_mail_overlay tunnel_only") == before + 1
-    on("router1", f"ip route add {inside} via {public('mail1')}")
+    nodes.shell("router1", f"ip route add {inside} via {public('mail1')}")
     try:
-        assert on("router1", f"ping -c1 -w2 {inside}", check=False).returncode
-        on("router1", f"ping -c1 -w2 {public('mail1')}")
+        assert nodes.shell("router1", f"ping -c1 -w2 {inside}", check=False).returncode
+        nodes.shell("router1", f"ping -c1 -w2 {public('mail1')}")
     finally:
-        on("router1", f"ip route del {inside}")
+        nodes.shell("router1", f"ip route del {inside}")
 
 
 def test_the_check_names_a_path_that_drops_large_packets_and_a_closed_port():
-    assert "1370 bytes" in on("mail1", CHECK).stdout
+    assert "1370 bytes" in nodes.shell("mail1", CHECK).stdout
     with router_rules(f"ip daddr {public('mail2')} udp dport 51820 meta length > 1400 drop"):
-        result = on("mail1", CHECK, check=False)
+        result = nodes.shell("mail1", CHECK, check=False)
     assert result.returncode == 1 and "mail2 answers small packets" in result.stdout and "mail3" not in result.stdout
     with router_rules(f"ip daddr {public('mail2')} udp dport 51820 drop"):
-        assert "mail2 does not answer" in on("mail1", CHECK, check=False).stdout
+        assert "mail2 does not answer" in nodes.shell("mail1", CHECK, check=False).stdout
         # As in a run that is limited to one node.
-        assert "1 peers answer" in on("mail1", f"{CHECK} mail1").stdout
-    until(is_healthy, 180, "the cluster is fully redundant again")
+        assert "1 peers answer" in nodes.shell("mail1", f"{CHECK} mail1").stdout
+    wait_for(is_healthy, 180, "the cluster is fully redundant again", interval=0.2)
 
 
 def test_wireguard_comes_back_after_a_crash_and_a_restart_moves_no_seat():
-    on("mail2", "systemctl kill --signal KILL ha-mail-wireguard")
-    until(lambda: on("mail2", CHECK, check=False).returncode == 0, 10, "mail2 reaches its peers")
-    until(is_healthy, 180, "the cluster is fully redundant again")
-    transitions = on("mail2", "cat /run/ha-mail/vrrp/*").stdout
-    on("mail2", f"systemctl restart ha-mail-overlay; sleep 3; {CHECK}")
-    assert on("mail2", "cat /run/ha-mail/vrrp/*").stdout == transitions
+    nodes.shell("mail2", "systemctl kill --signal KILL ha-mail-wireguard")
+    wait_for(
+        lambda: nodes.shell("mail2", CHECK, check=False).returncode == 0, 10, "mail2 reaches its peers", interval=0.2
+    )
+    wait_for(is_healthy, 180, "the cluster is fully redundant again", interval=0.2)
+    transitions = nodes.shell("mail2", "cat /run/ha-mail/vrrp/*").stdout
+    nodes.shell("mail2", f"systemctl restart ha-mail-overlay; sleep 3; {CHECK}")
+    assert nodes.shell("mail2", "cat /run/ha-mail/vrrp/*").stdout == transitions
 
 
 def test_a_bulk_transfer_from_postgresql_keeps_to_the_rate_limit():
     began = time.monotonic()
-    received = on(
+    received = nodes.shell(
         "mail1",
         """export PGSERVICEFILE=/etc/ha-mail/pg_service.conf PGOPTIONS=-cstatement_timeout=0
                                psql -XAt 'service=mail-any host=mail2.nodes.ha.test' \

@@ -4,37 +4,20 @@ Runs on the control host of a healthy lab (LAB) with monitoring.
 """
 
 import contextlib
+import functools
 import json
 import time
 
 import pytest
-from test_node_loss import LAB, run
-from test_remedies import BALANCERS, on, wait_for
+
+from tests.support import nodes, playbooks
+from tests.support.lab import BALANCERS
+from tests.support.lab.alerts import first_received, open_pages, received
+from tests.support.waiting import wait_for
 
 PAGE_SECONDS = 60
-RECEIVED = "/var/log/alerts.jsonl"
 
-
-def received(since, status="firing", **labels):
-    alerts = map(json.loads, on("outside", "cat", RECEIVED).splitlines())
-    return [
-        alert
-        for alert in alerts
-        if alert["received"] > since and alert["status"] == status and labels.items() <= alert["labels"].items()
-    ]
-
-
-def first_received(since, seconds, status="firing", **labels):
-    return wait_for(lambda: received(since, status, **labels), seconds, lambda: received(since))[0]
-
-
-def open_pages():
-    query = ["amtool", "alert", "query", "--active", "--silenced", "--inhibited", "--output=json", "severity=page"]
-    return [alert["labels"] for monitor in ("ops1", "mail3") for alert in json.loads(on(monitor, *query))]
-
-
-def playbook(name, *arguments, check=True):
-    return run("ansible-playbook", f"playbooks/{name}.yml", *arguments, timeout=400, check=check)
+on = functools.partial(nodes.on, timeout=60, strip=True)
 
 
 @contextlib.contextmanager
@@ -53,25 +36,25 @@ def stopped(unit, nodes):
 @pytest.fixture(autouse=True)
 def fixture_pages_end():
     yield
-    wait_for(lambda: not open_pages(), 300, open_pages)
+    wait_for(lambda: not open_pages(), 300, open_pages, interval=3)
 
 
 def test_a_healthy_lab_sends_heartbeats_and_a_requested_test_page():
     since = time.time()
     assert not open_pages()
-    playbook("check-alerts")
+    playbooks.run("playbooks/check-alerts.yml", timeout=400)
     assert [alert for alert in received(since) if "Test" in alert["labels"]["alertname"]]
     first_received(since, 150, alertname="Heartbeat")
 
 
 def test_a_service_outage_pages_with_one_monitor_dead_and_is_reported():
-    run("podman", "pause", f"{LAB}-ops1")
+    nodes.podman("pause", nodes.container("ops1"))
     try:
         with stopped("haproxy", BALANCERS) as since:
             delay = first_received(since, 2 * PAGE_SECONDS, alertname="ServiceDown")["received"] - since
             repaired = time.time()
     finally:
-        run("podman", "unpause", f"{LAB}-ops1")
+        nodes.podman("unpause", nodes.container("ops1"))
     print(f"ServiceDown after {delay:.1f} s")
     assert delay <= PAGE_SECONDS
     first_received(since, 180, "resolved", alertname="ServiceDown")
@@ -88,9 +71,9 @@ def test_a_service_outage_pages_with_one_monitor_dead_and_is_reported():
 def test_a_seat_outage_pages_and_can_be_acknowledged():
     with stopped("dovecot", ["mail1", "mail2"]) as since:
         delay = first_received(since, 2 * PAGE_SECONDS, alertname="SeatDown")["received"] - since
-        playbook("acknowledge", "-e", "alert=SeatDown minutes=10")
+        playbooks.run("playbooks/acknowledge.yml", "-e", "alert=SeatDown minutes=10", timeout=400)
         assert "SeatDown" in on("mail3", "amtool", "alert", "query", "--silenced")
-    wait_for(lambda: not open_pages(), 300, open_pages)
-    playbook("acknowledge", "-e", "minutes=0")
+    wait_for(lambda: not open_pages(), 300, open_pages, interval=3)
+    playbooks.run("playbooks/acknowledge.yml", "-e", "minutes=0", timeout=400)
     print(f"SeatDown after {delay:.1f} s")
     assert delay <= PAGE_SECONDS

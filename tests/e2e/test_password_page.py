@@ -1,15 +1,13 @@
 """The password page in Chromium, and who wins when the user, the inventory and an import each have a password."""
 
-import sys
 import time
 import uuid
 
 import pytest
-from moving_in import HASHES, LAB, PASSWORD, ROOT, drop_domain, play, sql, users, wait_until
 
-sys.path.insert(0, str(ROOT / "tests/monitoring"))
-
-import headless_browser
+from tests.support import ROOT, headless_browser
+from tests.support.lab.moving_in import HASHES, LAB, PASSWORD, drop_domain, play, sql, users
+from tests.support.waiting import wait_for
 
 DOMAIN = f"p{uuid.uuid4().hex[:6]}.test"
 LISTED, IMPORTED, GUESSED = (f"{name}@{DOMAIN}" for name in ("listed", "imported", "guessed"))
@@ -59,17 +57,18 @@ def fixture_browser(tmp_path, monkeypatch):
 def submit(browser, *values):
     """Types into the fields in their order, and returns the message of the next page."""
     browser.call("Page.navigate", url=URL)
-    wait_until(
+    wait_for(
         lambda: browser.evaluate("!!document.querySelector('form') && !document.querySelector('[role]')"),
         60,
         "the form",
+        interval=0.5,
     )
     for place, value in enumerate(values):
         browser.evaluate(f"document.forms[0].elements[{place}].focus()")
         browser.call("Input.insertText", text=value)
     browser.evaluate("document.querySelector('button').click()")
     message = "document.querySelector('[role]')?.textContent"
-    wait_until(lambda: browser.evaluate(message), 60, "the answer")
+    wait_for(lambda: browser.evaluate(message), 60, "the answer", interval=0.5)
     return browser.evaluate(message)
 
 
@@ -86,7 +85,7 @@ def test_a_user_changes_the_password_in_a_browser(browser):
     browser.screenshot(ROOT / ".cache/test/password-page.png")
     assert "is wrong" in submit(browser, LISTED, "not this one", NEW, NEW)
     assert "is changed" in submit(browser, f" {LISTED.upper()}", PASSWORD, NEW, NEW)
-    wait_until(lambda: works(LISTED, NEW), 10, "the new password works")
+    wait_for(lambda: works(LISTED, NEW), 10, "the new password works", interval=0.5)
     assert not works(LISTED, PASSWORD)
 
 

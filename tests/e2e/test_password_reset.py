@@ -7,7 +7,13 @@ import subprocess
 import uuid
 
 import pytest
-from test_account_changes import LAB, PASSWORD, ROOT, command, on, until
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.lab.account_changes import PASSWORD, account_variables
+from tests.support.mail import sendmail
+from tests.support.nodes import on
+from tests.support.waiting import wait_for
 
 MARK = uuid.uuid4().hex[:6]
 VICTIM, OLD_NAME, OTHER, DISABLED, REMOVED = (
@@ -17,18 +23,17 @@ PROTOCOLS = 5
 
 
 def accounts(*entries, options=(), code=0, **variables):
-    argv = [*command(*entries, **variables), *options]
-    done = subprocess.run(argv, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    assert done.returncode == code, done.stdout[-4000:] + done.stderr[-2000:]
-    return " ".join((done.stdout + done.stderr).split())
+    done = playbooks.run(
+        "playbooks/accounts.yml", *options, variables=account_variables(*entries, **variables), code=code, timeout=None
+    )
+    return one_line(done.output)
 
 
 @contextlib.contextmanager
 def logged_in(*names, password=PASSWORD):
     """Yields a function that counts the open sessions of each login name."""
     program = (ROOT / "tests/e2e/held_sessions.py").read_text()
-    argv = ["podman", "exec", "-i", f"{LAB}-outside", "python3", "-c", program]
-    with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as client:
+    with nodes.start("outside", "python3", "-c", program, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
 
         def count(line=""):
             print(line, file=client.stdin, flush=True)
@@ -69,5 +74,9 @@ def test_a_reset_that_misses_nodes_fails_and_the_next_run_finishes_it():
         accounts(reset)
         assert count() == {OTHER: PROTOCOLS}
     with logged_in(VICTIM, password=reset["password"]):
-        on("mail1", "sendmail", VICTIM, given=f"Subject: {MARK}\n\ntext\n")
-        until(lambda: on("mail1", "doveadm", "search", "-u", VICTIM, "subject", MARK), 60, "no mail was delivered")
+        sendmail("mail1", VICTIM, message=f"Subject: {MARK}\n\ntext\n", timeout=300)
+        wait_for(
+            lambda: on("mail1", "doveadm", "search", "-u", VICTIM, "subject", MARK, timeout=300),
+            60,
+            "no mail was delivered",
+        )

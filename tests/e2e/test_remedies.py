@@ -3,37 +3,28 @@
 Runs on the control host of a healthy lab (LAB) with monitoring and accounts, while no playbook holds the cluster lock.
 """
 
+import functools
 import json
-import os
-import subprocess
 import time
 import uuid
 
 import pytest
 
-LAB = os.environ["LAB"]
-MAIL, BALANCERS = ["mail1", "mail2", "mail3"], ["lb1", "lb2"]
+from tests.support import nodes, waiting
+from tests.support.lab import BALANCERS, MAILSERVERS
+from tests.support.mail import sendmail
+
 STATE = "/var/lib/ha-mail-health"
 USERS = ["anna@alpha.test", "ben@alpha.test"]
 REPAIR_SECONDS = 120
 OUTAGE_SECONDS = 60  # all checks run once, and the remedies read their results
 
-
-def on(node, *command, check=True, stdin=""):
-    argv = ["podman", "exec", "-i", f"{LAB}-{node}", *command]
-    return subprocess.run(argv, input=stdin, capture_output=True, text=True, timeout=60, check=check).stdout.strip()
+on = functools.partial(nodes.on, timeout=60, strip=True)
+wait_for = functools.partial(waiting.wait_for, interval=3)
 
 
 def journal(node, since):
     return on(node, "journalctl", "--unit=ha-mail-health", "--output=cat", f"--since=@{int(since)}")
-
-
-def wait_for(condition, seconds, explain):
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline, explain()
-        time.sleep(3)
-    return found
 
 
 def acts(node, since, flushes=False):
@@ -50,7 +41,7 @@ def members(node):
 
 
 def send(subject):
-    on("mail1", "/usr/sbin/sendmail", "-f", USERS[0], *USERS, stdin=f"Subject: {subject}\n\nx\n")
+    sendmail("mail1", "-f", USERS[0], *USERS, message=f"Subject: {subject}\n\nx\n", timeout=60)
 
 
 def assert_delivered(subject, copies, seconds):
@@ -70,7 +61,7 @@ def queue():
 
 
 def reset_limits():
-    for node in MAIL + BALANCERS:
+    for node in MAILSERVERS + BALANCERS:
         on(node, "sh", "-c", f"! rm {STATE}/remedies.json || systemctl restart ha-mail-health")
 
 
@@ -142,12 +133,12 @@ def assert_recorded(node, unit, since, outcome):
 
 
 def test_a_hang_on_all_nodes_restarts_nothing(freeze):
-    frozen = [freeze(node, "postfix") for node in MAIL]
+    frozen = [freeze(node, "postfix") for node in MAILSERVERS]
     since = frozen[0][2]
     wait_for(
-        lambda: all("postfix is not known to work on" in journal(node, since) for node in MAIL),
+        lambda: all("postfix is not known to work on" in journal(node, since) for node in MAILSERVERS),
         REPAIR_SECONDS,
-        lambda: [journal(node, since) for node in MAIL],
+        lambda: [journal(node, since) for node in MAILSERVERS],
     )
     time.sleep(20)  # longer than the last probe and the evidence that precede a restart
     for node, unit, _, old_invocation in frozen:
@@ -168,7 +159,7 @@ def test_dovecot_and_haproxy_are_repaired_and_mail_is_kept(freeze):
 
 def test_the_database_leader_and_postfix_are_repaired(freeze):
     (leader,) = (member["Member"] for member in members("mail1") if member["Role"] == "Leader")
-    other = next(node for node in MAIL if node != leader)
+    other = next(node for node in MAILSERVERS if node != leader)
     for fault in [freeze(leader, "patroni"), freeze(other, "postfix")]:
         assert_repaired(*fault)
 

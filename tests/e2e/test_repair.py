@@ -12,10 +12,12 @@ import re
 import shlex
 
 import node_state
-from hoster_lab import ROOT, is_healthy, on, run, until
 from node_state import PROGRAMS
 
 from ansible_collections.mail.ha.plugins.module_utils._node_programs import project
+from tests.support import ROOT, nodes, playbooks
+from tests.support.lab.cluster import is_healthy
+from tests.support.waiting import wait_for
 
 SEED = int(os.environ.get("SEED") or 1)
 # One node of each group is damaged, which preserves the quorums and a live copy of each mailbox.
@@ -71,7 +73,7 @@ def find_targets(node, state):
         return {path for pattern in patterns for path in fnmatch.filter(paths, pattern) if attribute in paths[path]}
 
     paths = entries("path")
-    marked = set(on(node, "grep -rIl 'Ansible managed' /etc /usr/local/sbin").stdout.splitlines()) - SPARED
+    marked = set(nodes.shell(node, "grep -rIl 'Ansible managed' /etc /usr/local/sbin").stdout.splitlines()) - SPARED
     files = (marked | matching("sha256", *UNMARKED)) - SPARED
     units = {
         name
@@ -90,7 +92,7 @@ def find_targets(node, state):
         "link": matching("target", *LINKS),
         "launcher": {path for path in matching("sha256", f"{PROGRAMS}/[!.]*") if os.path.dirname(path) == PROGRAMS},
         "module": matching("sha256", f"{PROGRAMS}/current/ha_mail/*.py"),
-        "package": set(on(node, removable).stdout.split()) & entries("package").keys(),
+        "package": set(nodes.shell(node, removable).stdout.split()) & entries("package").keys(),
     }
 
 
@@ -116,7 +118,7 @@ def plan_damage(snapshot, seed):
 
 
 def run_site():
-    screen = run("ansible-playbook", "playbooks/site.yml", timeout=3600).stdout
+    screen = playbooks.run("playbooks/site.yml", timeout=3600).stdout
     print(*re.findall(r"Roles to apply:.*(?:\n  .*)*", screen))
     return screen
 
@@ -134,12 +136,12 @@ def accept_newer_versions(before, after, plan):
 
 
 def test_one_plain_run_repairs_random_damage():
-    until(is_healthy, 300, "the cluster is healthy before the damage")
+    wait_for(is_healthy, 300, "the cluster is healthy before the damage", interval=0.2)
     before = node_state.take()
     plan = plan_damage(before, SEED)
     for node, _, command in plan:
         print(f"SEED={SEED} {node}: {command}", flush=True)
-        on(node, command)
+        nodes.shell(node, command)
     damaged = node_state.differences(before, node_state.take())
 
     run_site()
@@ -148,7 +150,7 @@ def test_one_plain_run_repairs_random_damage():
     accept_newer_versions(before, after, plan)
     remaining = node_state.differences(before, after)
     assert not remaining, "\n".join(remaining)
-    until(is_healthy, 300, "the cluster is healthy after the repair")
+    wait_for(is_healthy, 300, "the cluster is healthy after the repair", interval=0.2)
     for node, target, command in plan:
         # A socket or the health daemon may start a stopped unit again.
         seen = any(line.startswith(f"{node}: ") and f" {target}: " in line for line in damaged)

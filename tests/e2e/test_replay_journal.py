@@ -3,49 +3,54 @@
 Runs on the control host of a lab (LAB) that is up, with accounts.
 """
 
+import functools
 import json
+import math
 import time
 
 import pytest
-from test_ledger import LAB, on, run
-from test_node_loss import is_probe, power_off
+
+from tests.support import nodes, playbooks, waiting
+from tests.support.commands import one_line
+from tests.support.lab import MAILSERVERS
+from tests.support.lab.cluster import wait_for_health
+from tests.support.lab.directory import is_probe
+from tests.support.mail import count_stored, sendmail
 
 ANNA, BEN = "anna@alpha.test", "ben@alpha.test"
 SINK, MAILDIR = "ledger-sink@foreign.test", "/var/mail/foreign"
 PROGRAM = "/usr/local/lib/ha-mail/queue-journal"
 REPLICATOR, JOURNAL = "/usr/local/lib/ha-mail/replicator", "/var/lib/ha-mail-queue-journal"
-MAILSERVERS = ("mail1", "mail2", "mail3")
+
+on = functools.partial(nodes.on, timeout=600)
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def replay(*words, check=True):
-    result = run("ansible-playbook", "playbooks/replay-journal.yml", "-e", "node=mail2", *words, check=check)
-    return result, " ".join(result.stdout.split())
+    result = playbooks.run("playbooks/replay-journal.yml", "-e", "node=mail2", *words, timeout=600, check=check)
+    return result, one_line(result.stdout)
 
 
 def send(subject, *recipients, sender="someone@foreign.test"):
     """A message that begins its way on mail2 -> its queue id."""
-    on(
+    sendmail(
         "mail2",
-        "sendmail",
         "-i",
         "-f",
         sender,
         "--",
         *recipients,
-        input=f"From: {sender}\nSubject: {subject}\n\n{'long ' * 300}\n.\nend\n",
+        message=f"From: {sender}\nSubject: {subject}\n\n{'long ' * 300}\n.\nend\n",
+        timeout=600,
     )
-    deadline = time.monotonic() + 20
-    while time.monotonic() < deadline:
+
+    def queue_id():
         for line in on("mail2", "postqueue", "-j").splitlines():
-            if all(f'"{recipient}"' in line for recipient in recipients[-1:]):
-                return line.partition('"queue_id": "')[2].partition('"')[0]
-        time.sleep(0.2)
-    raise AssertionError("it is not in the queue")
+            if f'"{recipients[-1]}"' in line:
+                return json.loads(line)["queue_id"]
+        return None
 
-
-def times(user, subject):
-    """How often somebody has a message."""
-    return len(on("mail1", "doveadm", "search", "-u", user, "mailbox", "*", "subject", subject).split()) // 2
+    return wait_for(queue_id, 20, "it is not in the queue", interval=0.2)
 
 
 def at_the_sink(subject):
@@ -58,47 +63,38 @@ def fixture_stuck():
     # A forward would get a new queue ID in its second pass through Postfix.
     on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp && postfix reload")
     yield
-    run("podman", "start", f"{LAB}-mail2", check=False)
+    nodes.power_on("mail2", timeout=600, check=False)
     on("mail2", "sh", "-c", "postconf -X defer_transports; systemctl reload postfix || true")
-    while run("ansible-playbook", "playbooks/check-health.yml", check=False).returncode:
-        time.sleep(2)
-
-
-def wait_for(what, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not what():
-        assert time.monotonic() < deadline, "it did not happen in time"
-        time.sleep(0.5)
+    wait_for_health(math.inf, timeout=600, interval=2)
 
 
 @pytest.mark.usefixtures("stuck")
 def test_the_queue_of_a_lost_mailserver():
     mark = f"lost-{time.time_ns()}"
     half = send(f"{mark}-half", ANNA, SINK)
-    wait_for(lambda: times(ANNA, f"{mark}-half") == 1)
+    wait_for(lambda: count_stored(ANNA, f"{mark}-half") == 1, 30)
     on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp,lmtp && postfix reload")
     none = send(f"{mark}-none", BEN)
     result, said = replay(check=False)
     assert result.returncode == 2 and "mail2 is alive, and delivers by itself what it has" in said, said[-2000:]
-    power_off("mail2")
+    nodes.power_off("mail2")
     time.sleep(21)
     _result, said = replay("--check")
-    assert half in said and none in said and times(BEN, f"{mark}-none") == 0
+    assert half in said and none in said and count_stored(BEN, f"{mark}-none") == 0
     _result, said = replay()
     assert f"to <{BEN}>: stored" in said and f"to <{SINK}>: queued" in said, said[-3000:]
-    wait_for(lambda: at_the_sink(f"{mark}-half") == "1")
+    wait_for(lambda: at_the_sink(f"{mark}-half") == "1", 30)
     _result, said = replay()
     assert "stored" not in said and "queued" not in said, "it is done once"
-    run("podman", "start", f"{LAB}-mail2")
+    nodes.power_on("mail2", timeout=600)
     wait_for(
-        lambda: run("podman", "exec", f"{LAB}-mail2", "systemctl", "is-active", "postfix", check=False).returncode == 0,
-        60,
+        lambda: nodes.run("mail2", "systemctl", "is-active", "postfix", timeout=600, check=False).returncode == 0, 60
     )
     queued = [line for line in on("mail2", "postqueue", "-j").splitlines() if not is_probe(json.loads(line)["sender"])]
     assert queued == [], "others have delivered it"
     assert "others have delivered it" in on("mail2", "journalctl", "-b", "-u", "postfix", "-o", "cat")
     for user, subject in ((ANNA, "half"), (BEN, "none")):
-        assert times(user, f"{mark}-{subject}") == 1
+        assert count_stored(user, f"{mark}-{subject}") == 1
     assert at_the_sink(f"{mark}-half") == "1"
 
 
@@ -121,14 +117,14 @@ def test_a_rolled_back_queue_is_replayed_but_not_what_was_removed():
         postconf -X defer_transports
         systemctl start ha-mail-queue-journal postfix""",
     )
-    wait_for(lambda: times(BEN, f"{mark}-0") == 1)
+    wait_for(lambda: count_stored(BEN, f"{mark}-0") == 1, 30)
     replay("-e", "gone=true")
-    assert [times(BEN, f"{mark}-{number}") for number in range(3)] == [1, 0, 0]
+    assert [count_stored(BEN, f"{mark}-{number}") for number in range(3)] == [1, 0, 0]
 
 
 def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     """The primary stores mail while it cannot reach the replica, and comes back without its mail disk."""
-    if run("podman", "exec", f"{LAB}-mail1", "test", "-e", REPLICATOR, check=False).returncode:
+    if nodes.run("mail1", "test", "-e", REPLICATOR, timeout=600, check=False).returncode:
         pytest.skip("a shared store needs no refill")
     mark = f"disk-{time.time_ns()}"
     for node in MAILSERVERS:
@@ -151,29 +147,18 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     others = [node for node in MAILSERVERS if node != primary]
 
     def copies(node, subject):
-        found = run(
-            "podman",
-            "exec",
-            f"{LAB}-{node}",
-            "doveadm",
-            "-o",
-            "doveadm_port=0",
-            "search",
-            "-u",
-            BEN,
-            "subject",
-            subject,
-            check=False,
+        found = nodes.run(
+            node, "doveadm", "-o", "doveadm_port=0", "search", "-u", BEN, "subject", subject, timeout=600, check=False
         )
         return len(found.stdout.splitlines())
 
     def deliver(subject):
-        on(others[0], "sendmail", "-i", BEN, input=f"Subject: {subject}\n\ntext\n")
+        sendmail(others[0], "-i", BEN, message=f"Subject: {subject}\n\ntext\n", timeout=600)
 
     deliver(f"{mark}-purged")
-    wait_for(lambda: copies(primary, f"{mark}-purged") == 1)
+    wait_for(lambda: copies(primary, f"{mark}-purged") == 1, 30)
     on(primary, "doveadm", "-o", "doveadm_port=0", "expunge", "-u", BEN, "mailbox", "*", "subject", f"{mark}-purged")
-    wait_for(lambda: not any(copies(node, f"{mark}-purged") for node in MAILSERVERS))
+    wait_for(lambda: not any(copies(node, f"{mark}-purged") for node in MAILSERVERS), 30)
     on(primary, REPLICATOR, "wait", "120")
     on(primary, "systemctl", "stop", "ha-mail-replicator-tunnel")
     try:
@@ -200,7 +185,7 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     replay("-e", f"node={primary}", "-e", "gone=true")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")
-    assert [times(BEN, f"{mark}-{name}") for name in (0, 1, 2, "purged")] == [1, 1, 1, 0]
+    assert [count_stored(BEN, f"{mark}-{name}") for name in (0, 1, 2, "purged")] == [1, 1, 1, 0]
 
 
 def test_nothing_is_accepted_without_a_copy():
@@ -210,15 +195,15 @@ def test_nothing_is_accepted_without_a_copy():
     for node in ("mail1", "mail2"):
         on(node, "systemctl", "stop", "ha-mail-queue-journal.socket", "ha-mail-queue-journal.service")
     try:
-        said = run("podman", "exec", f"{LAB}-mail3", PROGRAM, "status", check=False)
+        said = nodes.run("mail3", PROGRAM, "status", timeout=600, check=False)
         assert said.returncode == 1 and "so nothing is accepted" in said.stdout
         subject = f"alone-{time.time_ns()}"
-        on("mail3", "sendmail", "-i", BEN, input=f"Subject: {subject}\n\ntext\n")
+        sendmail("mail3", "-i", BEN, message=f"Subject: {subject}\n\ntext\n", timeout=600)
         time.sleep(5)
-        assert times(BEN, subject) == 0
+        assert count_stored(BEN, subject) == 0
     finally:
         for node in ("mail1", "mail2"):
             on(node, "systemctl", "start", "ha-mail-queue-journal.service")
     # What a program of the node itself sends waits, and goes when it can.
     on("mail3", "postfix", "reload")
-    wait_for(lambda: times(BEN, subject) == 1, 90)
+    wait_for(lambda: count_stored(BEN, subject) == 1, 90)

@@ -3,71 +3,26 @@
 Runs on the control host of a lab (LAB) that is up. Each test has an account of its own.
 """
 
-import json
 import secrets
 import subprocess
 import time
 
 import pytest
-from test_ledger import LAB, run
-from test_node_loss import fixture_clients  # noqa: F401
-from test_restores import PROGRAM, save
-from test_second_copies import TUNNEL, on, settled, stopped, until
-from test_store_cases import DELETED, DOMAIN, SEAT, fixture_domain, fixture_new_account, playbook, sql  # noqa: F401
 
-
-@pytest.fixture(name="user")
-def fixture_user(new_account):
-    return new_account(SEAT)
-
-
-def program(*words, code=0, stdin=""):
-    """The result of the backup program, or its errors."""
-    done = run("podman", "exec", "-i", f"{LAB}-ops1", *PROGRAM, *words, input=stdin, check=False)
-    assert done.returncode == code, done.stdout + done.stderr
-    return json.loads(done.stdout) if done.stdout else done.stderr
-
-
-def mail(user, *words, code=0):
-    return program("mail", f"--address={user.address}", *words, code=code)
-
-
-def whole_request(user):
-    system = on(
-        "mail1",
-        "psql",
-        "-XAth",
-        "/run/postgresql",
-        "-U",
-        "mail_reader",
-        "mail",
-        "-c",
-        "SELECT system_identifier FROM pg_control_system()",
-    ).strip()
-    return json.dumps({"system": system, "to_restore": {user.address: user.home.removeprefix("/srv/mail/")}})
-
-
-def whole(user, *words, code=0):
-    return program("site", "--only", *words, code=code, stdin=whole_request(user))
-
-
-def delete(user, folder, *subjects, for_good=False):
-    """As a client does; all messages if none is named."""
-    for name in (folder, DELETED) if for_good else (folder,):
-        uids = [str(uid) for uid, subject in user.uids(name)[1] if not subjects or subject in subjects]
-        user.imap("select", f'"{name}"')
-        user.imap("uid", "store", ",".join(uids), "+FLAGS", "(\\Deleted)")
-        user.imap("close")
-
-
-def lose(user):
-    """The mailbox is gone from both disks."""
-    until(settled, 180, "all copies are the same")
-    on(user.primary, "doveadm", "kick", "--", user.address, check=False)
-    with stopped("ha-mail-replicator", user.replica):
-        for node in (user.primary, user.replica):
-            on(node, "rm", "-rf", user.home)
-    until(settled, 180, "all copies are the same")
+from tests.support import nodes, playbooks
+from tests.support.lab.accounts import (
+    SEAT,
+    fixture_domain,  # noqa: F401
+    fixture_new_account,  # noqa: F401
+    fixture_user,  # noqa: F401
+)
+from tests.support.lab.backups import PROGRAM, program, save
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import playbook_output, stopped
+from tests.support.lab.directory import sql
+from tests.support.lab.replication import TUNNEL, settled, until
+from tests.support.lab.restores import delete, lose, mailbox_request, restore_mail, restore_mailbox
+from tests.support.nodes import on
 
 
 def set_quota(user, size):
@@ -90,11 +45,11 @@ def test_deleted_messages_return_to_their_folders_from_wherever_they_are(user):
     user.imap("select", "Work")
     user.imap("uid", "move", "2", "Later")
     before = user.everything()
-    said = run(
-        "ansible-playbook", "playbooks/restore.yml", "--check", "-e", f"what=mail merge=true address={user.address}"
+    said = playbooks.run(
+        "playbooks/restore.yml", "--check", "-e", f"what=mail merge=true address={user.address}", timeout=600
     ).stdout
     assert "4 messages would come back" in said and user.everything() == before
-    assert "4 messages came back" in playbook("restore", what="mail", merge=True, address=user.address)
+    assert "4 messages came back" in playbook_output("restore", what="mail", merge=True, address=user.address)
     expected = {
         "Work": ["kept", "in the first backup", "in the second backup", "recently deleted"],
         "Later": ["moved", "in no backup"],
@@ -104,7 +59,7 @@ def test_deleted_messages_return_to_their_folders_from_wherever_they_are(user):
         [],
         *[["Tax", "\\Flagged"]] * 3,
     ]
-    assert mail(user, "--merge")["messages"] == 0 and mail(user)["messages"] == 0
+    assert restore_mail(user, "--merge")["messages"] == 0 and restore_mail(user)["messages"] == 0
     user.expect(expected)
 
 
@@ -122,14 +77,14 @@ def test_a_deleted_folder_returns_with_its_subfolders_and_subscribed(user):
     save()
     for folder in ("Projects/One", "Projects/Empty", "Projects", "Projects2"):
         user.imap("delete", folder)
-    assert "Near names: 'Projects'" in mail(user, "--folder=Projcts", code=1)
+    assert "Near names: 'Projects'" in restore_mail(user, "--folder=Projcts", code=1)
     for _twice in range(2):
-        mail(user, "--merge", "--folder=Projects")
+        restore_mail(user, "--merge", "--folder=Projects")
     assert user.expect({"INBOX": ["top"], "Projects": ["top"], "Projects/One": ["below"]}) == ["other"]
     now = user.everything()
     assert {"Projects", "Projects/One", "Projects/Empty"} <= now["folders"].keys() & set(now["subscribed"])
     for _twice in range(2):
-        mail(user, "--folder=Projects2")
+        restore_mail(user, "--folder=Projects2")
     [restored] = [name for name in user.view() if name.startswith("Restored ")]
     assert user.view()[restored] == ["other"] and restored in user.everything()["subscribed"]
 
@@ -142,8 +97,9 @@ def test_a_restore_that_would_fill_the_quota_is_refused(user):
     user.append("INBOX", ["new"], 1000)
     for size, effect in ((1_800_000, "exceed the quota"), (1_950_000, "leave too little room")):
         set_quota(user, size)
-        assert effect in mail(user, "--merge", "--look", code=1) and effect in mail(user, "--merge", code=1)
-    assert mail(user, "--merge", "--", "subject", "small")["messages"] == 1
+        assert effect in restore_mail(user, "--merge", "--look", code=1)
+        assert effect in restore_mail(user, "--merge", code=1)
+    assert restore_mail(user, "--merge", "--", "subject", "small")["messages"] == 1
     user.receive("arrives")
     until(lambda: user.view() == {"INBOX": ["arrives", "new", "small"]}, 60, "the new message is delivered")
 
@@ -153,9 +109,9 @@ def test_success_needs_both_copies(user):
     save()
     delete(user, "INBOX", for_good=True)
     with stopped(TUNNEL, user.replica):
-        assert "on the primary only" in mail(user, "--merge", code=1)
+        assert "on the primary only" in restore_mail(user, "--merge", code=1)
     until(settled, 180, "all copies are the same")
-    assert mail(user, "--merge")["messages"] == 0
+    assert restore_mail(user, "--merge")["messages"] == 0
     user.expect({"INBOX": ["one"]})
 
 
@@ -185,14 +141,14 @@ def test_clients_carry_on_after_the_restore_of_a_lost_mailbox(user, backed_up_af
     if backed_up_after_the_loss:
         save()
         assert f"{user.address} is a new mailbox" in on("ops1", *PROGRAM, "show", "--as", "text")
-    assert whole(user, "--look")["messages"] == 5 and user.view() == {"INBOX": ["after the loss"]}
-    assert whole(user)["messages"] == 5
+    assert restore_mailbox(user, "--look")["messages"] == 5 and user.view() == {"INBOX": ["after the loss"]}
+    assert restore_mailbox(user)["messages"] == 5
     after = user.everything()
     assert "after the loss" in after["folders"]["INBOX"][1].pop()[3] and after == before
     assert user.uidls()[:-1] == uidls and lost_uidl not in user.uidls()
     assert sorted(user.sieve("LISTSCRIPTS")[0]) == sorted(scripts)
     save()
-    assert whole(user)["changed"] == 0
+    assert restore_mailbox(user)["changed"] == 0
     user.expect({"INBOX": ["one", "two", "delivered", "after the loss"], "INBOX/Below": ["below"]})
 
 
@@ -203,9 +159,9 @@ def test_the_queue_journal_adds_what_arrived_after_the_backup(user):
     user.receive("after the backup")
     until(lambda: len(user.view()["INBOX"]) == 2, 60, "the message is delivered")
     lose(user)
-    whole(user)
+    restore_mailbox(user)
     until(lambda: len(user.view()["INBOX"]) > 1, 120, "the journal repeats the delivery")
-    assert mail(user, "--merge")["messages"] == 0
+    assert restore_mail(user, "--merge")["messages"] == 0
     user.expect({"INBOX": ["before the backup", "after the backup"]})
 
 
@@ -225,32 +181,26 @@ def test_an_interrupted_restore_is_repeated_and_doubles_nothing(user, kind):
     count = f"$(find {user.home}/mail -name 'u.*' 2>/dev/null | wc -l)"
     watch = f"for _ in $(seq 1500); do [ {count} -lt 10 ] || exit 0; sleep 0.01; done; exit 1"
     unit = f"restore-{secrets.token_hex(4)}"
-    with subprocess.Popen(
-        [
-            "podman",
-            "exec",
-            "-i",
-            f"{LAB}-ops1",
-            "systemd-run",
-            "--pipe",
-            "--quiet",
-            "--collect",
-            f"--unit={unit}",
-            *PROGRAM,
-            *words,
-        ],
+    with nodes.start(
+        "ops1",
+        "systemd-run",
+        "--pipe",
+        "--quiet",
+        "--collect",
+        f"--unit={unit}",
+        *PROGRAM,
+        *words,
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
-        text=True,
     ) as started:
-        started.stdin.write(whole_request(user))
+        started.stdin.write(mailbox_request(user))
         started.stdin.close()
         on(user.primary, "sh", "-c", watch)
         on("ops1", "systemctl", "kill", "--signal=KILL", unit)
         assert not started.stdout.read(), "it had ended before it was interrupted"
     sql(f"UPDATE mail.accounts SET paused_until = now() WHERE address = '{user.address}'")
     save()
-    program(*words, stdin=whole_request(user))
+    program(*words, stdin=mailbox_request(user))
     user.expect({"Work": subjects[:60], "INBOX": subjects[60:]})
     assert user.everything()["folders"].keys() == before["folders"].keys()
     assert kind == "messages" or user.everything() == before
@@ -265,14 +215,14 @@ def test_an_account_gets_its_own_mailbox_and_never_that_of_another_owner(new_acc
     second = new_account(SEAT, first.address)
     second.append("INBOX", ["of the second owner"])
     save()
-    assert mail(second, "--merge")["messages"] == 0
-    assert "has no mailbox of this account" in mail(second, f"--at={moment}", code=1)
-    assert "has another owner now" in playbook("restore", 2, what="account", address=first.address, at=moment)
+    assert restore_mail(second, "--merge")["messages"] == 0
+    assert "has no mailbox of this account" in restore_mail(second, f"--at={moment}", code=1)
+    assert "has another owner now" in playbook_output("restore", 2, what="account", address=first.address, at=moment)
     sql(f"UPDATE mail.mailboxes SET kept_until = now() WHERE address = '{first.address}' AND kept_until IS NOT NULL")
     assert "has another owner now" in program("accounts", f"--at={moment}", "--look", code=1)
     other = f"old.{first.address}"
     for _twice in range(2):
-        playbook("restore", what="account", address=first.address, to=other, at=moment)
+        playbook_output("restore", what="account", address=first.address, to=other, at=moment)
     # Over TLS, the doveadm client of Dovecot 2.4.1 now and then waits for ever.
     fetch = f"timeout 20 doveadm -f flow fetch -u {other} hdr.subject all"
     assert on("mail1", "sh", "-c", f"{fetch} || {fetch}") == "hdr.subject=of the first owner\n"
@@ -284,7 +234,7 @@ def test_a_renamed_and_disabled_account_keeps_its_mailbox(user):
     moment, old, new = save(), user.address, f"new.{user.address}"
     lose(user)
     sql(f"UPDATE mail.accounts SET address = '{new}', enabled = false WHERE address = '{old}'")
-    said = playbook("restore", what="account", address=old, at=moment)
+    said = playbook_output("restore", what="account", address=old, at=moment)
     assert f"{new}: 1 messages came back" in said and f"{old} is called {new} now" in said and "is disabled" in said
-    playbook("restore", what="directory", at=moment)
+    playbook_output("restore", what="directory", at=moment)
     user.expect({"INBOX": ["one"]})

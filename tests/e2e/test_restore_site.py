@@ -3,27 +3,28 @@
 Runs on the control host of a lab (LAB) that is up, with accounts.
 """
 
-from test_ledger import on
-from test_node_loss import users
-from test_nodes_come_and_go import LAB, empty_machine, playbook, run, timed
+from tests.support import nodes
+from tests.support.lab.directory import users
+from tests.support.lab.operations import empty_machine, playbook, timed
+from tests.support.nodes import on
 
 BURNT = ("mail1", "mail2", "mail3")
 
 
 def messages():
     """Every message of every user, with its folder, where it is served."""
+    fetch = ("doveadm", "-f", "tab", "fetch", "-u")
     return {
-        user: sorted(on("mail1", "doveadm", "-f", "tab", "fetch", "-u", user, "mailbox guid", "all").splitlines()[1:])
-        for user in users()
+        user: sorted(on("mail1", *fetch, user, "mailbox guid", "all", timeout=600).splitlines()[1:]) for user in users()
     }
 
 
 def test_all_mailservers_burn():
-    on("mail1", "doveadm", "save", "-u", "anna@alpha.test", input="Subject: the last one\n\nHello\n")
+    on("mail1", "doveadm", "save", "-u", "anna@alpha.test", timeout=600, stdin="Subject: the last one\n\nHello\n")
     playbook("backup")
     before = messages()
     for node in BURNT:
-        run("podman", "kill", "--signal", "KILL", f"{LAB}-{node}")
+        nodes.kill(node, timeout=3600)
     for node in BURNT:
         empty_machine(node)
     timed("site")

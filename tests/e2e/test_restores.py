@@ -5,64 +5,28 @@ Runs on the control host of a lab (LAB) that is up, with accounts. The lab's own
 
 import base64
 import contextlib
-import datetime
+import functools
 import hashlib
 import json
-import pathlib
 import time
 
 import pytest
-from test_ledger import on, run
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.lab.backups import BACKUPS, PROGRAM, put, restore, save
+from tests.support.lab.directory import database_leader
+
 ANNA, BEN, DAVE = "anna@alpha.test", "ben@alpha.test", "dave@beta.test"
-KEPT = "/srv/mail-backup"
 # Of no password that anybody has.
 HASH = "{SSHA512}" + base64.b64encode(hashlib.sha512(b"nobody" + b"salt").digest() + b"salt").decode()
-PROGRAM = ("runuser", "-u", "ha-mail-backup", "--", "/usr/local/lib/ha-mail/backup")
+
+on = functools.partial(nodes.on, timeout=600)
 
 
 def playbook(name, *arguments, **kwargs):
-    result = run("ansible-playbook", f"playbooks/{name}.yml", *arguments, **kwargs)
-    return result, " ".join(result.stdout.split())
-
-
-def restore(*words, check=True, **given):
-    return playbook("restore", "-e", json.dumps(given), *words, check=check)
-
-
-def save():
-    """Make a backup -> a moment at which it was ready. What was before and what comes later have other seconds."""
-    on("ops1", *PROGRAM, "run")
-    time.sleep(1.1)
-    moment = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
-    time.sleep(1.1)
-    return moment
-
-
-def leader():
-    """Which database leads now."""
-    return next(
-        member["Member"]
-        for member in json.loads(on("mail1", "patronictl", "list", "--format", "json"))
-        if member["Role"] == "Leader"
-    )
-
-
-def put(user, folder, *subjects, lines=1):
-    """Messages in a mailbox, as if they had been there."""
-    on("mail1", "doveadm", "mailbox", "create", "-u", user, folder, check=False)
-    for subject in subjects:
-        on(
-            "mail1",
-            "doveadm",
-            "save",
-            "-u",
-            user,
-            "-m",
-            folder,
-            input=f"From: somebody@foreign.test\nSubject: {subject}\n\n" + "Hello\n" * lines,
-        )
+    result = playbooks.run(f"playbooks/{name}.yml", *arguments, timeout=600, **kwargs)
+    return result, one_line(result.stdout)
 
 
 def seen(user, *query):
@@ -127,7 +91,7 @@ def test_an_account_that_is_gone_for_good():
         json.dumps({"mail_domains": [], "mail_aliases": [], "mail_accounts": [{"address": DAVE, "state": "absent"}]}),
     )
     on(
-        leader(),
+        database_leader(timeout=600),
         "runuser",
         "-u",
         "postgres",
@@ -208,14 +172,14 @@ def damaged(command, again):
     [
         # A byte of the largest pack of the archive, and all packs with it: which of them is read tonight changes.
         (
-            f"cp -a {KEPT}/archive /var/tmp/kept && "
-            f"for pack in $(find {KEPT}/archive/data -type f); do printf '\\377' | dd of=$pack bs=1 seek=40 conv=notrunc status=none; done",
-            f"rm -rf {KEPT}/archive && mv /var/tmp/kept {KEPT}/archive",
+            f"cp -a {BACKUPS}/archive /var/tmp/kept && "
+            f"for pack in $(find {BACKUPS}/archive/data -type f); do printf '\\377' | dd of=$pack bs=1 seek=40 conv=notrunc status=none; done",
+            f"rm -rf {BACKUPS}/archive && mv /var/tmp/kept {BACKUPS}/archive",
             "The archive: restic",
         ),
         (
-            f"mkdir -p /var/tmp/wal && mv $(ls {KEPT}/present/directory/wal/0* | grep -v partial | tail -2 | head -1) /var/tmp/wal",
-            f"mv /var/tmp/wal/* {KEPT}/present/directory/wal && rmdir /var/tmp/wal",
+            f"mkdir -p /var/tmp/wal && mv $(ls {BACKUPS}/present/directory/wal/0* | grep -v partial | tail -2 | head -1) /var/tmp/wal",
+            f"mv /var/tmp/wal/* {BACKUPS}/present/directory/wal && rmdir /var/tmp/wal",
             "Directory: the log has no 0000",
         ),
         (
@@ -225,7 +189,7 @@ def damaged(command, again):
         ),
         # The largest one is proved every night. The next backup has to fetch it anew: test_a_good_backup_is_one.
         (
-            f"cd {KEPT}/present/mail/alpha.test/anna* && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm",
+            f"cd {BACKUPS}/present/mail/alpha.test/anna* && find . -name 'u.*' | sort | awk 'NR % 2' | xargs -d '\\n' rm",
             "true",
             "cannot be read",
         ),
@@ -234,13 +198,13 @@ def damaged(command, again):
 )
 def test_a_damaged_backup_is_no_proof(command, again, sentence):
     # This makes her mailbox the largest, whatever other parts have left in the lab: two messages, 6 bytes a line.
-    largest = int(on("ops1", "sh", "-c", f"du -sb {KEPT}/present/mail/*/* | sort -n | tail -1").split()[0])
+    largest = int(on("ops1", "sh", "-c", f"du -sb {BACKUPS}/present/mail/*/* | sort -n | tail -1").split()[0])
     put(ANNA, "Test/Large", "one", "two", lines=max(1_000_000, largest // 10) if "anna" in command else 1)
     on("ops1", *PROGRAM, "run")
     # An idle directory needs days to fill a piece of its log.
     for _piece in range(3):
         on(
-            leader(),
+            database_leader(timeout=600),
             "runuser",
             "-u",
             "postgres",

@@ -8,7 +8,8 @@ import re
 
 import pytest
 import yaml
-from hoster_lab import ROOT, run
+
+from tests.support import ROOT, playbooks
 
 
 def converge_play(role):
@@ -31,9 +32,9 @@ def test_a_role_alone_changes_nothing(tmp_path, role):
     (tmp_path / "group_vars").symlink_to(ROOT / "playbooks/group_vars")
     if role == "node_library":
         # site.yml leaves old modules on a node whose programs do not import them; this role installs all.
-        run("ansible-playbook", str(tmp_path / "own.yml"))
+        playbooks.run(str(tmp_path / "own.yml"))
 
-    screen = run("ansible-playbook", str(tmp_path / "own.yml")).stdout
+    screen = playbooks.run(str(tmp_path / "own.yml")).stdout
 
     tasks = screen.split("\nTASK [")
     assert [task for task in tasks if "\nchanged: " in task] == []

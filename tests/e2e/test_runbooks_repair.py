@@ -5,43 +5,17 @@ wave begin together, so the tests depend on their order. `-k ALERT` causes only 
 `make game-day` restores the lab.
 """
 
-import dataclasses
-import pathlib
-import subprocess
-import sys
 import time
 
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
-
 from lab.game_day import faults, runbooks
 from lab.game_day.cluster import RECOVERY_SECONDS, Cluster, wait_while
 from lab.game_day.injector import exclusive
-from tests.torture.lab import ROOT, run
+from tests.support import commands, nodes
+from tests.support.runbook_cases import CASES
 
 CLEAR_SECONDS = 180
-
-
-@dataclasses.dataclass
-class Case:
-    wave: int
-    fault: faults.Fault
-    page_seconds: int
-    labels: dict = dataclasses.field(default_factory=dict)
-
-
-# No runbook may repair a later fault of its wave. The second wave needs the probers, and its drain could restart the
-# delay of RedundancyExhausted.
-CASES = {
-    "SplitBrain": Case(1, faults.host_firewall_drops(["lb1", "lb2"], "meta l4proto 112"), 300),
-    "DiskFull": Case(1, faults.package_cache_full(["lb2"]), 780, {"node": "lb2", "mountpoint": faults.PACKAGE_CACHE}),
-    "RedundancyExhausted": Case(1, faults.stopped(["mail2"], "etcd"), 840),
-    "MonitoringBlind": Case(1, faults.stopped(["mail3", "ops1"], "ha-mail-prober"), 840),
-    "SeatDown": Case(2, faults.stopped(["mail1", "mail2"], "dovecot"), 120),
-    "ServiceDown": Case(2, faults.stopped(["mail1", "mail2", "mail3"], "postfix"), 120, {"service": "smtp"}),
-    "RemedyExhausted": Case(2, faults.hung(["lb1"], "haproxy"), 180, {"node": "lb1", "remedy": "restart_haproxy"}),
-}
 
 
 def say(text):
@@ -67,10 +41,11 @@ class Exercise:
         codes = set()
         for host in {"control": [where], "node": [labels.get("node")]}.get(where) or self.cluster.group(where):
             argv = ["timeout", "400", "sh", "-c", command]
-            if host == "control":
-                result = subprocess.run(argv, cwd=ROOT, input="", capture_output=True, text=True, check=False)
-            else:
-                result = run("podman", "exec", self.cluster.nodes[host].container, *argv, timeout=410, check=False)
+            result = (
+                commands.run(*argv, check=False, timeout=None)
+                if host == "control"
+                else nodes.run(host, *argv, timeout=410, check=False)
+            )
             say(f"{host}: {command}: exit code {result.returncode}")
             if result.returncode:
                 print(result.stdout[-3000:], result.stderr[-1000:])

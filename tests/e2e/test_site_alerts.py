@@ -3,7 +3,10 @@
 import json
 import time
 
-from two_sites import LAB, Node, link, wait_for_modes, wait_until
+from tests.support.lab import LAB
+from tests.support.lab.two_sites import link, wait_for_modes
+from tests.support.waiting import wait_for
+from tests.torture.lab import Node
 
 # The active site first waits for as long as a reboot of the other one may take.
 PAGE_SECONDS = {"site_b": 150, "site_a": 450}
@@ -28,15 +31,15 @@ def is_firing(site):
 
 def test_a_cut_line_pages_at_both_sites():
     wait_for_modes(site_a="active", site_b="passive")
-    wait_until(lambda: not any(map(is_firing, MONITORS)), 180, "the end of earlier alerts")
+    wait_for(lambda: not any(map(is_firing, MONITORS)), 180, "the end of earlier alerts", interval=0.5)
     since = time.time()
     link("cut")
     try:
-        wait_until(lambda: len(pages(since)) == 2, max(PAGE_SECONDS.values()), "a page from each site")
+        wait_for(lambda: len(pages(since)) == 2, max(PAGE_SECONDS.values()), "a page from each site", interval=0.5)
         seconds = pages(since)
         print(f"seconds until the page: {seconds}")
         assert all(seconds[site] < limit for site, limit in PAGE_SECONDS.items())
         wait_for_modes(site_a="active", site_b="passive")
     finally:
         link("restore")
-    wait_until(lambda: not any(map(is_firing, MONITORS)), 180, "the end of both alerts")
+    wait_for(lambda: not any(map(is_firing, MONITORS)), 180, "the end of both alerts", interval=0.5)

@@ -1,18 +1,12 @@
 """The backups of site_a across a switch and the way back, on the lab two-sites."""
 
-import datetime
 import time
 import uuid
 
-from two_sites import LAB, SITES, USER, Node, find, run, save, sql, status, wait_for_modes
-
-
-def moment():
-    """A time whose second differs from that of the steps before and after it."""
-    time.sleep(1.1)
-    now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
-    time.sleep(1.1)
-    return now
+from tests.support.lab import LAB
+from tests.support.lab.backups import moment
+from tests.support.lab.two_sites import SITES, USER, find, run, save, sql, status, wait_for_modes
+from tests.torture.lab import Node
 
 
 def add_domain(site):

@@ -1,12 +1,18 @@
 """Routine playbooks at the site that is not active, on the lab two-sites without a witness. The tests run in order."""
 
+import functools
 import time
 
 import pytest
-from reboots import podman, restarting_nodes
-from two_sites import LAB, SITES, Node, find, is_on_far_disk, link, run, save, status, wait_for_modes, wait_until
+
+from tests.support import nodes, waiting
+from tests.support.lab import LAB
+from tests.support.lab.two_sites import SITES, find, is_on_far_disk, link, run, save, status, wait_for_modes
+from tests.torture.lab import Node
 
 FAR = f"{LAB}-far1"
+
+wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
 
 def assert_state(subject, epoch, far_mode, standby):
@@ -15,9 +21,9 @@ def assert_state(subject, epoch, far_mode, standby):
         found = status(name)
         assert (found["active"], found["epoch"], found["standby"]) == ("site_a", epoch, standby), name
     assert [flagged for _uid, flagged in find("mail1", subject)] == [True]
-    wait_until(lambda: is_on_far_disk(subject), 60, "the message on the disk of far1")
+    wait_for(lambda: is_on_far_disk(subject), 60, "the message on the disk of far1")
     if far_mode == "passive":
-        wait_until(lambda: status("far1")["directory"].get("primary") is False, 60, "a standby database on far1")
+        wait_for(lambda: status("far1")["directory"].get("primary") is False, 60, "a standby database on far1")
 
 
 @pytest.fixture(name="subject", scope="module")
@@ -33,14 +39,14 @@ def test_the_bandwidth_limit_delays_a_large_message_and_no_small_one():
     began = time.monotonic()
     large = save("mail1", "ben@alpha.test", megabytes=20)
     small = save("mail1")
-    wait_until(lambda: is_on_far_disk(small), 5, "the small message on the disk of far1")
-    wait_until(lambda: is_on_far_disk(large), 60, "the large message on the disk of far1")
+    wait_for(lambda: is_on_far_disk(small), 5, "the small message on the disk of far1")
+    wait_for(lambda: is_on_far_disk(large), 60, "the large message on the disk of far1")
     assert time.monotonic() - began > 12
 
 
 def test_an_upgrade_with_a_reboot_leaves_the_site_passive(subject):
     epoch, pid = status("mail1")["epoch"], Node(LAB, "far1").pid
-    with restarting_nodes(LAB):
+    with nodes.restarting_nodes():
         run("site_b mail.ha.upgrade -e upgrade=security -e reboot=always")
     assert Node(LAB, "far1").pid != pid
     assert_state(subject, epoch, "passive", standby=True)
@@ -70,7 +76,7 @@ def test_a_fenced_site_stays_closed_through_site_yml(subject, monkeypatch):
         far.inspect()
         if not far.pid:
             far.start()
-    wait_until(lambda: status("far1").get("active") == "site_a", 90, "far1 to learn of the switch")
+    wait_for(lambda: status("far1").get("active") == "site_a", 90, "far1 to learn of the switch")
     run("site_b mail.ha.site")
     assert_state(subject, epoch, "closed", standby=False)
     assert "site_b is closed" in run("site_b mail.ha.upgrade_node -e node=far1", succeeds=False)
@@ -78,7 +84,7 @@ def test_a_fenced_site_stays_closed_through_site_yml(subject, monkeypatch):
 
 def test_a_new_machine_becomes_the_standby(subject):
     epoch, before = status("mail1")["epoch"], find("mail1", subject)
-    podman("rm", "--force", "--time=0", FAR)
+    nodes.remove("far1", check=False, timeout=None)
     run("site_b playbooks/lab-up.yml -e lab_only=far1")
     assert not is_on_far_disk(subject)
     assert "and then mail.ha.rejoin_site" in run("site_b mail.ha.rebuild_node -e node=far1", succeeds=False)

@@ -3,36 +3,39 @@
 Runs on the control host of a lab (LAB) that is up. Each test has an account of its own, used through a service VIP.
 """
 
-import base64
 import contextlib
-import functools
-import hashlib
 import json
 import secrets
-import subprocess
 import time
 
 import pytest
-from test_node_loss import LAB, fixture_clients, power_off, run  # noqa: F401 - a fixture that all tests here use
-from test_second_copies import (
-    EX_TEMPFAIL,
+
+from tests.support import nodes
+from tests.support.lab.accounts import (
+    DELETED,
+    DOMAIN,
+    SEAT,
+    fixture_domain,  # noqa: F401
+    fixture_new_account,  # noqa: F401
+)
+from tests.support.lab.clients import fixture_clients  # noqa: F401
+from tests.support.lab.cluster import playbook_output, stopped
+from tests.support.lab.directory import database_leader, sql
+from tests.support.lab.replication import (
     HERE,
-    MAILSERVERS,
     REPLICATOR,
     SERVICE,
     TAKEOVER_SECONDS,
     TUNNEL,
     all_same,
-    deliver_on,
-    on,
     seat_state,
     seats,
     settled,
-    stopped,
     until,
 )
+from tests.support.mail import EX_TEMPFAIL, deliver_on
+from tests.support.nodes import on
 
-DOMAIN, SEAT, DELETED = "cases.test", "seat01", "Recently deleted"
 MAINTENANCE = "/usr/local/lib/ha-mail/maintenance"
 # For a replica: starts its tunnel, and restarts it as a renewed certificate does once some files have arrived.
 INTERRUPT_CATCH_UP = f"""
@@ -45,120 +48,6 @@ while count() < before + 15:
     time.sleep(0.002)
 subprocess.run(["/etc/ha-mail/tls/reload.d/replicator"], check=True)
 """
-
-
-def database_leader():
-    members = json.loads(on("mail1", "patronictl", "list", "--format", "json"))
-    return next(member["Member"] for member in members if member["Role"] == "Leader")
-
-
-def sql(statements, node=None):
-    on(node or database_leader(), "runuser", "-u", "postgres", "--", "psql", "-X", "-d", "mail", "-c", statements)
-
-
-def playbook(name, code=0, **variables):
-    """What it prints, on one line."""
-    done = run("ansible-playbook", f"playbooks/{name}.yml", "-e", json.dumps(variables), timeout=600, check=False)
-    assert done.returncode == code, done.stdout[-3000:] + done.stderr[-1000:]
-    return " ".join(done.stdout.split())
-
-
-class Account:
-    """A new account. Other attributes are the methods of User in outside/mail_user.py."""
-
-    def __init__(self, seat, address=""):
-        self.address, self.password = address or f"u{secrets.token_hex(4)}@{DOMAIN}", secrets.token_hex(12)
-        self.primary, self.replica = seats()[seat]
-        hashed = base64.b64encode(hashlib.sha512(f"{self.password}salt".encode()).digest() + b"salt").decode()
-        self.insert = (
-            "INSERT INTO mail.accounts (address, password, seat) "
-            f"VALUES ('{self.address}', '{{SSHA512}}{hashed}', '{seat}')"
-        )
-        sql(self.insert)
-        until(lambda: all(map(self.home_on, MAILSERVERS)), 30, "all mailservers know the account")
-        self.home = self.home_on(self.primary)
-        self.program = subprocess.Popen(
-            [
-                "podman",
-                "exec",
-                "-i",
-                "--env",
-                "E2E_SITE=/root/e2e/site.json",
-                "--workdir",
-                "/root/e2e",
-                f"{LAB}-outside",
-                "python3",
-                "mail_user.py",
-                self.address,
-                self.password,
-            ],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            text=True,
-        )
-
-    def _call(self, *request):
-        print(json.dumps(request), file=self.program.stdin, flush=True)
-        answer = self.program.stdout.readline()
-        assert answer, f"{request[0]} failed; see the standard error"
-        return json.loads(answer)
-
-    def __getattr__(self, method):
-        return functools.partial(self._call, method)
-
-    def home_on(self, node):
-        return on(node, "doveadm", "user", "-f", "home", "--", self.address, check=False).strip()
-
-    def fill(self, folder, subjects):
-        self.imap("create", f'"{folder}"')
-        self.append(folder, subjects)
-
-    def stored_on(self, node):
-        """Like view, from the files of one node."""
-        found = {}
-        rows = on(node, *HERE, "-f", "json", "fetch", "-u", self.address, "mailbox hdr.subject", "all")
-        for row in json.loads(rows or "[]"):
-            found.setdefault(row["mailbox"], []).append(row["hdr.subject"].strip())
-        return {folder: sorted(subjects) for folder, subjects in found.items()}
-
-    def expect(self, expected):
-        """The user and both copies have these messages. Returns the subjects in the folder of deleted mail."""
-        until(settled, 180, "all seats at home, and all copies the same")
-        seen = self.view()
-        assert self.stored_on(self.primary) == seen
-        assert self.stored_on(self.replica) == seen
-        deleted = seen.pop(DELETED, [])
-        assert seen == {folder: sorted(subjects) for folder, subjects in expected.items()}
-        return deleted
-
-
-@pytest.fixture(scope="module", autouse=True)
-def fixture_domain():
-    sql(f"INSERT INTO mail.domains (name) VALUES ('{DOMAIN}') ON CONFLICT DO NOTHING")
-    yield
-    until(settled, 180, "the lab is whole again")
-    sql(
-        f"DELETE FROM mail.accounts WHERE domain = '{DOMAIN}'; DELETE FROM mail.mailboxes WHERE name LIKE '{DOMAIN}/%';"
-        f"DELETE FROM mail.domains WHERE name = '{DOMAIN}'"
-    )
-    for node in MAILSERVERS:
-        on(node, "sh", "-c", f"rm -rf /srv/mail/{DOMAIN} /srv/mail/.replication/retired/*.{DOMAIN}:*")
-        # A replay would wait for the mailboxes of these copies.
-        on(node, "sh", "-c", f"grep -rlsZF @{DOMAIN} /var/lib/ha-mail-queue-journal/*/ | xargs -0r rm -f")
-
-
-@pytest.fixture(name="new_account")
-def fixture_new_account():
-    accounts = []
-
-    def new_account(seat, address=""):
-        until(settled, 180, "all seats at home, and all copies the same")
-        accounts.append(Account(seat, address))
-        return accounts[-1]
-
-    yield new_account
-    for account in accounts:
-        account.program.communicate(timeout=120)
 
 
 @pytest.fixture(name="user")
@@ -182,7 +71,7 @@ def handed_over(user):
 
 @contextlib.contextmanager
 def primary_lost(user):
-    power_off(user.primary)
+    nodes.power_off(user.primary)
     try:
         until(
             lambda: on(user.replica, "cat", f"/run/ha-mail-replicator/gates/{SEAT}", check=False),
@@ -191,7 +80,7 @@ def primary_lost(user):
         )
         yield
     finally:
-        run("podman", "start", f"{LAB}-{user.primary}")
+        nodes.power_on(user.primary)
         until(lambda: seat_state(user.primary, SEAT), 120, "the former primary has started")
 
 
@@ -291,9 +180,9 @@ def test_an_account_changes_its_seat_only_with_all_its_mail(user):
         for subject in subjects[1:]:
             user.receive(subject)
         until(lambda: user.stored_on(former_primary) == {"INBOX": subjects}, 60, "delivered")
-        assert "Nothing was changed" in playbook("accounts", code=2, **change)
+        assert "Nothing was changed" in playbook_output("accounts", code=2, **change)
     user.expect({"INBOX": subjects})
-    playbook("accounts", **change)
+    playbook_output("accounts", **change)
     user.primary, user.replica = holders
     user.expect({"INBOX": subjects})
     on(former_primary, "test", "!", "-e", user.home)
@@ -431,7 +320,7 @@ def test_a_write_waits_for_the_replica_and_then_the_primary_goes_on_degraded(use
         assert max(seconds_of(user.append, "INBOX", [subject]) for subject in later) < timeout / 2
         peer = json.loads(on(user.primary, REPLICATOR, "status", "--json"))["peers"][user.replica]
         assert peer["timeouts"] >= 1 and peer["unprotected_writes"] >= 1 + len(later)
-        playbook("check-health", code=2, check_health_json=str(verdict))
+        playbook_output("check-health", code=2, check_health_json=str(verdict))
     problems = json.loads(verdict.read_text(encoding="utf-8"))["problems"]
     assert any("degraded: it serves" in problem and SEAT in problem for problem in problems), problems
     user.expect({"INBOX": ["old", "first", *later]})
@@ -526,9 +415,9 @@ def test_a_seat_with_two_new_disks_is_refused_until_it_is_promoted(user):
             "both holders refuse",
         )
         assert not user.can_log_in()
-        assert "This disk never had a complete copy" in playbook("promote-seat", code=2, **promotion)
+        assert "This disk never had a complete copy" in playbook_output("promote-seat", code=2, **promotion)
         assert not any(seat_state(node, seat)["serving"] for node in holders for seat in orphans)
-        playbook("promote-seat", confirm=user.primary, **promotion)
+        playbook_output("promote-seat", confirm=user.primary, **promotion)
         assert all(seat_state(node, SEAT)["refused"] == "" for node in holders)
     finally:
         for seat in orphans:  # refused where the playbook has done it

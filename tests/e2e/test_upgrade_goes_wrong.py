@@ -6,38 +6,29 @@ Runs on the control host of a lab (LAB) that is up.
 import datetime
 import json
 import os
-import pathlib
 import re
 import signal
-import subprocess
-import time
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
-UPGRADE = ["ansible-playbook", "-i", "inventories/lab/hosts.yml", "playbooks/upgrade.yml", "-e"]
-HEALTH = ["ansible-playbook", "-i", "inventories/lab/hosts.yml", "playbooks/check-health.yml"]
+from tests.support import ROOT, playbooks
+from tests.support.commands import one_line
+from tests.support.lab.cluster import wait_for_health
+from tests.support.nodes import on
+
+INVENTORY = ["-i", "inventories/lab/hosts.yml"]
+UPGRADE = [*INVENTORY, "playbooks/upgrade.yml", "-e"]
 
 
-def on(node, command, given=None):
-    """Run a command on a node, for bash; return what it prints."""
-    done = subprocess.run(
-        ["podman", "exec", "-i", f"{LAB}-{node}", "bash", "-c", command, "bash"],
-        input=given,
-        capture_output=True,
-        text=True,
-        timeout=600,
-        check=False,
-    )
-    assert done.returncode == 0, f"{command} on {node}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
-    return done.stdout
+def bash(node, script, stdin=""):
+    """What it prints. Only its last command has to succeed."""
+    return on(node, "bash", "-c", script, "bash", stdin=stdin, timeout=600)
 
 
 def publish(node, *packages, broken="/none"):
     """Newer packages for a node, as if Debian had just published them."""
     words = " ".join(packages)
-    return on(
+    return bash(
         node,
         f"cat >/run/newer-packages; BROKEN={broken} bash /run/newer-packages {words}",
         (ROOT / "tests/newer-packages").read_text(encoding="utf-8"),
@@ -46,31 +37,16 @@ def publish(node, *packages, broken="/none"):
 
 def upgrade(nodes, *words, code=0):
     """Upgrade some nodes to the end."""
-    done = subprocess.run(
-        [*UPGRADE, f"only={nodes}", *words],
-        capture_output=True,
-        text=True,
-        timeout=1800,
-        check=False,
-        cwd=ROOT,
-        env={**os.environ, "ANSIBLE_SHOW_CUSTOM_STATS": "1"},
+    done = playbooks.run(
+        *UPGRADE, f"only={nodes}", *words, env={"ANSIBLE_SHOW_CUSTOM_STATS": "1"}, code=code, timeout=1800
     )
-    assert done.returncode == code, done.stdout[-5000:] + done.stderr[-1000:]
-    return " ".join(done.stdout.split())
+    return one_line(done.stdout)
 
 
 def kill_upgrade_at(nodes, text):
     """Start an upgrade, and kill it as soon as the playbook of a node prints this text."""
     output = []
-    with subprocess.Popen(
-        [*UPGRADE, f"only={nodes}"],
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        cwd=ROOT,
-        env={**os.environ, "PYTHONUNBUFFERED": "1"},
-        start_new_session=True,
-    ) as run:
+    with playbooks.start(*UPGRADE, f"only={nodes}", env={"PYTHONUNBUFFERED": "1"}) as run:
         for line in run.stdout:
             output.append(line)
             if f"upgrade-node.yml | {text}" in line:
@@ -86,13 +62,11 @@ def result_of(said):
 
 def install_debians_version(node, package):
     """The part role-upgrade leaves a version that no archive has any more, so nothing could go back to it."""
-    version, newer, _ = on(node, f"dpkg-query --show --showformat='${{Version}}' {package}").partition("+newer")
+    version, newer, _ = bash(node, f"dpkg-query --show --showformat='${{Version}}' {package}").partition("+newer")
     if not newer:
         return
-    on(node, f"DEBIAN_FRONTEND=noninteractive apt-get install --allow-downgrades --yes {package}={version}")
-    deadline = time.monotonic() + 120
-    while (health := subprocess.run(HEALTH, capture_output=True, text=True, check=False, cwd=ROOT)).returncode:
-        assert time.monotonic() < deadline, health.stdout[-5000:]
+    bash(node, f"DEBIAN_FRONTEND=noninteractive apt-get install --allow-downgrades --yes {package}={version}")
+    wait_for_health(120, *INVENTORY, timeout=None)
 
 
 @pytest.fixture(name="archives", autouse=True)
@@ -107,12 +81,12 @@ def test_one_that_is_killed_goes_on():
     """Killed as ops1 gets its packages, as lb2 is drained, and between the packages and the restarts of lb2."""
     for node in ("ops1", "lb2"):
         publish(node, "libssl3t64")
-    before = on("lb2", "systemctl show --property ExecMainStartTimestamp haproxy")
+    before = bash("lb2", "systemctl show --property ExecMainStartTimestamp haproxy")
     kill_upgrade_at("ops1,lb2", "TASK [upgrade : Upgrade the packages]")
     kill_upgrade_at("ops1,lb2", "changed: [lb2]")
     kill_upgrade_at("ops1,lb2", "TASK [upgrade : See which services run files that were replaced]")
     upgrade("ops1,lb2")
-    assert on("lb2", "systemctl show --property ExecMainStartTimestamp haproxy") != before
+    assert bash("lb2", "systemctl show --property ExecMainStartTimestamp haproxy") != before
     assert "There is nothing to upgrade." in upgrade("ops1,lb2")
 
 
@@ -120,7 +94,7 @@ def test_the_window_ends_before_all_are_done():
     """The next run does the others; the next job reads which."""
     for node, seconds in {"ops1": 30, "lb2": 3600}.items():
         publish(node, "libssl3t64")
-        on(node, f"echo {seconds} >/etc/ha-mail/upgrade-seconds")
+        bash(node, f"echo {seconds} >/etc/ha-mail/upgrade-seconds")
     now = datetime.datetime.now()
     window = "-".join((now + datetime.timedelta(minutes=minutes)).strftime("%H:%M") for minutes in (-1, 15))
     said = upgrade("ops1,lb2", "-e", f"window={window}")
@@ -137,7 +111,7 @@ def test_a_package_that_breaks_its_daemon():
     # ha-mail-web runs the same program.
     reason = re.compile("haproxy( and ha-mail-web)? ran on lb2 before the upgrade, expected the same now")
     assert "The upgrade stopped at lb2" in said and reason.search(said)
-    assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
+    assert bash("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
     assert reason.search(upgrade("lb2", code=2)), "called again without a repair, it says the same"
     publish("lb2", "--remove")
     # The command of roles/upgrade/README.md.
@@ -146,6 +120,6 @@ def test_a_package_that_breaks_its_daemon():
         for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines()
         if line.startswith("    xargs ")
     )
-    on("lb2", f"apt-get update --quiet=2 && {command}")
+    bash("lb2", f"apt-get update --quiet=2 && {command}")
     upgrade("lb2")
-    assert on("lb2", "cat /etc/ha-mail/maintenance").strip() == "ready"
+    assert bash("lb2", "cat /etc/ha-mail/maintenance").strip() == "ready"

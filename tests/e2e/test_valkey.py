@@ -5,12 +5,13 @@ Runs on the control host of a lab (LAB) with three mail servers and mail_interne
 
 import concurrent.futures
 import contextlib
-import time
 import uuid
 
 import pytest
-from test_ledger import on
-from test_restores import restore, save
+
+from tests.support.lab.backups import restore, save
+from tests.support.nodes import on
+from tests.support.waiting import wait_for_value
 
 NODES = ["mail1", "mail2", "mail3"]
 PROGRAM = "/usr/local/lib/ha-mail/valkey-node"
@@ -23,7 +24,7 @@ WRITE, READ = (f"timeout 2 valkey-cli -p {port}" for port in (6380, 6381))
 
 
 def shell(node, script):
-    return on(node, "bash", "-c", f"{LOGIN}; {script}", check=False).strip()
+    return on(node, "bash", "-c", f"{LOGIN}; {script}", timeout=600, check=False).strip()
 
 
 def everywhere(script, nodes=NODES):
@@ -32,10 +33,13 @@ def everywhere(script, nodes=NODES):
 
 
 def expect(output, script, nodes=NODES):
-    deadline = time.monotonic() + 120
-    while set(found := everywhere(script, nodes)) != {output}:
-        assert time.monotonic() < deadline, f"{script}: {found}"
-        time.sleep(0.5)
+    wait_for_value(
+        lambda: everywhere(script, nodes),
+        lambda found: set(found) == {output},
+        120,
+        lambda found: f"{script}: {found}",
+        interval=0.5,
+    )
 
 
 def expect_status(word, nodes=NODES):
@@ -44,7 +48,7 @@ def expect_status(word, nodes=NODES):
 
 def roles():
     """The primary, then the replicas."""
-    primary = on(NODES[0], PROGRAM, "primary").strip()
+    primary = on(NODES[0], PROGRAM, "primary", timeout=600).strip()
     return primary, *(node for node in NODES if node != primary)
 
 

@@ -9,30 +9,18 @@ import socket
 import socketserver
 import ssl
 import subprocess
-import sys
 import threading
-import time
-from pathlib import Path
 
 import bcrypt
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests/playbooks")]
-
-from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api  # noqa: E402
-from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config  # noqa: E402
+from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config
+from tests.support import commands
+from tests.support.waiting import wait_for
 
 HOST = "127.0.0.1"
 STATUS_URL = f"https://{HOST}/status.html"
-
-
-def until(condition, seconds=60):
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.1)
-    return result
 
 
 def free_port():
@@ -125,7 +113,7 @@ class Servers(contextlib.ExitStack):
             "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out crt -subj /CN=test "
             f"-addext subjectAltName=IP:{HOST}"
         )
-        subprocess.run(command.split(), cwd=directory, check=True, capture_output=True)
+        commands.run(*command.split(), cwd=directory, timeout=None)
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(directory / "crt", directory / "key")
         (directory / "password").write_text("secret\n")
@@ -148,7 +136,7 @@ class Servers(contextlib.ExitStack):
         environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": str(self.directory / "crt")}
         process = self.enter_context(subprocess.Popen(argv, cwd=self.directory, env=environment))
         self.callback(process.kill)
-        until(lambda: process.poll() is not None or listens(port))
+        wait_for(lambda: process.poll() is not None or listens(port), 60, interval=0.1)
         assert process.poll() is None
         return process
 

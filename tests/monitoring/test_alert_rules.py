@@ -2,12 +2,13 @@
 
 import json
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 import yaml
 from alert_rules import RUNBOOK_URL, TEMPLATES, THRESHOLDS, alerts, groups
+
+from tests.support import commands
 
 FOLDER = Path(__file__).with_name("rule_cases")
 CASES = yaml.safe_load("".join(path.read_text() for path in sorted(FOLDER.glob("*.yml")) if path.stem != "scenarios"))
@@ -41,10 +42,7 @@ def promtool(folder: Path, tests: list[dict]) -> None:
     suite = {"rule_files": ["rules.yml"], "evaluation_interval": "1m", "group_eval_order": order, "tests": tests}
     (folder / "rules.yml").write_text(json.dumps({"groups": groups()}))
     (folder / "test.yml").write_text(json.dumps(suite))
-    result = subprocess.run(
-        ["promtool", "test", "rules", "test.yml"], cwd=folder, capture_output=True, text=True, check=False
-    )
-    assert result.returncode == 0, result.stdout + result.stderr
+    commands.run("promtool", "test", "rules", "test.yml", cwd=folder, timeout=None)
 
 
 def test_every_alert_has_a_case_and_a_unique_name() -> None:

@@ -1,5 +1,6 @@
 """Receivers, escalation, inhibition and the two playbooks, against the real Alertmanager."""
 
+import functools
 import json
 import re
 import sys
@@ -7,8 +8,7 @@ import time
 import urllib.request
 
 import pytest
-from alerting_servers import HOST, ROOT, STATUS_URL, Servers, free_port, until
-from test_check_inventory import Site, words
+from alerting_servers import HOST, STATUS_URL, Servers, free_port
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import acknowledge
 from ansible_collections.mail.ha.plugins.module_utils._monitoring.alertmanager_api import AlertmanagerError, from_now
@@ -16,8 +16,14 @@ from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check
     check_receivers,
     wait_for_prometheus,
 )
+from tests.support import ROOT, waiting
+
+sys.path.append(str(ROOT / "tests/playbooks"))
+from test_check_inventory import Site, words
 
 REQUEST = {"alert": "", "node": "", "minutes": 60, "author": "anna", "comment": ""}
+
+wait_for = functools.partial(waiting.wait_for, interval=0.1)
 
 
 @pytest.fixture(name="servers")
@@ -47,11 +53,11 @@ def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
     monitor = servers.monitor(receivers)
     began = time.monotonic()
     monitor.fire("DiskFull", node="mail1")
-    until(lambda: servers.posts)
+    wait_for(lambda: servers.posts, 60)
     assert 1.9 < time.monotonic() - began < 8
-    until(lambda: len(servers.posts) == 3 and servers.mails)
+    wait_for(lambda: len(servers.posts) == 3 and servers.mails, 60)
     title, text = ("page: DiskFull on mail1", "Größe <b> {{ .x }}\nRunbook: https://127.0.0.1/#runbook")
-    push = until(lambda: published(ntfy))[0]
+    push = wait_for(lambda: published(ntfy), 60)[0]
     assert (push["title"], push["message"], push["priority"], push["click"]) == (title, text, 5, STATUS_URL)
     assert servers.got("hook")[0]["login"] == "Bearer abc"
     event = servers.got("duty")[0]
@@ -61,8 +67,8 @@ def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
     assert text in servers.mails[0].get_body().get_content().replace("\r", "")
 
     monitor.fire("DiskFull", seconds=0, node="mail1")
-    until(lambda: servers.got("duty")[-1]["event_action"] == "resolve")
-    until(lambda: published(ntfy)[-1]["title"] == "resolved: DiskFull on mail1")
+    wait_for(lambda: servers.got("duty")[-1]["event_action"] == "resolve", 60)
+    wait_for(lambda: published(ntfy)[-1]["title"] == "resolved: DiskFull on mail1", 60)
     expected = {receiver["name"]: "" for receiver in receivers}
     assert check_receivers(monitor, list(expected), "ops1", 30, check_mode=False) == expected
     assert published(ntfy)[-1]["message"] == "Test of receiver ntfy from ops1. No action is needed."
@@ -74,14 +80,14 @@ def test_only_open_unacknowledged_alerts_escalate(servers):
     )
     for name in ("Acknowledged", "Ended", "Open"):
         monitor.fire(name)
-    until(lambda: len(servers.got("first")) == 3)
+    wait_for(lambda: len(servers.got("first")) == 3, 60)
     assert not servers.got("second")
     acknowledge(monitor, REQUEST | {"alert": "acknowledged", "minutes": 0.2}, check_mode=False)
     monitor.fire("Ended", seconds=0)
     monitor.fire("Open", seat="later")
-    assert len(until(lambda: servers.got("second"))[0]["alerts"]) == 1
+    assert len(wait_for(lambda: servers.got("second"), 60)[0]["alerts"]) == 1
     assert names(servers.got("second")) == ["Open"]
-    until(lambda: names(servers.got("second")) == ["Acknowledged", "Open", "Open"])  # the silence has expired
+    wait_for(lambda: names(servers.got("second")) == ["Acknowledged", "Open", "Open"], 60)  # the silence has expired
     assert not servers.got("desk")
 
 
@@ -97,7 +103,7 @@ def test_a_node_inhibits_only_its_own_alerts(servers):
     monitor.fire("NodeDown")
     monitor.fire("ServiceDown")
     inhibited = {("NodeDown", "a"), ("DiskFull", "a"), ("CpuHigh", "a"), ("CpuHigh", "b")}
-    until(lambda: monitor.suppressed("inhibitedBy") == inhibited, 10)
+    wait_for(lambda: monitor.suppressed("inhibitedBy") == inhibited, 10)
     assert acknowledge(monitor, REQUEST | {"alert": "CpuHigh"}, check_mode=True)["alerts"] == ["CpuHigh node=c"]
     assert monitor.api("GET", "silences") == []
 
@@ -106,9 +112,9 @@ def test_only_an_outage_of_all_seats_inhibits_the_page_for_each(servers):
     monitor = servers.monitor([servers.hook("first")])
     monitor.fire("ServiceDown", service="smtp")
     monitor.fire("SeatDown", seat="seat01")
-    until(lambda: names(servers.posts) == ["SeatDown", "ServiceDown"])
+    wait_for(lambda: names(servers.posts) == ["SeatDown", "ServiceDown"], 60)
     monitor.fire("ServiceDown", service="imap")
-    until(lambda: monitor.suppressed("inhibitedBy") == {("SeatDown", None)}, 10)
+    wait_for(lambda: monitor.suppressed("inhibitedBy") == {("SeatDown", None)}, 10)
 
 
 def test_undeliverable_pages_stop_the_heartbeat(servers):
@@ -116,22 +122,22 @@ def test_undeliverable_pages_stop_the_heartbeat(servers):
     monitor.fire("Heartbeat", severity="heartbeat")
     monitor.fire("ServiceDown")
     monitor.fire("PagesUndeliverable", severity="ticket")
-    until(lambda: monitor.suppressed("inhibitedBy") == {("Heartbeat", None)}, 10)
+    wait_for(lambda: monitor.suppressed("inhibitedBy") == {("Heartbeat", None)}, 10)
 
 
 def test_an_outage_that_returns_after_a_withdrawn_acknowledgement_pages_again(servers):
     monitor = servers.monitor([servers.hook("first")])
     monitor.fire("Repaired")
     monitor.fire("Open")
-    until(lambda: len(servers.posts) == 2)
+    wait_for(lambda: len(servers.posts) == 2, 60)
     acknowledge(monitor, REQUEST, check_mode=False)
     monitor.fire("Repaired", seconds=0)
-    until(lambda: "\nalertmanager_dispatcher_aggregation_groups 1\n" in monitor.metrics())
+    wait_for(lambda: "\nalertmanager_dispatcher_aggregation_groups 1\n" in monitor.metrics(), 60)
     acknowledge(monitor, REQUEST | {"minutes": 0}, check_mode=False)
-    until(lambda: servers.posts[-1]["status"] == "resolved", 15)
+    wait_for(lambda: servers.posts[-1]["status"] == "resolved", 15)
     assert [alert["labels"]["alertname"] for alert in monitor.api("GET", "alerts")] == ["Open"]
     monitor.fire("Repaired")
-    until(lambda: names(servers.posts) == ["Open", "Repaired", "Repaired"], 15)
+    wait_for(lambda: names(servers.posts) == ["Open", "Repaired", "Repaired"], 15)
 
 
 def test_failing_receivers_reveal_no_secret(capfd, servers):
@@ -151,7 +157,7 @@ def test_failing_receivers_reveal_no_secret(capfd, servers):
         log.append(capfd.readouterr().err)
         return all(text in "".join(log) for text in ["receiver=heartbeat", *(f"{name}/test" for name in result)])
 
-    until(all_failures_are_logged, 20)
+    wait_for(all_failures_are_logged, 20)
     assert "s3cret" not in f"{result} {log} {monitor.api('GET', 'status')} {monitor.metrics()}"
 
 
@@ -169,7 +175,7 @@ def test_the_heartbeat_repeats_and_cannot_be_acknowledged(servers):
     for level in ("heartbeat", "ticket", "note"):
         monitor.fire(level.title(), severity=level)
     assert acknowledge(monitor, REQUEST | {"alert": "Heartbeat"}, check_mode=False)["alerts"] == []
-    until(lambda: names(servers.got("switch")) == ["Heartbeat"] * 2)
+    wait_for(lambda: names(servers.got("switch")) == ["Heartbeat"] * 2, 60)
     assert names(servers.got("desk")) == ["Ticket"]
 
 
@@ -193,7 +199,7 @@ def test_only_an_accepted_test_page_counts(servers):
 def test_a_rejected_address_fails_the_test_page_but_blocks_no_real_one(servers):
     monitor = servers.monitor([servers.email("team", to=["gone@other.test", "anna@other.test"], tls=False)])
     monitor.fire("DiskFull", node="mail1")
-    until(lambda: servers.mails)
+    wait_for(lambda: servers.mails, 60)
     # Long enough for Alertmanager to give up on the rejected address and begin again.
     assert "refused" in check_receivers(monitor, ["team"], "ops1", 15, check_mode=False)["team"]
     assert [(mail["To"], mail["Subject"]) for mail in servers.mails] == [("anna@other.test", "page: DiskFull on mail1")]
@@ -202,10 +208,10 @@ def test_a_rejected_address_fails_the_test_page_but_blocks_no_real_one(servers):
 def test_a_stalled_address_does_not_hold_back_later_mail_to_another(servers):
     monitor = servers.monitor([servers.email("team", to=["slow@other.test", "anna@other.test"], tls=False)])
     monitor.fire("DiskFull")
-    until(lambda: servers.mails)
+    wait_for(lambda: servers.mails, 60)
     (alert,) = monitor.api("GET", "alerts")
     monitor.api("POST", "alerts", [{"labels": alert["labels"], "startsAt": alert["startsAt"], "endsAt": from_now(0)}])
-    until(lambda: len(servers.mails) == 2)
+    wait_for(lambda: len(servers.mails) == 2, 60)
     assert servers.mails[1]["Subject"] == "resolved: DiskFull"
 
 

@@ -1,18 +1,17 @@
 """The alerts of an incident report, from a real Prometheus with TLS and a password."""
 
 import json
-import pathlib
 import socket
 import subprocess
-import sys
 import time
 
 import bcrypt
 import pytest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "collections"))
 from ansible_collections.mail.ha.plugins.module_utils._incident import alerts
 from ansible_collections.mail.ha.plugins.module_utils._incident.evidence import Evidence
+from tests.support import commands
+from tests.support.waiting import wait_for_value
 
 START = int(time.time()) - 86400
 SAMPLES = {
@@ -42,7 +41,7 @@ def fixture_read(tmp_path_factory):
         "promtool tsdb create-blocks-from openmetrics samples data",
         "openssl req -x509 -newkey ed25519 -nodes -keyout key -out crt -subj /CN=a -addext subjectAltName=IP:127.0.0.1",
     ):
-        subprocess.run(command.split(), cwd=directory, check=True)
+        commands.run(*command.split(), cwd=directory, timeout=None)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         address = f"127.0.0.1:{listener.getsockname()[1]}"
 
@@ -54,10 +53,10 @@ def fixture_read(tmp_path_factory):
     options = f"--config.file=config --web.config.file=web --storage.tsdb.path=data --web.listen-address={address}"
     with subprocess.Popen(["prometheus", *options.split()], cwd=directory) as server:
         try:
-            deadline = time.monotonic() + 90
-            while problems := read()["problems"]:
-                assert time.monotonic() < deadline and server.poll() is None, problems
-                time.sleep(0.3)
+            problems = wait_for_value(
+                lambda: read()["problems"], lambda problems: not problems or server.poll() is not None, 90, interval=0.3
+            )
+            assert not problems, problems
             yield read
         finally:
             server.terminate()

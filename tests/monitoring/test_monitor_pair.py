@@ -3,8 +3,6 @@
 import base64
 import http.server
 import json
-import os
-import pathlib
 import re
 import shutil
 import signal
@@ -21,7 +19,9 @@ import urllib.request
 import pytest
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, commands, playbooks
+from tests.support.waiting import wait_for
+
 ROLE = ROOT / "roles/monitoring"
 MONITORS = {"ops1": "127.0.0.1", "ops2": "127.0.0.2"}
 PASSWORD = "a: 'quoted' #password"
@@ -32,19 +32,6 @@ ha_mail_remedy_drained 0
 ha_mail_probe_down_seconds{service="smtp"} %f
 ha_mail_probe_time_seconds %f
 """
-
-
-def run(*argv, **options):
-    done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, **options)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
-
-
-def wait_for(condition, seconds=90):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.3)
 
 
 def free_port():
@@ -128,7 +115,7 @@ class Site:
         playbook, extra = self.directory / "play.yml", self.directory / "vars.yml"
         playbook.write_text(yaml.safe_dump([play]))
         extra.write_text(yaml.safe_dump(variables))
-        return run("ansible-playbook", "-i", ",".join(MONITORS), "--diff", "-e", f"@{extra}", playbook, cwd=ROOT)
+        return playbooks.run("-i", ",".join(MONITORS), "--diff", "-e", f"@{extra}", playbook, timeout=None).stdout
 
     def start(self):
         request = "openssl req -x509 -newkey rsa:2048 -nodes"
@@ -137,7 +124,7 @@ class Site:
             "-subj /CN=node -keyout node.key -out node.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE "
             "-addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2",
         ):
-            run(*f"{request} {arguments}".split(), cwd=self.directory)
+            commands.run(*f"{request} {arguments}".split(), timeout=None, cwd=self.directory)
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.directory / "ca.crt")
         context.load_cert_chain(self.directory / "node.crt", self.directory / "node.key")
         context.verify_mode = ssl.CERT_REQUIRED
@@ -178,7 +165,7 @@ def fixture_site(tmp_path_factory):
     site = Site(tmp_path_factory.mktemp("monitors"))
     try:
         site.start()
-        wait_for(lambda: site.query("sum(up) == 9 and min(alertmanager_cluster_members) == 2"))
+        wait_for(lambda: site.query("sum(up) == 9 and min(alertmanager_cluster_members) == 2"), 90, interval=0.3)
         yield site
     finally:
         for process in site.processes.values():
@@ -224,23 +211,25 @@ def test_alerts_link_to_the_runbooks_on_their_monitor(site):
 def test_the_command_line_tools_log_in(site):
     (site.directory / ".config").mkdir()
     (site.directory / ".config/prometheus").symlink_to(site.directory / "ops1")
-    assert "ready" in run("amtool", "cluster", "show", env=os.environ | {"HOME": str(site.directory)})
+    assert "ready" in commands.run("amtool", "cluster", "show", timeout=None, env={"HOME": str(site.directory)}).stdout
     login = f"--http.config.file={site.directory}/ops1/client.yml"
-    assert run("promtool", "query", "instant", login, f"https://127.0.0.1:{site.ports['prometheus']}", "time()")
+    assert commands.run(
+        "promtool", "query", "instant", login, f"https://127.0.0.1:{site.ports['prometheus']}", "time()", timeout=None
+    ).stdout
 
 
 def test_cluster_verdict_status(site):
     settings = json.loads((site.directory / "ops1/verdict.json").read_text()) | {"tls_directory": str(site.directory)}
     (site.directory / "verdict.json").write_text(json.dumps(settings))
     argv = [sys.executable, ROOT / "node/bin/cluster-verdict", "status", "--config", site.directory / "verdict.json"]
-    environment = os.environ | {"PYTHONPATH": f"{ROOT}/node:{ROOT}/collections"}
+    environment = {"PYTHONPATH": f"{ROOT}/node:{ROOT}/collections"}
     recorded = json.loads((ROOT / "tests/unit/plugins/module_utils/fixtures/cluster/healthy.json").read_text())
     site.report = json.dumps({"checks": recorded["ops1"], "ages": {}}).encode()
-    assert run(*argv, env=environment).startswith("FULL STRENGTH")
+    assert commands.run(*argv, timeout=None, env=environment).stdout.startswith("FULL STRENGTH")
     for report in (b"[]", b'{"checks":', b'{"checks": 1}'):
         site.report = report
-        with pytest.raises(AssertionError, match="ops2 gave no report"):
-            run(*argv, env=environment)
+        result = commands.run(*argv, check=False, timeout=None, env=environment)
+        assert result.returncode and "ops2 gave no report" in result.output, result.describe()
 
 
 def test_an_outage_pages_within_a_minute_while_the_first_monitor_hangs(site):
@@ -252,7 +241,7 @@ def test_an_outage_pages_within_a_minute_while_the_first_monitor_hangs(site):
     site.outage = time.monotonic() - 28  # 2 s below the threshold
     for unit in ("prometheus", "prometheus-alertmanager"):
         site.processes[first, unit].send_signal(signal.SIGSTOP)
-    wait_for(lambda: "ServiceDown" in site.pages, 30)
+    wait_for(lambda: "ServiceDown" in site.pages, 30, interval=0.3)
     print(f"paged after {time.monotonic() - site.outage:.1f} s")
 
     # The other Alertmanager must also start without its peer.
@@ -263,4 +252,4 @@ def test_an_outage_pages_within_a_minute_while_the_first_monitor_hangs(site):
     site.processes[second, "prometheus-alertmanager"] = subprocess.Popen(process.args, stderr=subprocess.DEVNULL)
     url = f"--alertmanager.url=https://{MONITORS[second]}:{site.ports['alertmanager']}"
     argv = ["amtool", url, f"--http.config.file={site.directory}/{second}/client.yml", "cluster", "show"]
-    wait_for(lambda: b"ready" in subprocess.run(argv, capture_output=True, check=False).stdout, 45)
+    wait_for(lambda: "ready" in commands.run(*argv, check=False, timeout=None).stdout, 45, interval=0.3)

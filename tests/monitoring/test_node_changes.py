@@ -1,14 +1,14 @@
 """What monitoring may and may not block in rebuild-node.yml and remove-node.yml: their plays, on local hosts."""
 
 import os
-import pathlib
-import subprocess
 import sys
 
 import pytest
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+from tests.support.commands import one_line
+
 PLAYBOOKS = ROOT / "playbooks"
 
 
@@ -48,12 +48,19 @@ def run(directory, playbook, steps, groups, child="true", **variables):
         (directory / name).write_text(f"#!/bin/sh\n{script}\n")
         (directory / name).chmod(0o755)
     (directory / "tasks").symlink_to(PLAYBOOKS / "tasks")
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-    environment["PATH"] = f"{directory}:{environment['PATH']}"
-    program = pathlib.Path(sys.executable).with_name("ansible-playbook")
-    argv = [program, "-i", "hosts.yml", "-e", '{"cluster_gate_patience": 0}', "play.yml"]
-    done = subprocess.run(argv, cwd=directory, env=environment, input="", capture_output=True, text=True, check=False)
-    return done.returncode, " ".join((done.stdout + done.stderr).split())
+    environment = {name: None for name in os.environ if name.startswith("ANSIBLE_")}
+    environment["PATH"] = f"{directory}:{os.environ['PATH']}"
+    done = playbooks.run(
+        "-i",
+        "hosts.yml",
+        "play.yml",
+        variables={"cluster_gate_patience": 0},
+        cwd=directory,
+        env=environment,
+        check=False,
+        timeout=None,
+    )
+    return done.returncode, one_line(done.output)
 
 
 @pytest.mark.parametrize(

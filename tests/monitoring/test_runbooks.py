@@ -1,16 +1,13 @@
 """Every alert has a complete runbook, and the programs and units in it exist. test_docs.py checks the playbooks."""
 
 import re
-import subprocess
-import sys
 
 import pytest
 from alert_rules import ROOT, RUNBOOK_URL, THRESHOLDS, alerts
 
-sys.path.insert(0, str(ROOT))
-
 from lab.game_day.runbooks import RUNBOOKS, TEXT, commands, steps
-from tests.e2e.test_runbooks_repair import CASES
+from tests.support.commands import run
+from tests.support.runbook_cases import CASES
 
 # The lab of test_runbooks_repair.py is a single site.
 OF_TWO_SITES = {"OtherSiteDown", "BothSitesActive", "SiteClosed"}
@@ -37,9 +34,7 @@ def test_pages_and_tickets_have_all_steps() -> None:
 
 
 def test_the_runbook_of_every_page_is_executed_on_the_lab() -> None:
-    assert set(CASES) | OF_OPTIONS == set(alerts("page")) - OF_TWO_SITES, (
-        "add a case to tests/e2e/test_runbooks_repair.py"
-    )
+    assert set(CASES) | OF_OPTIONS == set(alerts("page")) - OF_TWO_SITES, "add a case to tests/support/runbook_cases.py"
 
 
 @pytest.mark.parametrize("name", alerts("page"))
@@ -49,7 +44,7 @@ def test_commands_of_a_page_say_where_they_run(name: str) -> None:
         script = "\n".join(command for _, command in commands(step, {"alertname": name, **labels}))
         assert script, step
         assert set(re.findall(r"\b[A-Z]{3,}\b", script)) <= {"KILL"}, "a word in capitals is no label of the alert"
-        subprocess.run(["sh", "-n"], input=script, text=True, check=True)
+        run("sh", "-n", stdin=script, timeout=None)
 
 
 def test_programs_and_units_exist() -> None:

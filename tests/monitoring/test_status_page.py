@@ -13,13 +13,15 @@ import socket
 import subprocess
 import threading
 import time
-from pathlib import Path
 
 import bcrypt
 import pytest
-from headless_browser import Browser
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, commands
+from tests.support.commands import one_line
+from tests.support.headless_browser import Browser
+from tests.support.waiting import wait_for
+
 PHONE_WIDTH = 360
 SERVICES = ("smtp", "submission", "imap", "round_trip")
 NODES = ("lb1", "lb2", "mail1", "mail2", "mail3")
@@ -68,14 +70,15 @@ RULES = [
 ]
 
 
-def wait_for(condition):
-    deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
+def eventually(condition):
+    """A connection that fails counts as not yet."""
+
+    def holds():
         with contextlib.suppress(OSError):
-            if condition():
-                return
-        time.sleep(0.3)
-    pytest.fail("the condition was not met within 60 s")
+            return condition()
+        return False
+
+    wait_for(holds, 60, interval=0.3)
 
 
 def last_day():
@@ -142,7 +145,7 @@ class Monitor:
         }
         command = ["prometheus", *(f"--{name}={value}" for name, value in options.items())]
         self.process = subprocess.Popen(command, cwd=self.directory)
-        wait_for(self.is_ready)
+        eventually(self.is_ready)
 
     def is_ready(self):
         with contextlib.closing(http.client.HTTPConnection(self.address, timeout=10)) as connection:
@@ -161,10 +164,10 @@ class Page:
         self.browser, self.monitor = browser, monitor
         browser.resize(PHONE_WIDTH)
         browser.call("Page.navigate", url=f"http://admin:test@{monitor.address}/consoles/status.html")
-        wait_for(lambda: browser.evaluate("typeof refresh === 'function'"))
+        eventually(lambda: browser.evaluate("typeof refresh === 'function'"))
 
     def text(self):
-        return " ".join(self.browser.evaluate("document.body.innerText").split())
+        return one_line(self.browser.evaluate("document.body.innerText"))
 
     def count(self, selector):
         return self.browser.evaluate(f"document.querySelectorAll({json.dumps(selector)}).length")
@@ -178,7 +181,7 @@ class Page:
             print(text := self.text())
             return all(part in text for part in expected)
 
-        wait_for(is_shown)
+        eventually(is_shown)
         assert "NaN" not in self.text() and "undefined" not in self.text()
         assert self.browser.evaluate("document.documentElement.scrollWidth") == PHONE_WIDTH
 
@@ -210,7 +213,7 @@ def fixture_monitor(tmp_path_factory, browser):
     directory = tmp_path_factory.mktemp("prometheus")
     (directory / "day").write_text("".join(last_day()))
     command = ["promtool", "tsdb", "create-blocks-from", "--max-block-duration=54h", "openmetrics", "day", "data"]
-    subprocess.run(command, cwd=directory, check=True)
+    commands.run(*command, cwd=directory, timeout=None)
     with running_monitor(directory) as monitor:
         yield monitor
 
@@ -295,13 +298,13 @@ def test_a_service_that_is_not_probed(browser, tmp_path):
 def test_an_open_tab_notices_the_loss_and_return_of_its_server(page, monitor, fault):
     monitor.process.send_signal(fault)
     try:
-        wait_for(lambda: "Status unknown No answer from this monitor" in page.text())
+        eventually(lambda: "Status unknown No answer from this monitor" in page.text())
         assert page.count(".good") == 0
         page.screenshot("server-lost")
     finally:
         monitor.stop()
         monitor.start()
-    wait_for(lambda: "Healthy" in page.text())
+    eventually(lambda: "Healthy" in page.text())
 
 
 def test_a_phone_that_wakes_up_does_not_show_the_old_state(page):

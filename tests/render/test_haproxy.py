@@ -5,14 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
-import yaml
-from rendering import ROOT, on_node, render
+from rendering import on_node, render
 
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives import haproxy_limits
 from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_services
+from tests.support.render import OURS, PORTS
 
-OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text(encoding="utf-8"))
-PORTS = client_services.service_ports(OURS["mail_services"]) | OURS["mail_cluster_ports"]
 SERVICES = client_services.only_keys(
     client_services.client_services(OURS["mail_services"]), "name", "protocol", "check"
 )

@@ -11,7 +11,6 @@ import plistlib
 import random
 import socket
 import ssl
-import subprocess
 import time
 import urllib.parse
 import uuid
@@ -23,7 +22,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from rendering import ROOT, on_node
-from test_haproxy import OURS, PORTS
+
+from tests.support import nodes
+from tests.support.render import OURS, PORTS, render_node
 
 ROLE = ROOT / "roles/haproxy"
 SITE = {
@@ -62,8 +63,8 @@ class Web:
         script = (ROLE / "files/haproxy-web").read_text()
         run(f"mkdir -p {self.directory}/web && install $1 {self.directory}/haproxy-web", script)
         self.configure()
-        container = ["podman", "inspect", "--format={{.State.Pid}}", os.environ["RENDER_NODE"]]
-        self.node_proc = Path(f"/proc/{int(subprocess.check_output(container))}/root/proc")
+        pid = nodes.podman("inspect", "--format={{.State.Pid}}", render_node(), timeout=None).stdout
+        self.node_proc = Path(f"/proc/{int(pid)}/root/proc")
         self.pid = run(f"systemctl show --property MainPID --value {self.unit}")
 
     def configure(self, **changes):

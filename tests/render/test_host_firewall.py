@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
 from pathlib import Path
 
 import jinja2
 import pytest
+
+from tests.support.render import check_nftables
 
 TEMPLATE = Path(__file__).resolve().parents[2] / "roles/host_firewall/templates/host-firewall.nft.j2"
 SSH = {"name": "ssh", "protocol": "tcp", "ports": [22], "sources4": ["192.0.2.0/24"], "sources6": ["2001:db8::/64"]}
@@ -35,17 +35,8 @@ def render(rules, extra=(), router=False):
     )
 
 
-def check(text):
-    """``nft -c`` on the node that RENDER_NODE names; (exit code, what it said)."""
-    node = os.environ.get("RENDER_NODE")
-    if not node:
-        pytest.fail(
-            "RENDER_NODE is not set: name a running container of the lab that has nft, for instance RENDER_NODE=lab-mail1"
-        )
-    done = subprocess.run(
-        ["podman", "exec", "-i", node, "nft", "-c", "-f", "-"], input=text, capture_output=True, text=True, check=False
-    )
-    return done.returncode, done.stderr
+# test_firewall_nftables.py imports it from here.
+check = check_nftables
 
 
 @pytest.mark.parametrize(

@@ -3,19 +3,16 @@
 RENDER_NODE names a running container that has Postfix installed (a mailserver of a lab, say `lab-mail1`).
 """
 
-import os
-import pathlib
-import subprocess
 import uuid
 
 import pytest
 import yaml
 
 from ansible_collections.mail.ha.plugins.plugin_utils._topology import client_services
+from tests.support import ROOT, commands, nodes, playbooks
+from tests.support.render import OURS, render_node
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles/postfix"
-OURS = yaml.safe_load((ROOT / "playbooks/group_vars/all/services.yml").read_text())
 FURTHER = [
     {"name": "partners", "port": 26, "proxied_port": 10027, "protocol": "smtp", "tls": "starttls"},
     {"name": "submissions_2525", "port": 2525, "protocol": "submission", "tls": "implicit"},
@@ -59,14 +56,9 @@ SITES = {
 }
 
 
-def run(*command, **options):
-    return subprocess.run([str(part) for part in command], capture_output=True, text=True, check=False, **options)
-
-
-def on_node(*command, **options):
-    node = os.environ.get("RENDER_NODE")
-    assert node, "RENDER_NODE is not set: name a running container that has Postfix installed, such as lab-mail1"
-    return run(ROOT / "lab/enter", "podman", "exec", "-i", node, *command, **options)
+def on_node(*command, stdin=""):
+    argv = nodes.exec_command(render_node(), *command, has_input=True)
+    return commands.run("lab/enter", *argv, stdin=stdin, check=False, timeout=None)
 
 
 def render(directory, inputs):
@@ -90,10 +82,7 @@ def render(directory, inputs):
     }
     (directory / "play.yml").write_text(yaml.safe_dump([play]))
     (directory / "inputs.yml").write_text(yaml.safe_dump(inputs))
-    done = run(
-        "ansible-playbook", "-i", "localhost,", "-e", f"@{directory}/inputs.yml", directory / "play.yml", cwd=ROOT
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    playbooks.run("-i", "localhost,", "-e", f"@{directory}/inputs.yml", directory / "play.yml", timeout=None)
 
 
 class Configuration:
@@ -107,7 +96,7 @@ class Configuration:
             self.write(name, (files / name).read_text())
 
     def write(self, name, text):
-        assert on_node("tee", f"{self.path}/{name}", input=text).returncode == 0
+        assert on_node("tee", f"{self.path}/{name}", stdin=text).returncode == 0
 
     def complaints(self):
         """Everything that Postfix has to say against the configuration."""

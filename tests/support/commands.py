@@ -28,6 +28,11 @@ class Result(subprocess.CompletedProcess[str]):
         return "\n".join([f"{shlex.join(self.args)}: exit code {self.returncode}", *streams])
 
 
+def one_line(text: str) -> str:
+    """The text with single spaces, so that a message is found wherever it was wrapped."""
+    return " ".join(text.split())
+
+
 def environment(changes: Mapping[str, Argument | None] | None = None) -> dict[str, str]:
     """This process's environment with these changes; None removes a variable."""
     merged = {**os.environ, **(changes or {})}
@@ -37,12 +42,13 @@ def environment(changes: Mapping[str, Argument | None] | None = None) -> dict[st
 def run(
     *command: Argument,
     check: bool = True,
-    timeout: float = 120,
+    code: int = 0,
+    timeout: float | None = 120,
     cwd: Argument = ROOT,
     env: Mapping[str, Argument | None] | None = None,
     stdin: str = "",
 ) -> Result:
-    """Run a command to its end. With `check`, an exit code other than 0 fails the test and shows the output.
+    """Run a command to its end. With `check`, an exit code other than `code` fails the test and shows the output.
 
     :param env: changes to this process's environment
     """
@@ -59,5 +65,5 @@ def run(
         check=False,
     )
     result = Result(argv, done.returncode, done.stdout, done.stderr)
-    assert not check or result.returncode == 0, result.describe()
+    assert not check or result.returncode == code, result.describe()
     return result

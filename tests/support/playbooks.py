@@ -27,20 +27,22 @@ def run(
     *arguments: Argument,
     variables: Mapping[str, object] | None = None,
     check: bool = True,
-    timeout: float = 900,
+    code: int = 0,
+    timeout: float | None = 900,
     cwd: Argument = ROOT,
     env: Mapping[str, Argument | None] | None = None,
     stdin: str = "",
 ) -> Result:
     """Run ansible-playbook to its end, with the options of `commands.run`."""
     argv = command(*arguments, variables=variables)
-    return commands.run(*argv, check=check, timeout=timeout, cwd=cwd, env=env, stdin=stdin)
+    return commands.run(*argv, check=check, code=code, timeout=timeout, cwd=cwd, env=env, stdin=stdin)
 
 
 def start(
     *arguments: Argument,
     variables: Mapping[str, object] | None = None,
     output: int | IO[str] = subprocess.PIPE,
+    stderr: int | None = subprocess.STDOUT,
     cwd: Argument = ROOT,
     env: Mapping[str, Argument | None] | None = None,
 ) -> subprocess.Popen[str]:
@@ -51,7 +53,7 @@ def start(
         env=commands.environment(env),
         stdin=subprocess.DEVNULL,
         stdout=output,
-        stderr=subprocess.STDOUT,
+        stderr=stderr,
         text=True,
         start_new_session=True,
     )

@@ -1,16 +1,16 @@
 """What the tests of docs/migrating.md and docs/ldap.md share. They need the lab of lab/old-servers."""
 
+from __future__ import annotations
+
 import contextlib
 import json
-import os
-import pathlib
-import subprocess
-import sys
+from collections.abc import Iterator
+from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
+from tests.torture.lab import Lab, Node, run
 
-from tests.torture.lab import Lab, run, wait_until  # noqa: E402, F401
+from .. import ROOT, playbooks
+from ..commands import one_line
 
 LAB = Lab(ROOT / ".cache")
 OPS, MAIL1 = LAB.nodes["ops1"], LAB.nodes["mail1"]
@@ -28,23 +28,21 @@ HASHES = {
 }
 
 
-def play(name, *arguments, succeeds=True, **variables):
-    command = ["ansible-playbook", f"mail.ha.{name}", *arguments, "-e", json.dumps(variables or {"none": 0})]
-    environment = os.environ | {"ANSIBLE_INVENTORY": INVENTORY}
-    done = subprocess.run(
-        command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
-    )
-    output = " ".join((done.stdout + done.stderr).split())
+def play(name: str, *arguments: str, succeeds: bool = True, **variables: object) -> str:
+    """The output of a playbook on one line, with the inventory of the old servers."""
+    environment = {"ANSIBLE_INVENTORY": INVENTORY}
+    done = playbooks.run(f"mail.ha.{name}", *arguments, variables=variables, env=environment, check=False, timeout=None)
+    output = one_line(done.output)
     assert (done.returncode == 0) == succeeds, output[-4000:]
     return output
 
 
-def users(function, *arguments):
+def users(function: str, *arguments: object) -> Any:
     """A function of lab/old_servers/users.py."""
     return json.loads(LAB.outside.run(*USERS, function, stdin=json.dumps(arguments), timeout=900))
 
 
-def sql(statement):
+def sql(statement: str) -> list[str]:
     """As mail_writer, on the leader."""
     service = "PGSERVICEFILE=/etc/ha-mail/backup/pg_service.conf"
     return OPS.run(
@@ -52,26 +50,26 @@ def sql(statement):
     ).split("\n")[:-1]
 
 
-def drop_domain(domain):
+def drop_domain(domain: str) -> None:
     """Quicker than accounts.yml; its users have no sessions."""
     for table in ("aliases", "accounts"):
         sql(f"SET mail.keep_days = 0; SET statement_timeout = 0; DELETE FROM mail.{table} WHERE domain = '{domain}'")
     sql(f"DELETE FROM mail.domains WHERE name = '{domain}'")
 
 
-def step(name, *options, stdin=""):
+def step(name: str, *options: str, stdin: str = "") -> dict[str, dict[str, Any]]:
     """The importer without its playbook; ``{address: report}``."""
     done = run(*OPS.enter(), *IMPORT, name, *options, stdin=stdin, timeout=3000, check=False)
     assert done.stdout, done.stderr
     return {report["address"]: report for report in json.loads(done.stdout)["accounts"]}
 
 
-def problems(reports):
+def problems(reports: dict[str, dict[str, Any]]) -> dict[str, list[str]]:
     return {address: report["problems"] for address, report in reports.items() if report["problems"]}
 
 
 @contextlib.contextmanager
-def settings(node, path, /, **changes):
+def settings(node: Node, path: str, /, **changes: object) -> Iterator[None]:
     """Not through the inventory, because site.yml takes minutes."""
     before = node.run("cat", path)
     node.run("tee", path, stdin=json.dumps(json.loads(before) | changes))
@@ -81,5 +79,5 @@ def settings(node, path, /, **changes):
         node.run("tee", path, stdin=before)
 
 
-def source(**changes):
+def source(**changes: object) -> contextlib.AbstractContextManager[None]:
     return settings(OPS, "/etc/ha-mail/import.json", **changes)

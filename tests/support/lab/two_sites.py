@@ -1,37 +1,30 @@
 """The lab two-sites, as the tests of disaster recovery use it."""
 
+from __future__ import annotations
+
 import json
-import os
-import pathlib
 import shlex
-import subprocess
-import sys
 import uuid
+from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT))
+from tests.torture.lab import Node, in_parallel
 
-from tests.torture.lab import Node, in_parallel, wait_until  # noqa: E402
+from .. import commands, playbooks
+from ..commands import one_line
+from ..waiting import wait_for
+from . import LAB
 
-LAB = os.environ.get("LAB", "two-sites")
 SITES = {"site_a": ["mail1", "mail2", "mail3"], "site_b": ["far1"]}
 USER = "anna@alpha.test"
-executed = set()
+executed: set[str] = set()
 
 
-def run(command, succeeds=True, tries=1):
+def run(command: str, succeeds: bool = True, tries: int = 1) -> str:
     """A command line without "ansible-playbook -i"."""
     site, *arguments = shlex.split(command)
-    done = subprocess.run(
-        ["lab/enter", "ansible-playbook", *arguments],
-        cwd=ROOT,
-        env=os.environ | {"LAB_SITE": site},
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    output = " ".join((done.stdout + done.stderr).split())
+    # lab/enter chooses the inventory of the site.
+    done = commands.run("lab/enter", *playbooks.command(*arguments), env={"LAB_SITE": site}, check=False, timeout=None)
+    output = one_line(done.output)
     if done.returncode and tries > 1:
         return run(command, succeeds, tries - 1)
     assert (done.returncode == 0) == succeeds, output[-4000:]
@@ -39,34 +32,39 @@ def run(command, succeeds=True, tries=1):
     return output
 
 
-def status(name):
+def status(name: str) -> dict[str, Any]:
     try:
         return json.loads(Node(LAB, name).run("/usr/local/lib/ha-mail/site", "status", "--json"))
     except Exception:  # it boots
         return {}
 
 
-def wait_for_modes(**modes):
+def wait_for_modes(**modes: str) -> None:
     wanted = {name: mode for site, mode in modes.items() for name in SITES[site]}
-    wait_until(lambda: {name: status(name).get("mode") for name in wanted} == wanted, 90, f"the modes {modes}")
-
-
-def wait_for_leader():
-    """Of site_a's database. Its etcd then has a quorum too."""
-    wait_until(
-        lambda: any(status(name).get("directory", {}).get("primary") for name in SITES["site_a"]), 90, "a leader"
+    wait_for(
+        lambda: {name: status(name).get("mode") for name in wanted} == wanted, 90, f"the modes {modes}", interval=0.5
     )
 
 
-def power(site, action):
+def wait_for_leader() -> None:
+    """Of site_a's database. Its etcd then has a quorum too."""
+    wait_for(
+        lambda: any(status(name).get("directory", {}).get("primary") for name in SITES["site_a"]),
+        90,
+        "a leader",
+        interval=0.5,
+    )
+
+
+def power(site: str, action: str) -> None:
     in_parallel(Node.start if action == "on" else Node.kill, [Node(LAB, name) for name in SITES[site]])
 
 
-def link(action):
-    subprocess.run([ROOT / "lab/site-link", action], check=True)
+def link(action: str) -> None:
+    commands.run("lab/site-link", action, timeout=None)
 
 
-def save(name, user=USER, megabytes=0):
+def save(name: str, user: str = USER, megabytes: int = 0) -> str:
     """Store a flagged message through a node, and return its subject."""
     subject = uuid.uuid4().hex
     text = f"printf 'Subject: {subject}\\n\\ntext\\n'; head -c {megabytes * 1_000_000} /dev/urandom | base64"
@@ -75,7 +73,7 @@ def save(name, user=USER, megabytes=0):
     return subject
 
 
-def find(name, subject):
+def find(name: str, subject: str) -> list[tuple[str, bool]]:
     """In far1's own copy, also while it is passive. The other nodes ask the primary of the active site."""
     doveadm = ["doveadm", *(["-o", "doveadm_port=0"] if name == "far1" else []), "-f", "json"]
     query = ["mailbox", "INBOX", "subject", subject]
@@ -83,11 +81,11 @@ def find(name, subject):
     return [(one["uid"], "\\Flagged" in one["flags"]) for one in found]
 
 
-def is_on_far_disk(subject):
+def is_on_far_disk(subject: str) -> bool:
     """doveadm would ask the active site."""
     return bool(Node(LAB, "far1").run("grep", "-rlF", "--exclude-dir=.replication", subject, "/srv/mail", check=False))
 
 
-def sql(name, statement):
+def sql(name: str, statement: str) -> str:
     databases = "host=/run/postgresql user=postgres dbname=mail"
     return Node(LAB, name).run("psql", "-At", databases, "-c", statement).strip()

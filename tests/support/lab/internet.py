@@ -3,42 +3,37 @@
 `outside` answers with changed DNS records at once; the nodes' resolvers may keep the old ones for TTL_SECONDS.
 """
 
+from __future__ import annotations
+
 import contextlib
 import email
 import email.policy
 import email.utils
 import json
-import os
-import pathlib
-import subprocess
 import types
+from collections.abc import Iterator
+from typing import Any
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAB = os.environ["LAB"]
+from .. import nodes, playbooks
+
 TTL_SECONDS = 5
 
 
-def _run(*command, stdin=""):
-    result = subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=900, check=False, cwd=ROOT)
-    assert result.returncode == 0, f"{command}:\n{result.stdout[-3000:]}\n{result.stderr[-3000:]}"
-    return result.stdout
+def on_outside(*command: str, stdin: str = "") -> str:
+    return nodes.run("outside", *command, stdin=stdin, cwd="/opt/lab", timeout=900).stdout
 
 
-def on_outside(*command, stdin=""):
-    return _run("podman", "exec", "-i", "-w", "/opt/lab", f"{LAB}-outside", *command, stdin=stdin)
-
-
-def _call(command, **arguments):
+def _call(command: str, **arguments: object) -> Any:
     return json.loads(on_outside("python3", "-m", "internet", command, stdin=json.dumps(arguments)))
 
 
-def published(name, record_type):
+def published(name: str, record_type: str) -> list[str]:
     """The values of a record set, in zone file syntax."""
     return _call("get_records", name=name, record_type=record_type)
 
 
 @contextlib.contextmanager
-def records(*changes):
+def records(*changes: tuple[str, str, list[str]]) -> Iterator[None]:
     """Add or replace record sets for a while. A change is (name, type, [value in zone file syntax]); [] removes."""
     undo = _call("override_records", changes=changes)
     try:
@@ -47,18 +42,18 @@ def records(*changes):
         _call("override_records", changes=undo)
 
 
-def publish_site(site_records):
+def publish_site(site_records: list[dict[str, Any]]) -> None:
     """Replace the site's records with these, [{name, type, value}], until the next republish()."""
     _call("publish_site", records=site_records)
 
 
-def republish(*arguments):
+def republish(*arguments: str) -> None:
     """Publish the inventory's records and drop all other changes. The arguments are for ansible-playbook."""
-    _run("ansible-playbook", "playbooks/lab-up.yml", "--limit", "outside", *arguments)
+    playbooks.run("playbooks/lab-up.yml", "--limit", "outside", *arguments)
 
 
 @contextlib.contextmanager
-def failing(name):
+def failing(name: str) -> Iterator[None]:
     """Answer SERVFAIL for this name and all below it."""
     _call("set_failing", name=name, failing=True)
     try:
@@ -68,7 +63,7 @@ def failing(name):
 
 
 @contextlib.contextmanager
-def strict():
+def strict() -> Iterator[None]:
     """Make all foreign domains as strict as strict.test."""
     _call("set_strict", strict=True)
     try:
@@ -77,7 +72,7 @@ def strict():
         _call("set_strict", strict=False)
 
 
-def compose(author, recipient, subject, body=b"Hello\r\n"):
+def compose(author: str, recipient: str, subject: str, body: bytes = b"Hello\r\n") -> bytes:
     """A well-formed message, as bytes."""
     return (
         f"From: {author}\r\nTo: {recipient}\r\nSubject: {subject}\r\nDate: {email.utils.formatdate()}\r\n"
@@ -86,23 +81,30 @@ def compose(author, recipient, subject, body=b"Hello\r\n"):
     ).encode() + body
 
 
-def sign(message, domain="foreign.test"):
+def sign(message: bytes, domain: str = "foreign.test") -> bytes:
     """The message with a DKIM signature, which is valid for any of the foreign domains."""
     return _call("sign", message=message.decode("latin-1"), domain=domain).encode("latin-1")
 
 
-def seal(message, domain="foreign.test", results="dmarc=pass"):
+def seal(message: bytes, domain: str = "foreign.test", results: str = "dmarc=pass") -> bytes:
     """The message with the ARC seal of a foreign forwarder that found these results."""
     return _call("seal", message=message.decode("latin-1"), domain=domain, results=results).encode("latin-1")
 
 
-def send(message, sender, *recipients, server="mail.ha.test", helo="mx.foreign.test", tls=True):
+def send(
+    message: bytes,
+    sender: str,
+    *recipients: str,
+    server: str = "mail.ha.test",
+    helo: str = "mx.foreign.test",
+    tls: bool = True,
+) -> tuple[int, str]:
     """Send bytes from `outside` to port 25. Returns (code, text) of the first refusal, or else of the final reply."""
     envelope = {"sender": sender, "recipients": recipients}
     return tuple(_call("send", message=message.decode("latin-1"), server=server, helo=helo, tls=tls, **envelope))
 
 
-def arrived(text, count=1, seconds=0):
+def arrived(text: str, count: int = 1, seconds: float = 0) -> list[types.SimpleNamespace]:
     """The messages at the foreign MX that contain ``text``, after waiting up to ``seconds`` for ``count`` of them.
 
     Each has the fields of Verdict in lab/internet/verifier.py (``dkim`` is a list of dicts), and ``recipient``,
@@ -115,8 +117,15 @@ def arrived(text, count=1, seconds=0):
     return found
 
 
-def wait_for(text, seconds=30):
+def wait_for(text: str, seconds: float = 30) -> types.SimpleNamespace:
     """The one message that contains ``text``."""
     found = arrived(text, seconds=seconds)
     assert len(found) == 1, f"found {len(found)} messages with {text!r} at the foreign MX, expected 1 in {seconds} s"
     return found[0]
+
+
+@contextlib.contextmanager
+def only_signatures_pass(*domains: str) -> Iterator[None]:
+    """The foreign MX refuses mail of these domains unless its DKIM signature is valid."""
+    with strict(), records(*((domain, "TXT", ['"v=spf1 -all"']) for domain in domains)):
+        yield
