@@ -29,7 +29,7 @@ def exec_command(
     options = ["-i"] if has_input else []
     options += [f"--env={variable}={value}" for variable, value in (env or {}).items()]
     options += [f"--workdir={cwd}"] if cwd else []
-    return ["podman", "exec", *options, name, *map(os.fspath, command)]
+    return ["podman", "exec", *options, name, *(os.fspath(argument) for argument in command)]
 
 
 def run(
