@@ -45,7 +45,7 @@ documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.ym
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, '.config/requirements*.in', tools/pin-requirements, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
-                'tests/support/*', tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
+                tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
                 node/pyproject.toml]
 # Every part depends on these.
 common: [ansible.cfg, requirements.txt, tools/run]
@@ -98,7 +98,7 @@ areas:
             'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
   keepalived: ['node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay, node/ha_mail/cluster/overlay.py,
-            'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/hoster_lab.py, tests/e2e/test_overlay.py]
+            'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/test_overlay.py]
   floating_address: [node/bin/floating-address, 'node/ha_mail/cluster/floating_address.py',
                      tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
@@ -381,7 +381,7 @@ parts:
   role-dns_check: {run: lab/enter molecule verify -s dns_check, covers: [dns_check], lab: cluster}
   lab-internet:
     run: lab/enter pytest -q -s tests/e2e/test_lab_internet.py
-    covers: ['lab/internet/*', tests/e2e/lab_internet.py]
+    covers: ['lab/internet/*']
     lab: cluster
   forwards:
     run: lab/enter pytest -q -s tests/e2e/test_forwards.py
@@ -405,7 +405,7 @@ parts:
     lab: cluster
   filter:
     run: lab/enter pytest -q -s tests/e2e/test_filter.py
-    covers: [rspamd, clamav, tests/e2e/mail_clients.py]
+    covers: [rspamd, clamav]
     lab: cluster
   valkey-faults:
     run: lab/enter pytest -q -s tests/e2e/test_valkey.py
@@ -752,23 +752,20 @@ parts:
   site-alerts:
     run: lab/enter pytest -qs tests/e2e/test_site_alerts.py
     covers: [tests/e2e/test_site_alerts.py]
-    reads: [tests/e2e/two_sites.py]
     lab: two-sites
   disaster-recovery:
     run: lab/enter pytest -q -x tests/e2e/test_disaster_recovery.py
-    covers: [site_agent, tests/e2e/two_sites.py]
+    covers: [site_agent]
     reads: [docs/disaster-recovery.md]
     lab: two-sites
   site-backups:
     run: lab/enter pytest -q -x tests/e2e/test_site_backups.py
     covers: [node/ha_mail/backup/periods.py]
-    reads: [tests/e2e/two_sites.py]
     lab: two-sites
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
   site-operations:
     run: lab/enter pytest -q -x tests/e2e/test_site_operations.py
     covers: [site_agent, upgrade, site, playbooks/tasks/check-site.yml]
-    reads: [tests/e2e/two_sites.py, tests/e2e/reboots.py]
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
   two-sites-torture:
@@ -815,15 +812,14 @@ parts:
   first-site:
     run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx tests/e2e/test_first_site.py
     covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
-             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*',
-             tests/e2e/stock_site.py, tests/e2e/reboots.py, 'plugins/*new_site*', monitoring, prober, node_monitor]
+             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', 'plugins/*new_site*', monitoring, prober, node_monitor]
     bare: true
   # From the tarball and from git, as an ordinary user who cannot read the checkout.
   installed-release:
     run: >-
       FAST=1 LAYOUT=hoster LAB=release-test
       lab/enter pytest -qsx tests/e2e/test_installed_release.py
-    covers: [package, tests/e2e/ordinary_user.py, tests/e2e/stock_site.py]
+    covers: [package, tests/e2e/ordinary_user.py]
     bare: true
 
   # ---- the default lab with an archive ----
@@ -854,7 +850,7 @@ parts:
     lab: archived
   import:
     run: lab/old-servers && lab/enter pytest -vs --tb=short tests/e2e/test_import.py
-    covers: [importer, tests/e2e/moving_in.py]
+    covers: [importer]
     lab: archived
   torture-import:
     run: >-
@@ -866,12 +862,12 @@ parts:
     run: >-
       (command -v chromium || apt-get -qq install -y --no-install-recommends chromium fonts-dejavu-core) &&
       lab/old-servers && lab/enter pytest -qsx tests/e2e/test_password_page.py
-    covers: [password_page, tests/e2e/moving_in.py]
+    covers: [password_page]
     lab: archived
   ldap:
     formerly: ldap-use
     run: lab/old-servers && lab/enter pytest -qsx tests/e2e/test_ldap.py
-    covers: [ldap, tests/e2e/moving_in.py]
+    covers: [ldap]
     lab: archived
 
   # ---- sites that earlier versions have built ----
