@@ -1,4 +1,8 @@
-"""Run parts within a time budget: one at a time, because many assert on timing, and the idle ones beside them."""
+"""Run parts within a time budget.
+
+They run one at a time. Many assert on timing, and work at idle priority beside them still counts as CPU pressure, under
+which the nodes' health checks wait longer.
+"""
 
 from __future__ import annotations
 
@@ -7,22 +11,21 @@ import math
 import os
 import pathlib
 import re
+import signal
 import subprocess
-import sys
-import threading
 import time
 from collections.abc import Callable
 
-from . import machine
 from .labs import Labs
 from .parts import ROOT, Part, Suite
 
 LOGS = ROOT / ".cache/test"
 # A part times out after this many times its usual duration, but not before so many seconds; the long timeout is for
-# idle parts and for those that were never timed.
+# parts that were never timed.
 TIMEOUT_FACTOR, TIMEOUT_SECONDS, LONG_TIMEOUT_SECONDS = 5, 1800, 4500
-# Estimates can be wrong, so a part outside the core is stopped at this multiple of the budget.
-DEADLINE_FACTOR = 1.3
+# Estimates can be wrong, so an optional part is stopped at this multiple of the budget.
+DEADLINE_FACTOR = 1.1
+PROGRESS_SECONDS = 60
 # A part that is stopped there has hung if it ran for TIMEOUT_FACTOR times its estimate, and at least so long.
 HUNG_SECONDS = 300
 PASSED, FAILED, SKIPPED = "passed", "FAILED", "skipped"
@@ -49,24 +52,19 @@ class Result:
 
 @dataclasses.dataclass
 class Plan:
-    """What to run, in three stages."""
+    """What to run; each stage is in the suite's order."""
 
     required: list[Part]  # whatever the time
-    touched: list[Part] = dataclasses.field(default_factory=list)  # in the suite's order
-    waiting: list[Part] = dataclasses.field(default_factory=list)  # longest without a run first
-
-    def lane(self, idle: bool) -> Plan:
-        """Only the idle parts, or only the others."""
-        stages = (self.required, self.touched, self.waiting)
-        return Plan(*([part for part in stage if part.idle == idle] for stage in stages))
+    optional: list[Part] = dataclasses.field(default_factory=list)  # as far as they fit into the budget
 
 
 class Run:
     """One run of a plan.
 
     :param usual: ``{part: seconds}`` that they took when they last passed
-    :param limit: seconds within which the parts that are not required are expected to end
+    :param limit: seconds within which the optional parts are expected to end
     :param keep: leave labs up
+    :param snapshots: save a snapshot of each lab that is built
     :param finished: called with each result at once
     """
 
@@ -77,27 +75,22 @@ class Run:
         *,
         limit: float = math.inf,
         keep: bool = False,
+        snapshots: bool = False,
         finished: Callable[[Result], None] = lambda result: None,
     ) -> None:
         self.suite, self.usual, self.limit, self.finished = suite, usual, limit, finished
-        self.labs = Labs(suite, keep, say, save=limit == math.inf and not keep)
+        self.labs = Labs(suite, keep, say, save=snapshots)
         self.began = time.monotonic()
         self.results: dict[str, Result] = {}
-        self._lock = threading.Lock()
-        self._running: set[subprocess.Popen] = set()
-        self._stopped = False
+        self._planned = 0
 
-    def command(
-        self, text: str, log: pathlib.Path, lab: str = "", idle: bool = False, timeout: float = TIMEOUT_SECONDS
-    ) -> bool:
+    def command(self, text: str, log: pathlib.Path, lab: str = "", timeout: float = TIMEOUT_SECONDS) -> bool:
         """Run a bash command from the root of the checkout; whether it succeeded."""
         environment = {**os.environ, **self.suite.environment, **(self.suite.labs[lab].environment if lab else {})}
         log.parent.mkdir(parents=True, exist_ok=True)
-        with self._lock, open(log, "wb") as out:
-            if self._stopped:
-                return False
+        with open(log, "wb") as out:
             process = subprocess.Popen(
-                [*machine.prefix(idle), "bash", "-euo", "pipefail", "-c", text],
+                ["bash", "-euo", "pipefail", "-c", text],
                 cwd=ROOT,
                 env=environment,
                 stdin=subprocess.DEVNULL,
@@ -105,25 +98,16 @@ class Run:
                 stderr=subprocess.STDOUT,
                 start_new_session=True,
             )
-            self._running.add(process)
         try:
-            code = process.wait(timeout)
+            return wait(process, timeout, log) == 0
         except subprocess.TimeoutExpired:
-            machine.end(process)
+            end(process)
             with open(log, "ab") as out:
                 out.write(f"\nerror: stopped after {timeout:.0f} s\n".encode())
-            code = 1
-        with self._lock:
-            self._running.discard(process)
-        return code == 0
-
-    def stop(self) -> None:
-        """End all running commands."""
-        with self._lock:
-            self._stopped = True
-            running = list(self._running)
-        for process in running:
-            machine.end(process)
+            return False
+        except KeyboardInterrupt:
+            end(process)
+            raise
 
     def spent(self) -> float:
         """Seconds since the run began."""
@@ -133,8 +117,8 @@ class Run:
         """How many times slower than the record this run has been so far."""
         known = [
             (result.seconds, self.usual[name])
-            for name, result in list(self.results.items())
-            if result.verdict == PASSED and not result.part.idle and self.usual.get(name, 0) > 20
+            for name, result in self.results.items()
+            if result.verdict == PASSED and self.usual.get(name, 0) > 20
         ]
         return max(0.5, sum(now for now, _ in known) / sum(then for _, then in known)) if known else 1.0
 
@@ -142,14 +126,14 @@ class Run:
         """Expected seconds; a part that was never timed may be a long one."""
         return self.usual[part.name] * self.slowdown() if part and part.name in self.usual else self.limit / 4
 
-    def _fits(self, parts: list[Part], limit: float) -> bool:
-        """Whether these parts, and building the labs that they need, are expected to end within `limit`."""
-        members = {member for part in parts for member in self.suite.group(part)}
-        makers = [part for part in self.suite.parts if part.makes]
+    def _fits(self, part: Part, limit: float) -> bool:
+        """Whether a part and its group, and building the lab that they need, are expected to end within `limit`."""
+        members = set(self.suite.group(part))
+        makers = [other for other in self.suite.parts if other.makes]
         seconds = sum(map(self._duration, members))
-        for lab in {part.lab for part in members if self.labs.needs_build(part)}:
+        for lab in {member.lab for member in members if self.labs.needs_build(member)}:
             # A lab without a part that times its build is estimated like the first one that has such a part.
-            own = [part for part in makers if part.lab == lab]
+            own = [maker for maker in makers if maker.lab == lab]
             if not members.intersection(own):
                 seconds += self._duration(next(iter(own + makers), None))
         return self.spent() + seconds <= limit
@@ -162,20 +146,19 @@ class Run:
             timeout = min(TIMEOUT_SECONDS, deadline - self.spent())
             return self.command(text, log, lab, timeout=timeout)
 
-        if not part.idle and not self.labs.prepare(part, build, self._remove):
+        if not self.labs.prepare(part, build, self._remove):
             late = self.spent() >= deadline
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
-        say(f"{part.name} ...")
+        say(f"{part.name} ..." + (f" usually {self.usual[part.name]} s" if part.name in self.usual else ""))
         began = self.spent()
         timeout = max(
-            LONG_TIMEOUT_SECONDS if part.idle or part.name not in self.usual else TIMEOUT_SECONDS,
+            LONG_TIMEOUT_SECONDS if part.name not in self.usual else TIMEOUT_SECONDS,
             TIMEOUT_FACTOR * self.usual.get(part.name, 0),
         )
-        good = self.command(part.run, log, part.lab, part.idle, min(timeout, deadline - began))
+        good = self.command(part.run, log, part.lab, min(timeout, deadline - began))
         seconds = round(self.spent() - began)
-        if not part.idle:
-            self.labs.finish(part, good)
-        hung = not part.idle and seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
+        self.labs.finish(part, good)
+        hung = seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
         if not good and self.spent() >= deadline and not hung:
             return Result(part, SKIPPED, seconds, NO_TIME)
         if good and ONLY_SKIPS.match(tail(log, 1)):
@@ -187,16 +170,14 @@ class Run:
 
     def _note(self, result: Result) -> None:
         name = result.part.name
-        with self._lock:
-            if self._stopped:
-                return
-            # A part may run again together with another one; that neither hides a failure nor undoes a pass.
-            earlier = self.results.get(name)
-            if earlier and (earlier.verdict == FAILED or result.verdict == SKIPPED):
-                return
-            self.results[name] = result
-            self.finished(result)
-        say(f"{name}: {result.verdict}" + (f", {result.reason}" if result.reason else f" after {result.seconds} s"))
+        # A part may run again together with another one; that neither hides a failure nor undoes a pass.
+        earlier = self.results.get(name)
+        if earlier and (earlier.verdict == FAILED or result.verdict == SKIPPED):
+            return
+        self.results[name] = result
+        self.finished(result)
+        detail = f", {result.reason}" if result.reason else f" after {result.seconds} s"
+        say(f"{name}: {result.verdict}{detail} ({len(self.results)} of {self._planned})")
         if result.verdict == FAILED:
             log = LOGS / f"{name}.log"
             print(f"---- the end of {log.relative_to(ROOT)}\n{tail(log, 60)}\n----", flush=True)
@@ -204,52 +185,47 @@ class Run:
     def _stage(self, parts: list[Part], limit: float, deadline: float) -> None:
         """Run parts in the suite's order, each with its group, as far as they fit into `limit`."""
         for part in self.suite.parts:
-            if part in parts and part.name not in self.results and self._fits([part], limit):
+            if part in parts and part.name not in self.results and self._fits(part, limit):
                 for member in self.suite.group(part):
-                    if not self._stopped and self.spent() < deadline:
+                    if self.spent() < deadline:
                         self._note(self._attempt(member, deadline))
-
-    def _lane(self, plan: Plan) -> None:
-        deadline = self.limit * DEADLINE_FACTOR
-        self._stage(plan.required, math.inf, math.inf)
-        self._stage(plan.touched, self.limit, deadline)
-        # Age decides which parts get the remaining time, but they run in the suite's order, which needs fewest labs.
-        waiting = plan.waiting
-        while True:
-            batch: list[Part] = []
-            for part in waiting:
-                if part.name not in self.results and self._fits([*batch, part], self.limit):
-                    batch.append(part)
-            if not batch:
-                return
-            # The oldest part may come last, and a small delay before it must not cost it its turn.
-            self._stage(batch, deadline, deadline)
-            waiting = [part for part in waiting if part not in batch]
 
     def all(self, plan: Plan) -> None:
         """Run a plan. Parts for which there was no time have no result."""
-        errors: list[Exception] = []
-
-        def idle_lane() -> None:
-            try:
-                self._lane(plan.lane(idle=True))
-            except Exception as error:  # otherwise its parts would count as skipped
-                errors.append(error)
-
-        idle = threading.Thread(target=idle_lane, daemon=True)
-        idle.start()
-        self._lane(plan.lane(idle=False))
+        self._planned = len({member for part in plan.required + plan.optional for member in self.suite.group(part)})
+        self._stage(plan.required, math.inf, math.inf)
+        self._stage(plan.optional, self.limit, self.limit * DEADLINE_FACTOR)
         self.labs.remove_others("", self._remove)
-        idle.join()
-        if errors:
-            raise errors[0]
+
+
+def end(process: subprocess.Popen) -> None:
+    """End a command with all that it started and did not detach."""
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        try:
+            os.killpg(process.pid, number)
+            process.wait(10)
+        except ProcessLookupError:
+            return
+        except subprocess.TimeoutExpired:
+            continue
+
+
+def wait(process: subprocess.Popen, timeout: float, log: pathlib.Path) -> int:
+    """Like `process.wait`, with the last line of the log as progress."""
+    began = time.monotonic()
+    while (spent := time.monotonic() - began) + PROGRESS_SECONDS < timeout:
+        try:
+            return process.wait(PROGRESS_SECONDS)
+        except subprocess.TimeoutExpired:
+            lines = [line for line in tail(log, 30).splitlines() if line.strip()] or ["no output yet"]
+            latest = next((line for line in reversed(lines) if line.startswith("TASK [")), lines[-1])
+            say(f"  {log.stem}, {(spent + PROGRESS_SECONDS) / 60:.0f} min: {latest.rstrip(' *')[:90]}")
+    return process.wait(max(0, timeout - spent))
 
 
 def say(text: str) -> None:
     """One line of progress."""
-    # In one piece, as several parts run at once.
-    sys.stdout.write(f"{time.strftime('%T')}  {text}\n")
-    sys.stdout.flush()
+    print(f"{time.strftime('%T')}  {text}", flush=True)
 
 
 def tail(log: pathlib.Path, lines: int) -> str:
