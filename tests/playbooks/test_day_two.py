@@ -5,7 +5,9 @@ from __future__ import annotations
 import datetime
 
 import pytest
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 
 @pytest.fixture(name="site", scope="module")
@@ -78,7 +80,7 @@ def fixture_site(tmp_path_factory):
     ],
 )
 def test_it_is_refused(site, playbook, given, sentence):
-    run = site.play(
+    run = site.play_forked(
         ROOT / f"playbooks/{playbook}.yml",
         *(word for name, value in given.items() for word in ("-e", f'{{"{name}": "{value}"}}')),
     )
@@ -94,11 +96,11 @@ def test_a_rebuild_creates_no_secret_of_internet_mail(tmp_path):
         (secrets / name).parent.mkdir(parents=True, exist_ok=True)
         (secrets / name).write_text("secret\n")
     arguments = (ROOT / "playbooks/rebuild-node.yml", "-e", f"node=mail1 mail_acme=false mail_secrets_dir={secrets}")
-    run = site.play(*arguments)
+    run = site.play_forked(*arguments)
     assert run.returncode == 2 and f"There is no '{secrets}/srs/2'" in words(run), run.stdout
     assert "PLAY [Check the host key" not in run.stdout and not (secrets / "srs/2").exists()
     (secrets / "srs/2").write_text("secret\n")
-    assert "PLAY [Check the host key" in site.play(*arguments).stdout
+    assert "PLAY [Check the host key" in site.play_forked(*arguments).stdout
 
 
 def test_a_closed_window(site):

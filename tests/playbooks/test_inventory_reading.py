@@ -6,14 +6,14 @@ import os
 import re
 import shutil
 import stat
-import subprocess
 import sys
 
 import ansible_runner
 import pytest
-from test_check_inventory import ANSIBLE_PLAYBOOK, ROOT, Site, words
 
-PLAYBOOKS = ROOT / "playbooks"
+from tests.support import ROOT, commands, forked
+from tests.support.sites import CHECK_INVENTORY, PLAYBOOKS, SETTINGS, Site, words
+
 SLIP = "mail_internal_domain: it is not set"
 
 
@@ -53,7 +53,7 @@ def refused(site, run, sentence=SLIP):
     ids=" ".join,
 )
 def test_nothing_leaves_out_the_check(bad, arguments):
-    refused(bad, bad.play(PLAYBOOKS / arguments[0], *arguments[1:]))
+    refused(bad, bad.play_forked(PLAYBOOKS / arguments[0], *arguments[1:]))
 
 
 def test_nor_does_mitogen_or_what_the_environment_enables(bad):
@@ -68,7 +68,7 @@ def test_nor_does_mitogen_or_what_the_environment_enables(bad):
 def test_nor_a_playbook_of_ones_own_around_ours(bad):
     own = bad.directory / "own.yml"
     own.write_text(f"- import_playbook: {PLAYBOOKS}/accounts.yml\n", encoding="utf-8")
-    refused(bad, bad.play(own, "--limit", "db-a1"))
+    refused(bad, bad.play_forked(own, "--limit", "db-a1"))
 
 
 def test_in_awx(bad, tmp_path):
@@ -98,25 +98,21 @@ init_plugin_loader()
 sys.path.insert(0, 'playbooks/callback_plugins')
 from check_inventory import needs_check
 loader = DataLoader()
-variables = VariableManager(loader, InventoryManager(loader, sys.argv[1:]))
-for path in sorted(pathlib.Path('playbooks').glob('*.yml')):
+variables = VariableManager(loader, InventoryManager(loader, sys.argv[2:]))
+for path in sorted(pathlib.Path('playbooks').glob(sys.argv[1])):
     if not path.is_symlink() and not needs_check(path.stem, Playbook.load(str(path), variables, loader).get_plays()):
         print(path.name)
 """
 
 
-def unchecked(*inventory):
-    """Playbooks that begin without the check."""
-    asked = subprocess.run(
-        [sys.executable, "-c", ASK, *inventory], cwd=ROOT, capture_output=True, text=True, timeout=300, check=False
-    )
-    assert asked.returncode == 0, asked.stderr
-    return set(asked.stdout.split())
+def unchecked(pattern, *inventory):
+    """Those playbooks that match the pattern and begin without the check."""
+    return set(commands.run(sys.executable, "-c", ASK, pattern, *inventory, timeout=300).stdout.split())
 
 
 def test_what_does_without():
     """What touches no host (check-inventory.yml is the check), the lab's own, and tests in which one host plays a whole site."""
-    assert unchecked("inventories/lab/hosts.yml") == {
+    assert unchecked("*.yml", "inventories/lab/hosts.yml") == {
         "awx.yml",
         "check-inventory.yml",
         "check-limit.yml",
@@ -127,7 +123,7 @@ def test_what_does_without():
         "show-objectives.yml",
         "new-site.yml",
     }
-    assert "firewalls.yml" in unchecked("inventories/lab/shared.yml", "tests/layouts/pair/hosts.yml")
+    assert "firewalls.yml" in unchecked("firewalls.yml", "inventories/lab/shared.yml", "tests/layouts/pair/hosts.yml")
 
 
 def test_what_is_given_for_one_run_is_the_playbook_s_to_judge(site):
@@ -151,12 +147,9 @@ def test_the_first_line_says_which_inventory_is_meant(site):
 
 def test_without_a_name_it_is_the_lab_if_there_is_one(site):
     site.environment["LAB"] = name = "of-a-test-that-names-none"
-    command = [ANSIBLE_PLAYBOOK, "playbooks/check-inventory.yml"]
 
     def start():
-        return subprocess.run(
-            command, cwd=ROOT, env=site.environment, capture_output=True, text=True, timeout=300, check=False
-        )
+        return forked.run("ansible-playbook", "playbooks/check-inventory.yml", env=site.environment, timeout=300)
 
     run = start()
     assert run.returncode == 2 and run.stdout == (
@@ -182,29 +175,16 @@ def test_as_cron_starts_it(site):
     (site.inventory / "secrets").mkdir()
     (site.inventory / "secrets/postgresql_superuser").write_text("hunter2 hunter2\n", encoding="utf-8")
     (site.directory / "tmp").mkdir()
-    del site.environment["ANSIBLE_CONFIG"]
-    command = [ANSIBLE_PLAYBOOK, "-i", site.inventory, PLAYBOOKS / "check-inventory.yml"]
-
-    def start(**environment):
-        return subprocess.run(
-            command,
-            cwd="/",
-            env={**site.environment, **environment},
-            text=True,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            timeout=300,
-            check=False,
-        )
-
-    run = start()
+    site.environment["ANSIBLE_CONFIG"] = None
+    run = site.play(CHECK_INVENTORY, cwd="/")
     assert run.returncode == 0 and run.stdout.endswith("\nThe inventory has no errors; no host was touched.\n"), (
         run.stdout
     )
     assert run.stdout.count("\n") == 2 and not list((site.directory / "tmp").iterdir())
     own = site.directory / "own.cfg"
     own.write_text("[defaults]\n", encoding="utf-8")
-    run = start(ANSIBLE_CONFIG=str(own))
+    site.environment["ANSIBLE_CONFIG"] = str(own)
+    run = site.play(CHECK_INVENTORY, cwd="/")
     assert (
         run.returncode != 0
         and f"is not heeded: ANSIBLE_CONFIG names {own}. No host was touched; set ANSIBLE_CONFIG={ROOT}/ansible.cfg"
@@ -219,17 +199,8 @@ def test_settings_that_everybody_may_write_are_not_taken(site):
     shutil.copytree(PLAYBOOKS, copy / "playbooks")
     shutil.copy(ROOT / "ansible.cfg", copy)
     copy.chmod(copy.stat().st_mode | stat.S_IWOTH)
-    del site.environment["ANSIBLE_CONFIG"]
-    run = subprocess.run(
-        [ANSIBLE_PLAYBOOK, "-i", site.inventory, copy / "playbooks/accounts.yml"],
-        cwd="/",
-        env=site.environment,
-        text=True,
-        timeout=300,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        check=False,
-    )
+    site.environment["ANSIBLE_CONFIG"] = None
+    run = site.play(copy / "playbooks/accounts.yml", cwd="/")
     assert (
         run.returncode != 0 and "everybody may write there, and Ansible trusts no such file by itself" in run.stdout
     ), run.stdout
@@ -275,12 +246,8 @@ def test_what_is_given_with_i_and_e(site):
 
 
 def test_an_encrypted_file_without_its_password(site):
-    password = site.directory / "vault-password"
-    password.write_text("opens it\n", encoding="utf-8")
     accounts = site.file("group_vars/all/accounts.yml")
-    vault = ["--vault-password-file", password]
-    encrypt = [ANSIBLE_PLAYBOOK.with_name("ansible-vault"), "encrypt", *vault, accounts]
-    subprocess.run(encrypt, env=site.environment, check=True, capture_output=True, timeout=300)
+    vault = site.encrypt("group_vars/all/accounts.yml", "opens it")
     assert site.check(*vault).returncode == 0
     refused(
         site,
@@ -360,28 +327,12 @@ def test_a_report_is_not_repeated_by_warnings_of_the_inventory(tmp_path):
     site = Site("lab", tmp_path)
     site.without_firewalls()
     assert "[WARNING]: mail_nameservers: " in site.check().stdout
-    assert "[WARNING]: mail_nameservers: " not in site.play(PLAYBOOKS / "check-certificates.yml").stdout
+    assert "[WARNING]: mail_nameservers: " not in site.play_forked(PLAYBOOKS / "check-certificates.yml").stdout
 
 
 @pytest.mark.parametrize("name", ["small", "example"])
 def test_localhost_finds_the_secrets_where_the_hosts_do(name):
     """Plays on localhost read passwords and keys, and it is in no inventory."""
-    run = subprocess.run(
-        [
-            ANSIBLE_PLAYBOOK.with_name("ansible"),
-            "-i",
-            f"inventories/{name}",
-            "localhost",
-            "--playbook-dir",
-            "playbooks",
-            "-m",
-            "debug",
-            "-a",
-            "var=mail_secrets_dir",
-        ],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    arguments = ("--playbook-dir", "playbooks", "-m", "debug", "-a", "var=mail_secrets_dir")
+    run = forked.run("ansible", "-i", f"inventories/{name}", "localhost", *arguments, env=SETTINGS)
     assert f'"mail_secrets_dir": "{ROOT}/inventories/{name}/secrets"' in run.stdout, run.stdout + run.stderr

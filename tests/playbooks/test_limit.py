@@ -4,7 +4,9 @@ import json
 
 import pytest
 from replicated_site import plays_of
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 CHECKS = ["check-health", "check-certificates", "check-drift", "check-redundancy", "check-service"]
 REPORTS = ["show-queues", "trace-message"]
@@ -16,7 +18,7 @@ def test_a_limit_that_would_skip_a_required_play_is_refused(tmp_path, name):
     site = Site("small", tmp_path)
     if name in ("backup", "prove-restore"):
         site.edit("hosts.yml", "backups: {}", "backups: {hosts: {lb2: {}}}")
-    run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=mail2")
+    run = site.play_forked(ROOT / f"playbooks/{name}.yml", "--limit=mail2")
     assert run.returncode == 2 and "Found --limit, expected none" in words(run), run.stdout
     assert not site.touched.exists()
 
@@ -39,7 +41,7 @@ def test_a_limit_that_would_skip_a_required_play_is_refused(tmp_path, name):
 )
 def test_a_limit_with_localhost_must_include_the_required_nodes(tmp_path, name, variables, missing):
     site = Site("small", tmp_path)
-    run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=localhost,mail2", "-e", variables)
+    run = site.play_forked(ROOT / f"playbooks/{name}.yml", "--limit=localhost,mail2", "-e", variables)
     assert run.returncode == 2 and f"would skip the plays on {missing};" in words(run), run.stdout
     assert not site.touched.exists()
 
@@ -59,7 +61,7 @@ def test_a_limit_that_skips_nothing_is_accepted(tmp_path, name, limit):
     check["ansible.builtin.import_playbook"] = str(ROOT / "playbooks/check-limit.yml")
     playbook = tmp_path / "check.yml"
     playbook.write_text(json.dumps([check]), encoding="utf-8")
-    run = Site("small", tmp_path).play(playbook, f"--limit={limit}", "-e", "node=mail3")
+    run = Site("small", tmp_path).play_forked(playbook, f"--limit={limit}", "-e", "node=mail3")
     assert run.returncode == 0 and "ok=1" in run.stdout, run.stdout
 
 
@@ -67,7 +69,7 @@ def test_a_limit_that_skips_nothing_is_accepted(tmp_path, name, limit):
 def test_a_report_fails_for_nodes_outside_the_limit(tmp_path, name):
     site = Site("small", tmp_path)
     options = ["-e", "sender=example.org"] if name == "trace-message" else []
-    run = site.play(ROOT / f"playbooks/{name}.yml", "--limit=localhost,lb1", *options)
+    run = site.play_forked(ROOT / f"playbooks/{name}.yml", "--limit=localhost,lb1", *options)
     assert run.returncode == (4 if name == "check-drift" else 2), run.stdout  # 4: lb1 is unreachable
     assert "mail3" in run.stdout and "see above" in words(run).lower(), run.stdout
 
