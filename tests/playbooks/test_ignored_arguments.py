@@ -4,8 +4,9 @@ import shlex
 
 import pytest
 from awx_project import Project
-from test_check_inventory import ROOT, Site
-from test_preflight import InstalledSite
+
+from tests.support import ROOT
+from tests.support.sites import InstalledSite, Site
 
 
 @pytest.fixture(name="site", scope="module")
@@ -41,7 +42,7 @@ def fixture_site(tmp_path_factory):
     ],
 )
 def test_an_installed_collection_refuses(site, command, message):
-    assert message in site.refusal(*shlex.split(command))
+    assert message in site.refusal(site.play_forked(*shlex.split(command)))
 
 
 @pytest.mark.parametrize("name", ["upgrade-node", "upgrade_node"])
@@ -52,32 +53,36 @@ def test_both_paths_refuse(tmp_path, name):
 
 
 def test_a_missing_or_empty_inventory_is_refused(site):
-    assert "there is no such file" in site.refusal("mail.ha.show_objectives", source="../none.yml")
+    assert "there is no such file" in site.refusal(site.play_forked("mail.ha.show_objectives", source="../none.yml"))
     (site.directory / "none.yml").write_text("all: {hosts: {}}\n")
-    assert "Found no hosts in the inventory" in site.refusal("mail.ha.show_objectives", source="../none.yml")
+    assert "Found no hosts in the inventory" in site.refusal(
+        site.play_forked("mail.ha.show_objectives", source="../none.yml")
+    )
 
 
 def test_a_start_that_matches_no_task_fails(site):
-    run = site.run("mail.ha.show_objectives", "--start-at-task=No such task")
+    run = site.harmless(site.play_forked("mail.ha.show_objectives", "--start-at-task=No such task"))
     assert run.returncode == 2 and "Found no task to run" in run.stdout, run.stdout
 
 
 def test_variables_that_the_inventory_defines_or_reads_pass(site):
-    run = site.run("mail.ha.show_objectives", "-e", "window=small site=berlin ticket=7", "--limit=lb*:!witnesses")
+    run = site.harmless(
+        site.play_forked("mail.ha.show_objectives", "-e", "window=small site=berlin ticket=7", "--limit=lb*:!witnesses")
+    )
     assert run.returncode == 0 and "imap" in run.stdout, run.stdout
 
 
 def test_the_limit_holds_after_the_inventory_check(site):
     play = "- {hosts: all, gather_facts: false, tasks: [assert: {that: inventory_hostname == 'mail-a1'}]}\n"
     (site.directory / "limited.yml").write_text(play)
-    run = site.run("mail.ha.check_inventory", "limited.yml", "--limit=mail-a1")
+    run = site.harmless(site.play_forked("mail.ha.check_inventory", "limited.yml", "--limit=mail-a1"))
     assert run.returncode == 0 and "mail-a1" in run.stdout, run.stdout
 
 
 def test_a_child_accepts_the_options_of_its_parent(site):
     task = f"mail.ha.run_playbook: {{playbooks: [{site.collection}/playbooks/show-objectives.yml]}}"
     (site.directory / "parent.yml").write_text(f"- {{hosts: localhost, gather_facts: false, tasks: [{task}]}}\n")
-    run = site.run("parent.yml", "-e", "node=mail-a1")
+    run = site.harmless(site.play_forked("parent.yml", "-e", "node=mail-a1"))
     assert run.returncode == 0 and "imap" in run.stdout, run.stdout
 
 
