@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from test_check_inventory import Site, words
+from tests.support.sites import Site, words
 
 SITE, ACCOUNTS = "group_vars/all/site.yml", "group_vars/all/accounts.yml"
 

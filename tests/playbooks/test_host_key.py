@@ -1,10 +1,11 @@
 """Role new_machine accepts only the host key that was named. ssh is a stand-in; ssh-keygen is real."""
 
 import json
-import subprocess
 
 import pytest
-from test_check_inventory import ANSIBLE_PLAYBOOK, ROOT, words
+
+from tests.support import commands, forked
+from tests.support.sites import SETTINGS, words
 
 SSH = """#!/bin/sh
 case "$*" in *accept-new*) echo "mail1 $(cat {folder}/{answering}.pub)" >>{folder}/known_hosts; exit 0 ;; esac
@@ -28,8 +29,8 @@ Host key for mail1 has changed"""
 )
 def test_connect(tmp_path, error, answering, code, expected):
     for name in ("named", "other"):
-        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", tmp_path / name], check=True)
-    key = subprocess.check_output(["ssh-keygen", "-lf", tmp_path / "named.pub"], text=True).split()[1]
+        commands.run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", tmp_path / name)
+    key = commands.run("ssh-keygen", "-lf", tmp_path / "named.pub").stdout.split()[1]
     (tmp_path / "known_hosts").touch()
     ssh = tmp_path / "ssh"
     ssh.write_text(SSH.format(folder=tmp_path, answering=answering, error=error.format(key=key, folder=tmp_path)))
@@ -47,13 +48,5 @@ def test_connect(tmp_path, error, answering, code, expected):
             ]
         )
     )
-    done = subprocess.run(
-        [ANSIBLE_PLAYBOOK, "-i", "mail1,", tmp_path / "play.yml"],
-        cwd=ROOT,
-        check=False,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=300,
-    )
+    done = forked.run("ansible-playbook", "-i", "mail1,", tmp_path / "play.yml", env=SETTINGS, timeout=300)
     assert done.returncode == code and expected in words(done), done.stdout + done.stderr

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from test_check_inventory import ROOT, Site, words
 
+from tests.support import ROOT
+from tests.support.sites import Site, words
+
+PLAYBOOK = ROOT / "playbooks/show-firewall-policy.yml"
 RULES = "  rules:\n"
 
 
@@ -15,11 +18,11 @@ def fixture_site(tmp_path):
 
 def show(site, *arguments):
     """Run the playbook."""
-    return site.play(ROOT / "playbooks/show-firewall-policy.yml", *arguments)
+    return site.play_forked(PLAYBOOK, *arguments)
 
 
 def test_what_passes_and_why(site):
-    run = show(site)
+    run = site.play(PLAYBOOK)
     assert run.returncode == 0, run.stdout
     assert "dmz: the service VIPs" in run.stdout and "service: mail for clients" in run.stdout
     assert not site.touched.exists()

@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from test_check_inventory import ROOT, Site
+
+from tests.support import ROOT
+from tests.support.sites import Site
 
 
 @pytest.fixture(name="site")
@@ -15,7 +17,7 @@ def fixture_site(tmp_path):
 
 def failures(site):
     """The failures that the playbook shows, by name and service."""
-    run = site.play(ROOT / "playbooks/show-objectives.yml", "-e", "show_objectives_format=json")
+    run = site.play_forked(ROOT / "playbooks/show-objectives.yml", "-e", "show_objectives_format=json")
     assert run.returncode == 0, run.stdout
     return {(item["fault"], item["service"]): item for item in json.loads(run.stdout)["failures"]}
 
