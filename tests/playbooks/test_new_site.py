@@ -8,38 +8,10 @@ import sys
 
 import pytest
 import yaml
-from test_check_inventory import ANSIBLE_PLAYBOOK, ROOT, Site
 
-ANSWERS = {
-    "domain": "kontor.test",
-    "network": "10.20.30.0/24",
-    "lb1": "10.20.30.11",
-    "lb2": "10.20.30.12",
-    "mail1": "10.20.30.21",
-    "mail2": "10.20.30.22",
-    "mail3": "10.20.30.23",
-    "service1": "10.20.30.111",
-    "service2": "10.20.30.112",
-    "seats": "10.20.30.241",
-}
-THREE = {"domain": "kontor.test", "machines": "10.20.30.21,10.20.30.22,10.20.30.23", "free": "10.20.30.101/24"}
-HOSTER = {"domain": "kontor.test", "machines": "10.1.0.5 10.2.0.6 10.250.7.7", "free": "none"}
-ALL_OPTIONS = {"user": "admin", "encrypt": "yes", "alerts": "ntfy"}
-ALERT_URL = "https://pager.test/s3cret"
-
-
-def new_site(path, base=None, **answers):
-    """Without a terminal, and without packages (-S): a plain Python is enough."""
-    given = [f"{name}={value}" for name, value in ((base or ANSWERS) | answers).items() if value is not None]
-    return subprocess.run(
-        [sys.executable, "-S", ROOT / "tools/new-site", path, *given],
-        text=True,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        check=False,
-        timeout=60,
-    )
+from tests.support import ROOT, commands, playbooks
+from tests.support.new_site import ALERT_URL, ALL_OPTIONS, ANSWERS, HOSTER, THREE, files, new_site
+from tests.support.sites import Site
 
 
 def at_a_terminal(path, lines, *arguments):
@@ -64,16 +36,12 @@ def warnings(run):
     return re.findall(r"WARNING\]: ([^:]+):", run.stdout)
 
 
-def store_url(site, screen):
+def store_url(site, screen, **settings):
     """Run the printed command."""
     (command,) = re.findall(r"\(umask .*", screen)
-    environment = site.environment | {"PATH": f"{ANSIBLE_PLAYBOOK.parent}:{os.environ['PATH']}"}
-    subprocess.run(["sh", "-ec", command], input=f"{ALERT_URL}\n", text=True, env=environment, check=True, timeout=600)
+    environment = site.environment | {"PATH": f"{playbooks.PROGRAM.parent}:{os.environ['PATH']}", **settings}
+    commands.run("sh", "-ec", command, stdin=f"{ALERT_URL}\n", env=environment, timeout=600)
     assert not any(site.file(name).stat().st_mode & 0o077 for name in ("secrets", "secrets/alert_url"))
-
-
-def files(path):
-    return {str(file.relative_to(path)): file.read_text(encoding="utf-8") for file in path.rglob("*.yml")}
 
 
 def test_what_it_writes_has_no_error(tmp_path):
@@ -88,15 +56,7 @@ def test_what_it_writes_has_no_error(tmp_path):
     assert warnings(run) == ["group backups", "mail_alert_receivers"]
     assert "NOBODY IS PAGED" in done.stdout and "nobody is paged" in run.stdout and "check-alerts" not in done.stdout
     assert os.listdir(site.inventory.parent) == ["kontor"]
-    shown = subprocess.run(
-        [ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "-i", site.inventory, "--list"],
-        cwd=ROOT,
-        env=site.environment,
-        text=True,
-        capture_output=True,
-        check=True,
-        timeout=600,
-    ).stdout
+    shown = site.ansible_inventory("-i", site.inventory, "--list")
     assert "192.0.2." not in shown and "example.org" not in shown
 
 
@@ -217,10 +177,9 @@ def test_three_machines_with_all_options_pass_the_check(tmp_path, base, backup, 
     assert settings["ansible_user"] == "admin" and settings["ansible_become"] and settings["mail_secrets_encrypted"]
     assert not re.search(r"192\.0\.2\.|198\.51\.|203\.0\.|example\.org|10\.250\.0\.", "".join(written.values()))
     (tmp_path / "vault").write_text("for this test\n")
-    site.environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(tmp_path / "vault")
-    store_url(site, done.stdout)
+    store_url(site, done.stdout, ANSIBLE_VAULT_PASSWORD_FILE=tmp_path / "vault")
     assert site.file("secrets/alert_url").read_text().startswith("$ANSIBLE_VAULT;")
-    run = site.check("-v")
+    run = site.check("-v", "--vault-password-file", tmp_path / "vault")
     assert run.returncode == 0 and warnings(run) == [] and not site.touched.exists(), run.stdout
     assert "s3cret" not in run.stdout
 

@@ -1,15 +1,17 @@
 """show-dns.yml and check-dns.yml as a user runs them, before any node exists."""
 
-import base64
 import json
-import subprocess
 
 import pytest
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT, commands
+from tests.support.sites import Site, words
 
 
 def play(site, name, *arguments, **variables):
-    return site.play(ROOT / f"playbooks/{name}.yml", "-e", json.dumps({"mail_internet": True} | variables), *arguments)
+    return site.play_forked(
+        ROOT / f"playbooks/{name}.yml", "-e", json.dumps({"mail_internet": True} | variables), *arguments
+    )
 
 
 @pytest.mark.parametrize(
@@ -27,8 +29,8 @@ def test_records_of_a_layout(layout, senders, tmp_path):
     values = {(record["name"], record["type"]): record["value"] for record in json.loads(file.read_text())["records"]}
     assert values["mail.example.org", "TXT"] == f'"v=spf1 {senders} ~all"'
     key = site.inventory / "secrets/dkim/dkim1"
-    public = base64.b64encode(subprocess.check_output(["openssl", "pkey", "-in", key, "-pubout", "-outform", "DER"]))
-    assert values["dkim1._domainkey.example.org", "TXT"].replace('" "', "").endswith(f'p={public.decode()}"')
+    public = "".join(commands.run("openssl", "pkey", "-in", key, "-pubout").stdout.splitlines()[1:-1])
+    assert values["dkim1._domainkey.example.org", "TXT"].replace('" "', "").endswith(f'p={public}"')
 
 
 def test_without_internet_mail_no_key_is_created(tmp_path):
