@@ -6,9 +6,10 @@ import json
 import time
 
 import pytest
-from test_check_inventory import ROOT, Site, words
 
 from ansible_collections.mail.ha.plugins.modules import cluster_lock
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 
 @pytest.fixture(name="site")
@@ -27,11 +28,11 @@ def passwords(site, *accounts):
         (place / account).write_text("x" * 24, encoding="utf-8")
 
 
-def drill(site, *arguments, fault="haproxy-frozen", playbook=ROOT / "playbooks/drill.yml"):
+def drill(site, *arguments, fault="haproxy-frozen", playbook=ROOT / "playbooks/drill.yml", play=Site.play_forked):
     """Run a drill with its evidence and its lock inside the test's own directory."""
     arguments += ("-e", json.dumps({"__lock_nodes": ["localhost"], "__lock_dir": f"{site.directory}/lock"}))
-    return site.play(
-        playbook, "-e", f"drill_fault={fault}", "-e", f"drill_evidence_dir={site.directory}/drills", *arguments
+    return play(
+        site, playbook, "-e", f"drill_fault={fault}", "-e", f"drill_evidence_dir={site.directory}/drills", *arguments
     )
 
 
@@ -46,7 +47,7 @@ def refused(run, site, sentence):
 def test_a_site_that_does_not_allow_it(site):
     site.edit("group_vars/all/lab.yml", "mail_drills_allowed: true\n", "")
     refused(
-        drill(site),
+        drill(site, play=Site.play),
         site,
         "This site does not allow drills; set mail_drills_allowed to true in its inventory if it may be broken on purpose.",
     )
@@ -141,10 +142,10 @@ def test_accounts_that_take_no_mail_are_no_mailboxes_of_the_ledger(site, setting
         "mail_accounts:\n",
         f"mail_accounts:\n  - {{address: gone@alpha.test, {setting}}}\n",
     )
-    run = site.play(ROOT / "playbooks/ledger-start.yml")
+    run = site.play_forked(ROOT / "playbooks/ledger-start.yml")
     assert "gone@alpha.test" not in run.stdout and site.touched.exists(), run.stdout
     site.touched.unlink()
-    run = site.play(
+    run = site.play_forked(
         ROOT / "playbooks/ledger-start.yml", "-e", '{"ledger_accounts": ["ben@alpha.test", "gone@alpha.test"]}'
     )
     assert f"gone@alpha.test takes no mail, for mail_accounts has it with {setting}; name other accounts." in words(run)
@@ -153,13 +154,13 @@ def test_accounts_that_take_no_mail_are_no_mailboxes_of_the_ledger(site, setting
 
 def test_the_ledger_does_not_use_up_sending_limits(site):
     limited = {"mail_internet": True, "rspamd_recipients_per_hour": 200}
-    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(limited))
+    run = site.play_forked(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(limited))
     assert "expected at most the sending limit of 200" in words(run) and not site.touched.exists(), run.stdout
     daily = {"mail_internet": True, "rspamd_recipients_per_hour": 0, "rspamd_recipients_per_day": 2400}
-    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(daily))
+    run = site.play_forked(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(daily))
     assert "sending limit of 100 an hour" in words(run) and not site.touched.exists(), run.stdout
     exempt = limited | {"rspamd_unlimited_accounts": ["Alpha.test", "beta.test"]}
-    run = site.play(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(exempt))
+    run = site.play_forked(ROOT / "playbooks/ledger-start.yml", "-e", json.dumps(exempt))
     assert site.touched.exists(), run.stdout
 
 
