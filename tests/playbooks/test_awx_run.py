@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import shutil
-import subprocess
 
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from awx_project import Project
-from test_check_inventory import ROOT, Site
+
+from tests.support import ROOT, commands
+from tests.support.sites import Site
 
 SPECS = yaml.safe_load((ROOT / "playbooks/meta/argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"]
 PINS = [{"name": "releases/mail-ha.tar.gz", "type": "file"}, {"name": "git+file:///x", "type": "git", "version": "1"}]
@@ -41,12 +42,8 @@ def fixture_checkout(tmp_path_factory):
 @pytest.fixture(name="installed", scope="module")
 def fixture_installed(tmp_path_factory):
     image, root = tmp_path_factory.mktemp("image"), tmp_path_factory.mktemp("site")
-    subprocess.run(
-        ["ansible-galaxy", "collection", "install", "--offline", "--no-deps", "--force", "-p", image, ROOT],
-        cwd=root,
-        stdin=subprocess.DEVNULL,
-        check=True,
-    )
+    install = ("ansible-galaxy", "collection", "install", "--offline", "--no-deps", "--force")
+    commands.run(*install, "-p", image, ROOT, cwd=root, timeout=900)
     shutil.copy(ROOT / "plugins/plugin_utils/_new_site/templates/ansible.cfg.in", root / "ansible.cfg")
     (root / "requirements.yml").write_text(yaml.safe_dump({"collections": PINS}), encoding="utf-8")
     project = create_project(root, root, image=image)

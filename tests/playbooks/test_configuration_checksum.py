@@ -7,10 +7,11 @@ import sys
 
 import pytest
 import yaml
-from replicated_site import ROOT, plays_of
-from test_check_inventory import Site
+from replicated_site import plays_of
 
 from ansible_collections.mail.ha.plugins.plugin_utils import secret_files
+from tests.support import ROOT
+from tests.support.sites import Site
 
 (END,) = plays_of("_site_end.yml", "Check and record")
 START = {**END, "tasks": [{"ansible.builtin.import_tasks": "tasks/plan-roles.yml"}]}
@@ -57,7 +58,7 @@ class RecordingSite(Site):
         before = self.records()
         self.playbook.write_text(yaml.safe_dump(list(plays), sort_keys=False))
         (self.directory / "extra.yml").write_text(json.dumps({**self.variables, **variables}))
-        run = self.play(
+        run = self.play_forked(
             self.playbook, "--limit=lb1,mail1,ops1", "-e", f"@{self.directory}/extra.yml", "--diff", "-v", *arguments
         )
         assert run.returncode == 0 and "secret of" not in run.stdout, run.stdout

@@ -5,9 +5,12 @@ Playbooks that need nodes get a syntax check with the page's options, and ssh on
 
 import re
 
-from interface import ROOT, load
-from test_new_site import ALERT_URL
-from test_package import SECRET, fixture_release, fixture_user, write  # noqa: F401
+import pytest
+from interface import load
+
+from tests.support import ROOT
+from tests.support.new_site import ALERT_URL
+from tests.support.release import SECRET, User, build_release, write
 
 PAGE = (ROOT / "docs/first-site.md").read_text(encoding="utf-8")
 # The page's addresses are not ours, so any playbook that is not known to be local must not run.
@@ -20,6 +23,17 @@ ansible-playbook() {
     esac
 }
 """
+
+
+@pytest.fixture(name="release")
+def fixture_release(tmp_path_factory):
+    return build_release(tmp_path_factory.mktemp("fork"))
+
+
+@pytest.fixture(name="user")
+def fixture_user(release, tmp_path_factory):
+    home = tmp_path_factory.mktemp("home")
+    return User(home).install(home, release["git"])
 
 
 def test_the_commands_of_the_page(release, user, tmp_path):

@@ -8,7 +8,9 @@ import os
 import sys
 
 import pytest
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 ADDRESS = "postmaster@example.org"
 ROUND_TRIP = """#!/usr/bin/python3
@@ -65,7 +67,7 @@ class LocalSite(Site):
         return path
 
     def run(self, name, *arguments, code=0):
-        run = self.play(
+        run = self.play_forked(
             self.playbooks / name, "-c", "local", "-e", f"ansible_python_interpreter={sys.executable}", *arguments
         )
         assert run.returncode == code, run.stdout

@@ -4,7 +4,9 @@ import json
 import sys
 
 import pytest
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 PLAYBOOK = ROOT / "playbooks/incident-report.yml"
 FIXTURES = ROOT / "tests/unit/plugins/module_utils/fixtures/incident"
@@ -14,7 +16,7 @@ def draft(site, hosts, **variables):
     variables["mail_state_dir"] = str(site.directory / "state")
     site.file("zz.yml").write_text(json.dumps({"all": {"hosts": hosts}}))
     site.file("group_vars/all/zz.yml").write_text(json.dumps(variables))
-    run = site.play(PLAYBOOK, "-e", "since=yesterday")
+    run = site.play_forked(PLAYBOOK, "-e", "since=yesterday")
     assert "Draft: " in run.stdout, run.stdout
     (file,) = (site.directory / "state/incidents").iterdir()
     assert str(file) in run.stdout and file.stat().st_mode & 0o777 == 0o600
@@ -37,7 +39,7 @@ def program(site, name, script):
 )
 def test_bad_input_is_refused_before_any_node_is_contacted(tmp_path, argument, message):
     site = Site("small", tmp_path)
-    run = site.play(PLAYBOOK, argument)
+    run = site.play_forked(PLAYBOOK, argument)
     assert run.returncode == 2 and message in words(run) and not site.touched.exists(), run.stdout
 
 

@@ -12,27 +12,13 @@ import time
 
 import pytest
 import yaml
-from interface import ROOT, load
-from test_new_site import ALL_OPTIONS, HOSTER, THREE, files, new_site
+from interface import load
 
-sys.path.append(str(ROOT / "tests/e2e"))
-from release_source import build_tarball, commit_working_tree, git, source_files
+from tests.e2e.release_source import build_tarball, git, source_files
+from tests.support import ROOT, commands
+from tests.support.new_site import ALL_OPTIONS, HOSTER, THREE, files, new_site
+from tests.support.release import SECRET, TIMEOUT_SECONDS, User, build_release, write
 
-SECRET = b"planted by test_package"
-COMMITTED_BY_A_FORK = (
-    "inventories/mysite/group_vars/all/accounts.yml",
-    "inventories/small/secrets/admin",
-    "production/accounts.yml",
-    "nodes/accounts.yml",
-    "play/accounts.yml",
-    "roles.old/accounts.yml",
-    "vault-password",
-    ".env",
-    "playbooks/secrets/admin",
-    "playbooks/group_vars/all/vault.yml",
-    "roles/certificates/files/site.key",
-)
-UNTRACKED = ("playbooks/passwords.yml", "roles/postfix/files/relay-password", ".cache/firewalls/fw1.before")
 TOP_LEVEL = {
     "CHANGELOG.md",
     "LICENSE",
@@ -47,12 +33,6 @@ TOP_LEVEL = {
     "roles",
 }
 NEW_SITE = ("ansible-playbook", "mail.ha.new_site")
-TIMEOUT_SECONDS = 900
-
-
-def write(path, content):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_bytes(content)
 
 
 def contents(directory):
@@ -67,45 +47,9 @@ def options(answers):
     return [f"-e{name}={value}" for name, value in answers.items()]
 
 
-class User:
-    """A home directory, and an environment that does not lead to the checkout. Every ssh connection fails."""
-
-    def __init__(self, home):
-        self.collection = home / ".ansible/collections/ansible_collections/mail/ha"
-        self.environment = {
-            name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))
-        }
-        self.environment |= {"HOME": str(home), "ANSIBLE_SSH_EXECUTABLE": "false", "ANSIBLE_NOCOLOR": "1"}
-
-    def run(self, directory, *command, fails=False, **environment):
-        done = subprocess.run(
-            command,
-            cwd=directory,
-            env=self.environment | environment,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            timeout=TIMEOUT_SECONDS,
-            check=False,
-        )
-        assert bool(done.returncode) == fails, done.stdout
-        return " ".join(done.stdout.split())
-
-    def install(self, directory, *arguments):
-        self.run(directory, "ansible-galaxy", "collection", "install", "--offline", *arguments)
-        return self
-
-
 @pytest.fixture(name="release", scope="module")
 def fixture_release(tmp_path_factory):
-    fork = tmp_path_factory.mktemp("fork")
-    for name in COMMITTED_BY_A_FORK:
-        write(fork / name, SECRET)
-    url = commit_working_tree(fork)
-    for name in UNTRACKED:
-        write(fork / name, SECRET)
-    return {"git": url, "tarball": build_tarball(fork)}
+    return build_release(tmp_path_factory.mktemp("fork"))
 
 
 @pytest.fixture(name="user", scope="module")
@@ -196,7 +140,7 @@ def test_new_site_asks_at_a_terminal(user, site, tmp_path):
     process = subprocess.Popen(
         [sys.executable, "-c", at_terminal, *NEW_SITE, f"-emachines={THREE['machines']}"],
         cwd=tmp_path,
-        env=user.environment | {"TERM": "xterm"},
+        env=commands.environment(user.environment | {"TERM": "xterm"}),
         stdin=theirs,
     )
     deadline, screen = time.monotonic() + TIMEOUT_SECONDS, ""

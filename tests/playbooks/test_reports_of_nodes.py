@@ -7,7 +7,9 @@ import random
 import sys
 
 import pytest
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 sys.path.append(str(ROOT / "tests/unit/plugins/module_utils"))
 from mail_world import NODES, World
@@ -61,13 +63,13 @@ def test_a_message_is_followed_through_all_nodes(site):
         world.message(route)
     sent = world.sent[-1]
     inhabited(site, world)
-    run = site.play(
+    run = site.play_forked(
         ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": sent["subject"], "since": "yesterday"})
     )
     assert run.returncode == 0, run.stdout
     assert f"{sent['recipient']}: DELIVERED: in the mailbox of {sent['recipient']}, folder Shops/Müller" in words(run)
     assert "1 message with subject " in words(run) and not site.touched.exists()
-    run = site.play(ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": "Dear {{ first_name }}"}))
+    run = site.play_forked(ROOT / "playbooks/trace-message.yml", "-e", json.dumps({"subject": "Dear {{ first_name }}"}))
     assert (
         "No message with subject 'Dear {{ first_name }}' in the logs of mail1, mail2 and mail3 since 2 days ago (UTC)."
         in words(run)
@@ -88,13 +90,13 @@ def test_a_search_for_nothing_touches_no_host(site):
         ((), "Nothing says which message; give at least one of -e sender=..."),
         (("-e", "sender=x", "-e", "limit=none"), "limit: found 'none', expected a number of messages, 1 or more."),
     ):
-        run = site.play(ROOT / "playbooks/trace-message.yml", *arguments)
+        run = site.play_forked(ROOT / "playbooks/trace-message.yml", *arguments)
         assert run.returncode == 2 and sentence in words(run), run.stdout
         assert not site.touched.exists()
 
 
 def test_certificates_of_nodes_that_are_gone(site):
-    run = site.play(ROOT / "playbooks/check-certificates.yml")
+    run = site.play_forked(ROOT / "playbooks/check-certificates.yml")
     assert run.returncode == 2, run.stdout
     for host in ("lb1", "lb2", "mail1", "mail2", "mail3"):
         assert f"- {host} could not ask: " in words(run)
@@ -102,7 +104,7 @@ def test_certificates_of_nodes_that_are_gone(site):
         line.startswith("DAYS  UNTIL") for line in run.stdout.splitlines()[:2]
     )
     site.touched.unlink()
-    run = site.play(ROOT / "playbooks/check-certificates.yml", "-e", "check_certificates_format=xml")
+    run = site.play_forked(ROOT / "playbooks/check-certificates.yml", "-e", "check_certificates_format=xml")
     assert (
         "check_certificates_format: found 'xml', expected text or json; give one of them." in words(run)
         and not site.touched.exists()

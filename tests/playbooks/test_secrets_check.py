@@ -5,7 +5,9 @@ import json
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from replicated_site import ReplicatedSite, plays_of, tasks_of
-from test_check_inventory import ROOT, Site
+
+from tests.support import ROOT
+from tests.support.sites import Site
 
 NODES = ["mail1", "mail2"]
 (CHECK,) = plays_of("check-release.yml", "Check")
@@ -69,6 +71,6 @@ def test_a_limit_to_the_witness_does_not_skip_the_check(site):
 
 def test_a_report_in_a_clone_generates_no_secret(tmp_path):
     clone = Site("small", tmp_path)
-    output = clone.play(ROOT / "playbooks/check-health.yml").stdout
+    output = clone.play_forked(ROOT / "playbooks/check-health.yml").stdout
     assert clone.touched.exists(), output
     assert not list(clone.inventory.glob("secrets/*"))

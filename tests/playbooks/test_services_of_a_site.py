@@ -7,7 +7,9 @@ import re
 
 import pytest
 import yaml
-from test_check_inventory import ROOT, Site, words
+
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 FURTHER = [
     {"name": "submissions_2525", "port": 2525, "protocol": "submission", "tls": "implicit"},
@@ -86,7 +88,7 @@ class Rendered:
             ),
             encoding="utf-8",
         )
-        done = site.play(playbook, "-e", json.dumps(variables))
+        done = site.play_forked(playbook, "-e", json.dumps(variables))
         assert done.returncode == 0, done.stdout
         assert not site.touched.exists()
         self.asked = json.loads((directory / "asked.json").read_text(encoding="utf-8"))

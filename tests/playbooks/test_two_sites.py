@@ -8,9 +8,10 @@ from typing import Any
 
 import pytest
 import yaml
-from test_check_inventory import ROOT, Site, words
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.policy import decide
+from tests.support import ROOT
+from tests.support.sites import Site, words
 
 SECRET = "c2VjcmV0IG9mIHRoZSB6b25l"
 FAR, FAR_SEAT, WITNESS, NAME_SERVER = "192.0.2.130", "192.0.2.141", "192.0.2.209", "192.0.2.253"
@@ -97,7 +98,7 @@ def wiring(site: Site) -> dict[str, Any]:
     (site.directory / "wiring.yml").write_text(json.dumps([play]), encoding="utf-8")
     # show-dns.yml checks the inventory, and creates the keys.
     for playbook in (ROOT / "playbooks/show-dns.yml", site.directory / "wiring.yml"):
-        run = site.play(playbook)
+        run = site.play_forked(playbook)
         assert run.returncode == 0 and SECRET not in run.stdout and not site.touched.exists(), run.stdout
     return json.loads(result.read_bytes())
 
@@ -156,7 +157,7 @@ def test_the_witness_is_no_node(both: list[dict[str, Any]]) -> None:
 def test_one_machine_holds_everything(both: list[dict[str, Any]], sites: list[Site]) -> None:
     assert [instance["holders"] for instance in both[1]["keepalived_instances"]] == [["mail-b1"]] * 13
     assert both[1]["valkey_sentinels"] == [FAR]
-    run = sites[1].play(ROOT / "playbooks/check-redundancy.yml")
+    run = sites[1].play_forked(ROOT / "playbooks/check-redundancy.yml")
     assert run.returncode == 0 and "site_a takes over" in words(run) and "witness1" not in run.stdout, run.stdout
 
 

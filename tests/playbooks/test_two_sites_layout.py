@@ -4,7 +4,9 @@ import json
 import pathlib
 
 import pytest
-from test_check_inventory import ROOT, Site
+
+from tests.support import ROOT
+from tests.support.sites import Site
 
 LAYOUT = ROOT / "tests/layouts/two-sites"
 HOSTS = {"site_a": LAYOUT / "hosts.yml", "site_b": LAYOUT / "site_b/hosts.yml"}
@@ -24,7 +26,7 @@ def shared_values(lab, site):
     content = "{{ query('vars', *names) | to_json }}"
     task = {"copy": {"content": content, "dest": str(result)}, "vars": {"names": SHARED}}
     playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
-    run = lab.play(playbook, "-i", str(HOSTS[site]))
+    run = lab.play_forked(playbook, "-i", str(HOSTS[site]))
     assert run.returncode == 0, run.stdout
     return dict(zip(SHARED, json.loads(result.read_text()), strict=True))
 
