@@ -6,79 +6,17 @@ import json
 import os
 import re
 import shutil
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
-ANSIBLE_PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
-
-
-class Site:
-    """A copy of an inventory, in which ssh is a program that only leaves a trace."""
-
-    def __init__(self, source: str, directory: Path):
-        self.directory = directory
-        self.inventory = directory / "inventory"
-        shutil.copytree(ROOT / "inventories" / source, self.inventory, ignore=shutil.ignore_patterns("secrets"))
-        self.touched = directory / "touched"
-        ssh = directory / "ssh"
-        ssh.write_text(f"#!/bin/sh\necho \"$@\" >>{self.touched}\nexit 255\n", encoding="utf-8")
-        ssh.chmod(0o755)
-        self.environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_SSH_EXECUTABLE": str(ssh),
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
-            "LAB": "bad-input-test",
-            "COLUMNS": "1000",
-        }
-
-    def file(self, name: str) -> Path:
-        return self.inventory / name
-
-    def edit(self, name: str, old: str, new: str) -> None:
-        text = self.file(name).read_text(encoding="utf-8")
-        assert text.count(old) == 1, f"{old!r} is there {text.count(old)} times"
-        self.file(name).write_text(text.replace(old, new), encoding="utf-8")
-
-    def without_firewalls(self) -> None:
-        """They are somebody else's: their connection knows no ssh program, and a test talks to no address that is not its own."""
-        text = self.file("hosts.yml").read_text(encoding="utf-8")
-        text, groups = re.subn(r"    firewalls:\n      hosts: .*\n", "", text)
-        text, hosts = re.subn(r"        fw\S*\d:( .+\n|\n(          .+\n)+)", "", text)
-        assert (groups, hosts) == (1, 2)
-        self.file("hosts.yml").write_text(text, encoding="utf-8")
-
-    def play(self, playbook: Path, *arguments: str) -> subprocess.CompletedProcess:
-        return subprocess.run(
-            [ANSIBLE_PLAYBOOK, "-i", self.inventory, playbook, *arguments],
-            cwd=ROOT,
-            env=self.environment,
-            text=True,
-            timeout=900,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            stdin=subprocess.DEVNULL,
-            check=False,
-        )
-
-    def check(self, *arguments: str) -> subprocess.CompletedProcess:
-        return self.play(ROOT / "playbooks/check-inventory.yml", *arguments)
+from tests.support import ROOT
+from tests.support.sites import CHECK_INVENTORY, Site, words
 
 
 @pytest.fixture(name="site")
 def fixture_site(tmp_path):
     return Site("example", tmp_path)
-
-
-def words(run: subprocess.CompletedProcess) -> str:
-    """The output without line breaks and indentation, which depend on the width of the terminal."""
-    return " ".join(run.stdout.split())
 
 
 @pytest.mark.parametrize("source", ["example", "lab"])
@@ -131,7 +69,7 @@ def test_two_providers_as_the_example_shows_them(site):
 
 def test_it_takes_less_than_five_seconds_of_processor_time(site):
     before = os.times()
-    assert site.check().returncode == 0
+    assert site.play(CHECK_INVENTORY).returncode == 0
     after = os.times()
     assert after.children_user + after.children_system - before.children_user - before.children_system < 5
 
@@ -181,7 +119,8 @@ def test_nothing_after_it_runs_and_no_host_is_touched(site):
     assert not site.touched.exists()
 
 
-def test_the_trace_of_a_touched_host_would_be_seen(site):
+@pytest.mark.parametrize("play", [Site.play, Site.play_forked], ids=["process", "fork"])
+def test_the_trace_of_a_touched_host_would_be_seen(site, play):
     """The counterpart of the test above: with a good inventory the same second play does reach for the hosts."""
     following = site.directory / "site.yml"
     following.write_text(
@@ -198,7 +137,7 @@ def test_the_trace_of_a_touched_host_would_be_seen(site):
         ),
         encoding="utf-8",
     )
-    assert site.play(following).returncode == 4
+    assert play(site, following).returncode == 4
     assert "198.51.100.11" in site.touched.read_text(encoding="utf-8")
 
 
@@ -275,10 +214,10 @@ def test_objectives_and_a_timer_set_by_hand(site):
 
 
 def test_show_objectives(site):
-    table = site.play(ROOT / "playbooks/show-objectives.yml")
+    table = site.play_forked(ROOT / "playbooks/show-objectives.yml")
     assert table.returncode == 0, table.stdout
     assert re.search(r"^loadbalancer-cut +smtp, submission +1.5 s +3 s +met$", table.stdout, re.M)
-    shown = site.play(
+    shown = site.play_forked(
         ROOT / "playbooks/show-objectives.yml",
         "-e",
         "show_objectives_format=json",
@@ -287,12 +226,12 @@ def test_show_objectives(site):
     )
     assert shown.returncode == 0, shown.stdout
     assert json.loads(shown.stdout)["timers"]["mail_store_gluster_ping_timeout"] == 7
-    refused = site.play(
+    refused = site.play_forked(
         ROOT / "playbooks/show-objectives.yml", "-e", '{"mail_objectives": {"rto": {"directory_write": 5}}}'
     )
     assert refused.returncode == 2
     assert "mail_objectives.rto.directory_write: 5 s asked, but postgresql-leader-cut takes 8.5 s" in words(refused)
-    assert site.play(ROOT / "playbooks/show-objectives.yml", "-e", "show_objectives_format=xml").returncode == 2
+    assert site.play_forked(ROOT / "playbooks/show-objectives.yml", "-e", "show_objectives_format=xml").returncode == 2
     assert not site.touched.exists()
 
 
@@ -338,7 +277,7 @@ def test_secrets_in_an_inventory_directory_are_not_hosts(site, ignored):
     (secrets / "postgresql_superuser").write_text("hunter2hunter2\n", encoding="utf-8")
     if not ignored:
         site.environment["ANSIBLE_INVENTORY_IGNORE_REGEX"] = "^nothing$"
-    run = site.check()
+    run = site.check() if ignored else site.play(CHECK_INVENTORY)
     assert "hunter2hunter2" not in run.stdout
     if ignored:
         assert run.returncode == 0, run.stdout
@@ -355,16 +294,7 @@ PASSWORD = "postgresql_superuser_password"
 
 def seen(site, host, *arguments):
     """The password of the database's superuser as Ansible has it for a host, given inventories and the directory of the playbooks."""
-    done = subprocess.run(
-        [ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "--host", host, *arguments],
-        cwd=ROOT,
-        env=site.environment,
-        text=True,
-        capture_output=True,
-        timeout=900,
-        check=True,
-    )
-    return json.loads(done.stdout)[PASSWORD]
+    return json.loads(site.ansible_inventory("--host", host, *arguments))[PASSWORD]
 
 
 def test_a_setting_of_the_whole_site_counts(site):
@@ -380,15 +310,7 @@ def test_a_setting_of_the_whole_site_counts(site):
     (linked / "group_vars").symlink_to(ROOT / "playbooks/group_vars")
     (linked / "hosts.yml").write_text("all: {}\n", encoding="utf-8")
     # As AWX has it: a program that knows the variables, but no files.
-    exported = subprocess.run(
-        [ANSIBLE_PLAYBOOK.with_name("ansible-inventory"), "-i", site.inventory, "--list", "--export"],
-        cwd=ROOT,
-        env=site.environment,
-        text=True,
-        capture_output=True,
-        timeout=900,
-        check=True,
-    ).stdout
+    exported = site.ansible_inventory("-i", site.inventory, "--list", "--export")
     program = site.directory / "program"
     program.write_text(f"#!/bin/sh\ncat <<'END'\n{exported}\nEND\n", encoding="utf-8")
     program.chmod(0o755)
@@ -455,15 +377,7 @@ def test_secrets_that_cannot_be_read(site):
     secret = site.inventory / "secrets/directory_writer"
     secret.parent.mkdir()
     secret.write_text("hunter2hunter2\n", encoding="utf-8")
-    (site.directory / "vault-password").write_text("opens it\n", encoding="utf-8")
-    vault = ["--vault-password-file", site.directory / "vault-password"]
-    subprocess.run(
-        [ANSIBLE_PLAYBOOK.with_name("ansible-vault"), "encrypt", *vault, secret],
-        env=site.environment,
-        check=True,
-        capture_output=True,
-        timeout=900,
-    )
+    vault = site.encrypt("secrets/directory_writer", "opens it")
     assert site.check(*vault).returncode == 0
     run = site.check()
     assert (
@@ -509,7 +423,7 @@ def test_empty_inventory(tmp_path):
 def test_encrypted_secrets_without_a_vault_password_touch_nothing(site):
     site.without_firewalls()
     site.file("group_vars/all/secrets.yml").write_text("mail_secrets_encrypted: true\n", encoding="utf-8")
-    run = site.play(ROOT / "playbooks/site.yml")
+    run = site.play_forked(ROOT / "playbooks/site.yml")
     assert run.returncode == 2 and "mail_secrets_encrypted is true and no vault password was given" in words(run), (
         run.stdout
     )
