@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+from tests.support.ansible_settings import isolated
+from tests.support.playbook_cases import Outcome
+
 SEATS = [{"name": f"seat{number}", "address": f"192.0.2.20{number}", "vrid": number} for number in range(1, 7)]
 PACKAGE = "usr/local/lib/ha-mail/ha_mail_replicator"
 # Records its arguments, and answers with the files COMMAND.out and COMMAND.err of its node; the latter is a failure.
@@ -81,7 +83,7 @@ class ReplicatedSite:
 
     def play(
         self, plays: list[dict[str, Any]], nodes: list[str], *arguments: str, down: tuple[str, ...] = ()
-    ) -> tuple[int, str]:
+    ) -> Outcome:
         """The exit code, and the output without line breaks."""
         hosts = {
             node: {
@@ -102,24 +104,10 @@ class ReplicatedSite:
         groups = {"mailservers": {"hosts": hosts}, "databases": {"hosts": dict.fromkeys(nodes)}}
         self.write("hosts.yml", {"all": {"vars": variables, "children": groups}})
         self.write("playbooks/test.yml", yaml.safe_dump(plays, sort_keys=False))
-        environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "PATH": f"{self.directory}/programs:{os.environ['PATH']}",
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_SSH_EXECUTABLE": f"{self.directory}/programs/ssh",
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_LOCAL_TEMP": str(self.directory / "tmp"),
-        }
-        command = [str(Path(sys.executable).parent / "ansible-playbook"), "-i", "hosts.yml", "playbooks/test.yml"]
-        done = subprocess.run(
-            [*command, *arguments],
-            cwd=self.directory,
-            env=environment,
-            text=True,
-            timeout=300,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            stdin=subprocess.DEVNULL,
-            check=False,
+        environment = isolated(
+            PATH=f"{self.directory}/programs:{os.environ['PATH']}",
+            ANSIBLE_SSH_EXECUTABLE=self.directory / "programs/ssh",
+            ANSIBLE_LOCAL_TEMP=self.directory / "tmp",
         )
-        return done.returncode, " ".join(done.stdout.split())
+        command = ["-i", "hosts.yml", "playbooks/test.yml", *arguments]
+        return Outcome.of(playbooks.run(*command, check=False, timeout=300, cwd=self.directory, env=environment))
