@@ -7,7 +7,10 @@ import time
 
 import pytest
 import yaml
-from test_run_playbook import MITOGEN, ROOT, Project
+
+from tests.support import ROOT
+from tests.support.nested_playbooks import MITOGEN, Project, play_of
+from tests.support.playbook_cases import Case
 
 NODES = ["db1", "db2", "db3"]
 LOCK = {"ansible.builtin.import_tasks": str(ROOT / "playbooks/tasks/lock.yml"), "vars": {"lock_operation": "a test"}}
@@ -51,8 +54,8 @@ class Cluster(Project):
     def tasks(self, *tasks):
         self.playbook("outer", *tasks, hosts="localhost:databases")
 
-    def leases(self):
-        return {node: json.loads(text) for node in NODES if (text := self.read(f"{node}/lease.json"))}
+    def leases(self, directory="."):
+        return {node: json.loads(text) for node in NODES if (text := self.read(f"{directory}/{node}/lease.json"))}
 
     def shell(self, command):
         return {"ansible.builtin.raw": f"cd {self.directory}; {command}", "run_once": True}
@@ -114,15 +117,29 @@ def test_a_run_that_has_lost_the_lock_stops(cluster):
     assert "This run has lost the cluster lock" in output and "work was done" not in output and not cluster.leases()
 
 
-@pytest.mark.parametrize(
-    "variables, code", [({}, 2), ({"mail_lock_force": True}, 0), ({"lock_needs_majority": False}, 0)]
-)
-def test_without_a_majority(tmp_path, variables, code):
-    cluster = Cluster(tmp_path, down=["db2", "db3"])
-    cluster.tasks(LOCK, UNLOCK)
-    output = cluster.run("-e", json.dumps(variables), code=code)
+@pytest.fixture(name="minority", scope="module")
+def fixture_minority(tmp_path_factory):
+    """A cluster with two nodes down, and the outcomes of its cases. Each has its leases in a directory of its name."""
+    cluster = Cluster(tmp_path_factory.mktemp("cluster"), down=["db2", "db3"])
+    cases = {}
+    for name, variables in (
+        ("forced", {"mail_lock_force": True}),
+        ("optional", {"lock_needs_majority": False}),
+        ("required", {}),
+    ):
+        (cluster.directory / name).mkdir()
+        leases = {"__lock_dir": f"{cluster.directory}/{name}/{{{{ __lock_node }}}}"}
+        cases[name] = Case([play_of(LOCK, UNLOCK, hosts="localhost:databases")], variables | leases)
+    return cluster, cluster.run_cases(cases)
+
+
+@pytest.mark.parametrize("case, code", [("required", 2), ("forced", 0), ("optional", 0)])
+def test_without_a_majority(minority, case, code):
+    cluster, outcomes = minority
+    found, output = outcomes[case]
+    assert found == code, output
     assert "granted by 1 of db1, db2, db3, expected at least 2. db2: " in output and "No route to host" in output
-    assert not cluster.leases()
+    assert (cluster.directory / case / "db1").is_dir() and not cluster.leases(case)
 
 
 @pytest.mark.parametrize("argument, code", [("--check", 0), ("-email_lock_seconds=0", 2)])

@@ -6,132 +6,24 @@ Real ansible-playbook with local connections. sudo and ssh are small programs th
 import json
 import os
 import signal
-import subprocess
-import sys
-import time
-from pathlib import Path
 
 import ansible_runner
-import pexpect
 import pytest
-import yaml
-from ansible.parsing.vault import VaultLib, VaultSecret
 
-ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = Path(sys.executable).parent
-VAULT_PASSWORD = "opens-the-vault"
+from tests.support import ROOT, commands
+from tests.support.nested_playbooks import MITOGEN, VAULT_PASSWORD, Project, call, encrypted, play_of
+from tests.support.playbook_cases import Case
+from tests.support.waiting import wait_for
+
 # Ansible strips spaces from a password that it reads from a file, but not from one that is typed.
 SUDO_PASSWORD = " sudo {{ 'password' $x "
-SUDO = """#!/bin/sh
-while [ "$1" != /bin/sh ]; do [ "$1" != -p ] || printf %s "$2"; shift; done
-IFS= read -r password
-printf %s "$password" >"${0%/*}/../sudo-password"
-exec "$@"
-"""
-SSH = """#!/bin/sh
-echo "$@" >"${0%/*}/../ssh-arguments"
-[ -z "$SSH_ASKPASS" ] || "$SSH_ASKPASS" "password:" >"${0%/*}/../ssh-password"
-"""
-MITOGEN = {"ANSIBLE_STRATEGY": "mitogen_untied", "ANSIBLE_STRATEGY_PLUGINS": str(ROOT / "lab/strategy_plugins")}
-
-
-def encrypted(text, password=VAULT_PASSWORD):
-    return VaultLib().encrypt(text, VaultSecret(password.encode())).decode()
-
-
-def wait(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
-
-
-class Project:
-    """outer.yml runs inner.yml."""
-
-    def __init__(self, directory):
-        self.directory = directory
-        self.environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "PATH": f"{directory}/programs:{PROGRAMS}:{os.environ['PATH']}",
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
-            "ANSIBLE_BECOME_ALLOW_SAME_USER": "true",
-        }  # or root would not call sudo
-        self.command = [str(PROGRAMS / "ansible-playbook"), "-i", "hosts.yml", "playbooks/outer.yml"]
-        local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-        hosts = {"localhost": local, "node": local, "remote": {"ansible_host": "127.0.0.1"}}
-        state = {"mail_state_dir": f"{directory}/.cache"}
-        self.write("hosts.yml", yaml.safe_dump({"all": {"hosts": hosts, "vars": state}}))
-        self.write("programs/sudo", SUDO).chmod(0o755)
-        self.write("programs/ssh", SSH).chmod(0o755)
-        self.write("vault-password", VAULT_PASSWORD)
-        self.write("secret", encrypted("decrypted"))
-        self.calls("outer", "inner")
-
-    def write(self, name, text):
-        path = self.directory / name
-        path.parent.mkdir(exist_ok=True)
-        path.write_text(text, encoding="utf-8")
-        return path
-
-    def read(self, name):
-        path = self.directory / name
-        return path.read_text(encoding="utf-8") if path.exists() else ""
-
-    def playbook(self, name, *tasks, hosts="node"):
-        self.write(f"playbooks/{name}.yml", yaml.safe_dump([{"hosts": hosts, "gather_facts": False, "tasks": tasks}]))
-
-    def calls(self, parent, child, **variables):
-        self.playbook(
-            parent,
-            {
-                "ansible.builtin.include_tasks": str(ROOT / "playbooks/tasks/run-playbook.yml"),
-                "vars": {"run_playbook": f"{child}.yml", **variables},
-            },
-            hosts="localhost",
-        )
-
-    def save(self, expression):
-        """A task that writes the value into the file `saved`."""
-        return {"ansible.builtin.copy": {"content": f"{{{{ {expression} }}}}", "dest": f"{self.directory}/saved"}}
-
-    def save_secret(self):
-        return self.save(f"lookup('file', '{self.directory}/secret')")
-
-    def start(self, *arguments, **environment):
-        return subprocess.Popen(
-            [*self.command, *arguments],
-            cwd=self.directory,
-            env=self.environment | environment,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        )
-
-    def run(self, *arguments, code=0, **environment):
-        with self.start(*arguments, **environment) as process:
-            output = process.communicate(timeout=300)[0]
-        assert process.returncode == code, output
-        return output
-
-    def run_at_terminal(self, arguments, answers, **environment):
-        terminal = pexpect.spawn(
-            self.command[0],
-            self.command[1:] + arguments,
-            cwd=self.directory,
-            timeout=300,
-            env=self.environment | environment,
-            encoding="utf-8",
-        )
-        for prompt, answer in answers.items():
-            terminal.expect(prompt)
-            terminal.sendline(answer)
-        output = terminal.read()
-        assert terminal.wait() == 0, output
-        return output
+TRIES = {"once": {}, "three-times": {"run_playbook_tries": "3", "run_playbook_pause": 0}}
+CAUSES = {
+    "several-lines": {"ansible.builtin.fail": {"msg": "Two errors:\n\n1. one\n2. two"}},
+    "command": {"ansible.builtin.shell": "echo no space >&2; false"},
+    "loop": {"ansible.builtin.fail": {"msg": "bad {{ item }}"}, "loop": [1]},
+    "syntax": {"no_such_module": {}},
+}
 
 
 @pytest.fixture(name="project")
@@ -139,41 +31,43 @@ def fixture_project(tmp_path):
     return Project(tmp_path)
 
 
-@pytest.mark.parametrize(
-    "variables, times",
-    [({}, 1), ({"run_playbook_tries": "3", "run_playbook_pause": 0}, 3)],
-    ids=["once", "three times"],
-)
-def test_it_is_tried_as_often_as_was_said(project, variables, times):
+@pytest.fixture(name="failures", scope="module")
+def fixture_failures(tmp_path_factory):
+    """The project and the outcomes of one parent, which runs a failing child for each of TRIES and CAUSES."""
+    project = Project(tmp_path_factory.mktemp("project"))
+    for name in TRIES:
+        count = {"ansible.builtin.shell": f"echo run >>{project.directory}/{name}.runs"}
+        project.playbook(name, count, {"ansible.builtin.fail": {"msg": "The disk is full."}})
+    for name, task in CAUSES.items():
+        project.playbook(name, {"ansible.builtin.fail": {"msg": "harmless"}, "ignore_errors": True}, task)
+    cases = {name: Case([play_of(call(name, **TRIES.get(name, {})), hosts="localhost")]) for name in TRIES | CAUSES}
+    return project, project.run_cases(cases)
+
+
+@pytest.mark.parametrize("child, times", [("once", 1), ("three-times", 3)])
+def test_it_is_tried_as_often_as_was_said(failures, child, times):
     """A second try of an upgrade finds the package that broke its daemon installed already."""
-    project.calls("outer", "inner", **variables)
-    project.playbook(
-        "inner",
-        {"ansible.builtin.shell": f"echo run >>{project.directory}/runs"},
-        {"ansible.builtin.fail": {"msg": "The disk is full."}},
-    )
-    assert "playbooks/inner.yml failed, node: The disk is full. The whole output is in" in project.run(code=2)
-    assert project.read("runs").split() == ["run"] * times
-    assert "The disk is full." in project.read(".cache/upgrade/inner.log")
+    project, outcomes = failures
+    code, output = outcomes[child]
+    assert code == 2 and f"playbooks/{child}.yml failed, node: The disk is full. The whole output is in" in output
+    assert project.read(f"{child}.runs").split() == ["run"] * times
+    assert "The disk is full." in project.read(f".cache/upgrade/{child}.log")
 
 
 @pytest.mark.parametrize(
-    "task, message",
+    "child, message",
     [
-        (
-            {"ansible.builtin.fail": {"msg": "Two errors:\n\n1. one\n2. two"}},
-            "node: Two errors: 1. one 2. two The whole",
-        ),
-        ({"ansible.builtin.shell": "echo no space >&2; false"}, "no space The whole"),
-        ({"ansible.builtin.fail": {"msg": "bad {{ item }}"}, "loop": [1]}, "node: bad 1"),
-        ({"no_such_module": {}}, "couldn't resolve module/action 'no_such_module'"),
+        ("several-lines", "node: Two errors: 1. one 2. two The whole"),
+        ("command", "no space The whole"),
+        ("loop", "node: bad 1"),
+        ("syntax", "couldn't resolve module/action 'no_such_module'"),
     ],
-    ids=["several lines", "command", "loop", "syntax"],
 )
-def test_the_cause_is_in_the_message_of_the_parent(project, task, message):
-    project.playbook("inner", {"ansible.builtin.fail": {"msg": "harmless"}, "ignore_errors": True}, task)
-    (line,) = [line for line in project.run(code=2).splitlines() if line.startswith("fatal: [localhost]")]
-    assert message in line and "harmless" not in line
+def test_the_cause_is_in_the_message_of_the_parent(failures, child, message):
+    _project, outcomes = failures
+    code, output = outcomes[child]
+    (line,) = [line for line in output.splitlines() if line.startswith("fatal: [localhost]")]
+    assert code == 2 and message in line and "harmless" not in line
 
 
 @pytest.mark.parametrize("environment", [{}, MITOGEN], ids=["linear", "mitogen"])
@@ -282,14 +176,14 @@ def test_progress_is_shown_and_the_child_ends_with_its_parent(project, number, e
     project.playbook("inner", {"name": "Long task", "ansible.builtin.pause": {"seconds": 200}})
 
     def children():
-        listed = subprocess.run(["ps", "axww", "-o", "args"], capture_output=True, text=True, check=True).stdout
+        listed = commands.run("ps", "axww", "-o", "args").stdout
         return listed.count(f"{project.directory}/playbooks/inner.yml")
 
     with project.start(PYTHONUNBUFFERED="1", **environment) as parent:
         assert any("inner.yml | Pausing for 200 seconds" in line for line in parent.stdout)
         assert children()
         parent.send_signal(number)
-        wait(lambda: not children())
+        wait_for(lambda: not children(), 120, "the child still runs", interval=0.1)
 
 
 def test_under_awx(project):
@@ -304,7 +198,7 @@ def test_under_awx(project):
         project_dir=str(project.directory),
         playbook="playbooks/outer.yml",
         inventory=str(project.directory / "hosts.yml"),
-        envvars=project.environment,
+        envvars=commands.environment(project.environment),
         quiet=True,
         suppress_env_files=True,
         cmdline="--ask-vault-pass",
