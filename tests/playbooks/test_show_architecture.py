@@ -1,4 +1,4 @@
-"""show-architecture.yml as a user runs it. The fixture asserts that no host is contacted."""
+"""show-architecture.yml as a user runs it. run_offline asserts that no host is contacted."""
 
 from __future__ import annotations
 
@@ -7,14 +7,15 @@ import json
 import re
 
 import pytest
-from test_check_redundancy import fixture_check  # noqa: F401
+
+from tests.support.offline_playbooks import run_offline
 
 
 @pytest.fixture(name="page")
-def fixture_page(check, tmp_path):
+def fixture_page(tmp_path):
     def text_of(inventory, **variables):
         variables |= {"mail_state_dir": str(tmp_path / "state"), "mail_secrets_dir": str(tmp_path / "secrets")}
-        result = check("-e", json.dumps(variables), inventory=inventory, playbook="show-architecture.yml")
+        result = run_offline(tmp_path, "show-architecture.yml", "-e", json.dumps(variables), inventory=inventory)
         path = tmp_path / "state/architecture.html"
         assert path.exists(), result
         assert not (tmp_path / "secrets").exists()
