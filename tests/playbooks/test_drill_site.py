@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+from tests.support.ansible_settings import isolated
+from tests.support.playbook_cases import Case, Outcome, run_cases
+
 NODES = {"site_a": ["mail1", "mail2"], "site_b": ["far1"]}
 ADDRESSES = {"site_a": ["192.0.2.1"], "site_b": ["192.0.2.2"]}
 # The nodes' status command, the power, the line, the ledger and the other playbooks. Its state is in pair.json.
@@ -57,7 +58,6 @@ if pair["calls"][-1] != pair["failing"]:
 (here / "pair.json").write_text(json.dumps(pair))
 sys.exit("it broke" if pair["calls"][-1] == pair["failing"] else 0)
 '''
-PROGRAMS = Path(sys.executable).parent
 BEFORE = ["check-health site_a -", "check-health site_b -", "ledger-start site_a -", "verify 192.0.2.1"]
 AFTER = ["ledger-stop site_a -", "ledger-report site_a -"]
 
@@ -94,14 +94,14 @@ class Pair:
         }
         (directory / "release").write_text('{"version": "1.0.0", "format": 1}')
         self.systemctl("")
-        playbooks = directory / "playbooks"
-        playbooks.mkdir()
+        copies = directory / "playbooks"
+        copies.mkdir()
         for name in ("group_vars", "host_vars", "tasks"):
-            (playbooks / name).symlink_to(ROOT / "playbooks" / name)
+            (copies / name).symlink_to(ROOT / "playbooks" / name)
         for name in ("drill-site.yml", "drill-site-part.yml", "check-limit.yml"):
-            (playbooks / name).write_text((ROOT / "playbooks" / name).read_text())
+            (copies / name).write_text((ROOT / "playbooks" / name).read_text())
         (directory / "ansible-playbook").write_text(
-            f'#!/bin/sh\ncase "$*" in */drill-site-part.yml*) exec {PROGRAMS}/ansible-playbook "$@" ;; esac\n'
+            f'#!/bin/sh\ncase "$*" in */drill-site-part.yml*) exec {playbooks.PROGRAM} "$@" ;; esac\n'
             f'exec {self.program} playbook "$@"\n'
         )
         (directory / "ansible-playbook").chmod(0o755)
@@ -116,39 +116,39 @@ class Pair:
         self.variables["mail_witness"] = {"name": "witness1", "address": "192.0.2.9"}
         self.state["quorum"] = True
 
+    def save_state(self):
+        (self.directory / "pair.json").write_text(json.dumps(self.state))
+
+    def cases(self, cases, inventory="site_a"):
+        """Run cases with the plays of a real playbook, in one process."""
+
+        def run(plays):
+            (self.directory / "playbooks/cases.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
+            return self.drill(inventory, "cases.yml")
+
+        return run_cases(run, cases)
+
     def drill(self, inventory="site_a", playbook="drill-site.yml", **variables):
         """The exit code, and the output on one line."""
-        (self.directory / "pair.json").write_text(json.dumps(self.state))
+        self.save_state()
         for name, nodes in NODES.items():
             groups = {group: {"hosts": dict.fromkeys(nodes)} for group in (name, "mailservers", "databases")}
             groups["monitors"] = {"hosts": {nodes[0]: None}}
             everything = {"vars": self.variables, "hosts": {"outside": None}, "children": groups}
             (self.directory / f"{name}.yml").write_text(yaml.safe_dump({"all": everything}))
-        run = subprocess.run(
-            [
-                PROGRAMS / "ansible-playbook",
-                "-i",
-                f"{inventory}.yml",
-                f"playbooks/{playbook}",
-                "-e",
-                json.dumps(variables),
-            ],
-            cwd=self.directory,
-            env={name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-            | {
-                "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-                "PATH": f"{self.directory}:{PROGRAMS}:{os.environ['PATH']}",
-            },
-            text=True,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            stdin=subprocess.DEVNULL,
-            timeout=3600,
+        result = playbooks.run(
+            "-i",
+            f"{inventory}.yml",
+            f"playbooks/{playbook}",
+            variables=variables,
             check=False,
+            timeout=3600,
+            cwd=self.directory,
+            env=isolated(PATH=f"{self.directory}:{playbooks.PROGRAM.parent}:{os.environ['PATH']}"),
         )
-        (self.directory / "output").write_text(run.stdout)
+        (self.directory / "output").write_text(result.output)
         self.state = json.loads((self.directory / "pair.json").read_text())
-        return run.returncode, " ".join(run.stdout.split())
+        return Outcome.of(result)
 
     @property
     def calls(self):
@@ -162,6 +162,10 @@ class Pair:
     def published(self):
         """The value of ha_mail_site_drill_passed at each site that has one."""
         return [path.read_text().split()[-1] for path in self.directory.glob("site_?/ha-mail-site-drill.prom")]
+
+
+def play_of(playbook, name):
+    return next(play for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text()) if play["name"] == name)
 
 
 @pytest.fixture(name="pair")
@@ -217,20 +221,43 @@ def test_a_line_cut(pair):
     assert pair.calls == [*BEFORE, "cut", "restore", "verify 192.0.2.1", *AFTER]
 
 
-@pytest.mark.parametrize("lag", [None, 3600])
-def test_nothing_is_broken_while_the_standby_lags(pair, lag):
-    pair.state["lag"] = lag
+def test_nothing_is_broken_while_the_standby_lags(pair):
+    pair.state["lag"] = 3600
     code, output = pair.drill(drill_fault="site-powered-off", drill_deadline=2)
     assert code == 2 and "This drill broke nothing." in output and "Found the standby's lag" in output, output
     assert pair.calls == [*BEFORE, *AFTER]
 
 
-@pytest.mark.parametrize("silent, code", [(2, 0), (9, 2)])
-def test_a_site_is_awaited_until_the_deadline(pair, silent, code):
-    pair.state["silent"] = silent
-    variables = {"__drill_expect": {"mode": "passive"}, "__drill_seconds": 4, "__drill_output": f"{pair.directory}/x"}
-    found, output = pair.drill("site_b", "drill-site-part.yml", drill_part="await", **variables)
+@pytest.fixture(name="waits", scope="module")
+def fixture_waits(tmp_path_factory):
+    """The part `await`. Each case asks the status command of a pair of its own."""
+    passive = {"__drill_expect": {"mode": "passive"}, "__drill_seconds": 4}
+    in_sync = {"__drill_expect": {"standby": True}, "__drill_seconds": 2}
+    cases = {}
+    for name, state, variables in (
+        ("late", {"silent": 2}, passive),
+        ("unknown lag", {"lag": None}, in_sync),
+        ("silent", {"silent": 9}, passive),
+    ):
+        pair = Pair(tmp_path_factory.mktemp("pair"))
+        pair.state |= state
+        pair.save_state()
+        own = {"__site_program": pair.variables["__site_program"], "__drill_output": f"{pair.directory}/x"}
+        cases[name] = Case(
+            [play_of("drill-site-part.yml", "Act on the site")], {"drill_part": "await", **variables, **own}
+        )
+    return Pair(tmp_path_factory.mktemp("pair")).cases(cases, "site_b")
+
+
+@pytest.mark.parametrize("case, code", [("late", 0), ("silent", 2)])
+def test_a_site_is_awaited_until_the_deadline(waits, case, code):
+    found, output = waits[case]
     assert found == code and ("Found no status (the daemon does not answer)" in output) == bool(code), output
+
+
+def test_an_unknown_lag_fails_the_wait_like_a_long_one(waits):
+    code, output = waits["unknown lag"]
+    assert code == 2 and "Found the standby's lag" in output, output
 
 
 def test_a_repeat_after_a_kill_says_how_to_restore_the_pair(pair):
@@ -245,19 +272,31 @@ def test_a_repeat_after_a_kill_says_how_to_restore_the_pair(pair):
     assert pair.calls == ["on", "on"]
 
 
-@pytest.mark.parametrize(
-    "variables, sentence",
-    [
-        ({"mail_drills_allowed": False}, "This site does not allow drills"),
-        ({"mail_sites": []}, "Found no mail_sites"),
-        ({"drill_fault": "flood"}, "drill_fault: found 'flood', expected one of planned-switch,"),
-        ({"drill_fault": "line-cut"}, "line-cut needs drill_line_commands"),
-        ({"drill_fault": "line-cut", "drill_line_commands": {"cut": "true", "restore": None}}, "line-cut needs"),
-        ({"drill_fault": "site-powered-off", "mail_power_commands": {"off": "true"}}, "off and on for mail1, mail2"),
-        ({"drill_fault": "site-powered-off", "ledger_from": "mail2"}, "mail2 would lose its power too"),
-    ],
-)
-def test_refusals(pair, variables, sentence):
-    code, output = pair.drill(**variables)
+REFUSALS = {
+    "This site does not allow drills": {"mail_drills_allowed": False},
+    "Found no mail_sites": {"mail_sites": []},
+    "line-cut needs drill_line_commands": {"drill_fault": "line-cut"},
+    "line-cut needs": {"drill_fault": "line-cut", "drill_line_commands": {"cut": "true", "restore": None}},
+    "drill_fault: found 'flood', expected one of planned-switch,": {"drill_fault": "flood"},
+}
+
+
+@pytest.fixture(name="refused", scope="module")
+def fixture_refused(tmp_path_factory):
+    pair = Pair(tmp_path_factory.mktemp("pair"))
+    play = play_of("drill-site.yml", "Drill the two sites")
+    return pair, pair.cases({sentence: Case([play], variables) for sentence, variables in REFUSALS.items()})
+
+
+@pytest.mark.parametrize("sentence", REFUSALS)
+def test_refusals(refused, sentence):
+    pair, outcomes = refused
+    code, output = outcomes[sentence]
     assert code == 2 and sentence in output, output
+    assert not pair.calls and not pair.published()
+
+
+def test_the_inspection_names_every_obstacle_to_a_power_loss(pair):
+    code, output = pair.drill(drill_fault="site-powered-off", mail_power_commands={"off": "true"}, ledger_from="mail2")
+    assert code == 2 and "off and on for mail1, mail2" in output and "mail2 would lose its power too" in output, output
     assert not pair.calls and not pair.published()
