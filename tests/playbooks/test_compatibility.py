@@ -7,12 +7,17 @@ import socket
 import subprocess
 import sys
 import types
+import typing
 
 import interface
 import pytest
 import python_interface
 import yaml
-from interface import PROGRAMS, ROOT, SUPPORTED_COMMITS
+from interface import SUPPORTED_COMMITS
+
+from tests.support import ROOT, playbooks
+from tests.support.ansible_settings import isolated
+from tests.support.playbook_cases import Case, Outcome, run_cases
 
 INVENTORIES = [
     *((commit, f"inventories/{name}") for commit in SUPPORTED_COMMITS for name in ("example", "lab/hosts.yml")),
@@ -60,54 +65,39 @@ def fixture_today():
     return interface.read(ROOT)
 
 
-@pytest.fixture(name="ansible_playbook")
-def fixture_ansible_playbook(tmp_path):
-    """Run ansible-playbook with today's roles and plugins. Every ssh connection fails."""
-
-    def run(*arguments):
-        environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
-        environment |= {
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_SSH_EXECUTABLE": "false",
-            "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
-            "LAB": "compatibility-test",
-        }
-        done = subprocess.run(
-            [PROGRAMS / "ansible-playbook", *arguments],
-            cwd=ROOT,
-            env=environment,
-            text=True,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            timeout=900,
-            check=False,
-        )
-        assert done.returncode == 0, done.stdout
-        return done.stdout
-
-    return run
+def run(scratch, *arguments, **options):
+    """Run a playbook with today's roles and plugins. Every ssh connection fails."""
+    environment = isolated(ANSIBLE_SSH_EXECUTABLE="false", ANSIBLE_LOCAL_TEMP=scratch / "tmp", LAB="compatibility-test")
+    return playbooks.run(*arguments, env=environment, **options)
 
 
-@pytest.fixture(name="evaluate")
-def fixture_evaluate(tmp_path, ansible_playbook):
-    """Run tasks for one host on the control node, beside the group_vars of `directory`; the value of an expression."""
+class Question(typing.NamedTuple):
+    """An expression to evaluate for a host after these tasks."""
 
-    def run(tasks, expression, directory=tmp_path, inventory="mail1,", host="mail1"):
-        result = tmp_path / "result.json"
-        save = {"copy": {"content": f"{{{{ ({expression}) | to_json }}}}", "dest": str(result)}}
-        play = {"hosts": host, "gather_facts": False, "tasks": [*tasks, save]}
-        (directory / "evaluate.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
-        ansible_playbook(
-            "-i",
-            inventory,
-            directory / "evaluate.yml",
-            "-e",
-            json.dumps({"ansible_connection": "local", "ansible_python_interpreter": sys.executable}),
-        )
-        return json.loads(result.read_text(encoding="utf-8"))
+    expression: str
+    tasks: typing.Sequence[dict] = ()
+    host: str = "mail1"
 
-    return run
+
+def evaluate(questions, directory, inventory):
+    """Evaluate all in one run, on the control node and beside the group_vars of `directory`; a function of a name."""
+    cases = {}
+    for name, (expression, tasks, host) in questions.items():
+        save = {"copy": {"content": f"{{{{ ({expression}) | to_json }}}}", "dest": f"{directory}/{name}.json"}}
+        cases[name] = Case([{"hosts": host, "gather_facts": False, "tasks": [*tasks, save]}])
+
+    def run_plays(plays):
+        (directory / "evaluate.yml").write_text(yaml.safe_dump(plays), encoding="utf-8")
+        local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+        return Outcome.of(run(directory, "-i", inventory, directory / "evaluate.yml", variables=local, check=False))
+
+    outcomes = run_cases(run_plays, cases)
+
+    def value(name):
+        assert outcomes[name].code == 0, outcomes[name].output
+        return json.loads((directory / f"{name}.json").read_text(encoding="utf-8"))
+
+    return value
 
 
 @pytest.mark.parametrize("commit", SUPPORTED_COMMITS)
@@ -183,63 +173,79 @@ def test_a_missing_commit_is_a_failure(tmp_path):
 
 
 @pytest.mark.parametrize(("commit", "inventory"), INVENTORIES)
-def test_old_inventories_pass_the_check(checkouts, ansible_playbook, commit, inventory):
-    screen = ansible_playbook("-i", checkouts[commit] / inventory, "playbooks/check-inventory.yml")
+def test_old_inventories_pass_the_check(checkouts, tmp_path, commit, inventory):
+    screen = run(tmp_path, "-i", checkouts[commit] / inventory, "playbooks/check-inventory.yml").output
     predates_monitoring = commit in ("c9baed2", "9194cbd")
     assert screen.count("mail_monitoring: true") == int(predates_monitoring)
 
 
-@pytest.fixture(name="with_old_wiring")
-def fixture_with_old_wiring(checkouts, evaluate):
-    """Validate the inputs that the wiring of c9baed2 gives today's role, and evaluate an expression with them."""
-
-    def run(role, host, expression, tasks=()):
-        spec = interface.load(ROOT / "roles" / role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
-        load_defaults = {"import_role": {"name": role}, "when": False}
-        old = checkouts["c9baed2"]
-        return evaluate(
-            [load_defaults, {"validate_argument_spec": {"argument_spec": spec}}, *tasks],
-            expression,
-            old / "playbooks",
-            old / "inventories/lab/hosts.yml",
-            host,
-        )
-
-    return run
+def with_inputs(role, host, expression, *tasks):
+    """Validate the inputs that the wiring gives a role, and evaluate an expression with them."""
+    spec = interface.load(ROOT / "roles" / role / "meta/argument_specs.yml")["argument_specs"]["main"]["options"]
+    load_defaults = {"import_role": {"name": role}, "when": False}
+    return Question(expression, [load_defaults, {"validate_argument_spec": {"argument_spec": spec}}, *tasks], host)
 
 
-@pytest.mark.parametrize(
-    ("role", "host", "expected"),
-    [
-        (
-            "haproxy",
-            "lb1",
-            [f"\nfrontend {name}\n" for name in ("smtp", "submissions", "submission", "imaps", "pop3s", "sieve")],
-        ),
-        ("postfix", "mail1", ["\n10025 inet ", "\n10465 inet ", "\n10587 inet "]),
-        ("dovecot", "mail2", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."]),
-    ],
-)
-def test_roles_render_their_templates_from_old_inputs(with_old_wiring, role, host, expected):
+def templates(role, host):
     # Templates that are rendered in a loop need its item, and old inputs never turn on those of Internet mail.
-    templates = [
+    paths = [
         str(path)
         for path in (ROOT / "roles" / role / "templates").glob("*.j2")
         if "item" not in path.read_text(encoding="utf-8").replace("items", "")
         and path.name not in ("web.cfg.j2", "main-internet.cf.j2", "master-internet.cf.j2")
     ]
-    text = "\n".join(with_old_wiring(role, host, f"query('template', *{templates})"))
+    return with_inputs(role, host, f"query('template', *{paths})")
+
+
+@pytest.fixture(name="with_old_wiring", scope="module")
+def fixture_with_old_wiring(checkouts):
+    """What today's roles make of the wiring of c9baed2."""
+    old = checkouts["c9baed2"]
+    derived = "[dovecot_address, mail_address, dovecot_guard_secret, dovecot_directory_password]"
+    options = interface.load(old / "roles/cluster_gate/vars/main.yml")["__cluster_gate_options"]
+    questions = {
+        "haproxy": templates("haproxy", "lb1"),
+        "postfix": templates("postfix", "mail1"),
+        "dovecot": templates("dovecot", "mail2"),
+        **{f"derived-{host}": with_inputs("dovecot", host, derived) for host in ("mail1", "mail2")},
+        "gate": with_inputs(
+            "cluster_gate",
+            "mail1",
+            "[old_options, __cluster_gate_check_options]",
+            {"set_fact": {"old_options": options}},
+        ),
+    }
+    return evaluate(questions, old / "playbooks", old / "inventories/lab/hosts.yml")
+
+
+@pytest.mark.parametrize(
+    ("role", "expected"),
+    [
+        (
+            "haproxy",
+            [f"\nfrontend {name}\n" for name in ("smtp", "submissions", "submission", "imaps", "pop3s", "sieve")],
+        ),
+        ("postfix", ["\n10025 inet ", "\n10465 inet ", "\n10587 inet "]),
+        ("dovecot", ["port = 10993\n", "port = 10995\n", "port = 14190\n", "login-guard 10102 10."]),
+    ],
+)
+def test_roles_render_their_templates_from_old_inputs(with_old_wiring, role, expected):
+    text = "\n".join(with_old_wiring(role))
     assert [part for part in expected if part not in text] == []
 
 
 def test_dovecot_derives_its_address_and_secret(with_old_wiring):
-    expression = "[dovecot_address, mail_address, dovecot_guard_secret, dovecot_directory_password]"
-    first, second = (with_old_wiring("dovecot", host, expression) for host in ("mail1", "mail2"))
+    first, second = (with_old_wiring(f"derived-{host}") for host in ("mail1", "mail2"))
     assert first[0] == first[1] != second[0] == second[1]
     assert first[2] == second[2] != first[3]
 
 
-def test_the_gate_asks_with_its_old_options(evaluate, tmp_path):
+def test_the_gate_gives_each_check_the_options_that_it_had(with_old_wiring):
+    before, after = with_old_wiring("gate")
+    assert after == before
+
+
+def gate_with_old_options(port, directory):
     inputs = {
         "cluster_gate_expect": "nothing",
         "cluster_gate_addresses": [],
@@ -248,46 +254,21 @@ def test_the_gate_asks_with_its_old_options(evaluate, tmp_path):
         "cluster_gate_seats": {},
         "cluster_gate_commands": [],
         "cluster_gate_members": ["mail1"],
-        "cluster_gate_patroni_url": "https://127.0.0.1:PORT/patroni",
+        "cluster_gate_patroni_url": f"https://127.0.0.1:{port}/patroni",
         "cluster_gate_endpoints": [],
-        "cluster_gate_etcd_urls": {"mail1": "https://127.0.0.1:PORT/etcd"},
+        "cluster_gate_etcd_urls": {"mail1": f"https://127.0.0.1:{port}/etcd"},
         "cluster_gate_ca_file": "",
         "cluster_gate_mail_store_engine": "mounted",
-        "cluster_gate_mail_store_path": str(tmp_path),
+        "cluster_gate_mail_store_path": str(directory),
         "cluster_gate_mail_store_source": "",
         "cluster_gate_mail_store_volume": {},
-        "cluster_gate_delivery_socket": str(tmp_path / "lmtp"),
+        "cluster_gate_delivery_socket": str(directory / "lmtp"),
         "cluster_gate_domains": [],
     }
-    with socket.socket() as closed:  # bound, but not listening
-        closed.bind(("127.0.0.1", 0))
-        inputs = json.loads(json.dumps(inputs).replace("PORT", str(closed.getsockname()[1])))
-        checks = evaluate([{"include_role": {"name": "cluster_gate"}, "vars": inputs}], "__cluster_gate_report.checks")
-    assert list(checks) == ["node", "maintenance", "patroni", "etcd", "certificates"]
-    assert inputs["cluster_gate_patroni_url"] in json.dumps(checks["patroni"])
-    assert [member["name"] for member in checks["etcd"]["members"]] == ["mail1"]
-    assert checks["certificates"]["certificates"] == []
+    return Question("__cluster_gate_report.checks", [{"include_role": {"name": "cluster_gate"}, "vars": inputs}])
 
 
-def test_the_gate_gives_each_check_the_options_that_it_had(checkouts, with_old_wiring):
-    old = interface.load(checkouts["c9baed2"] / "roles/cluster_gate/vars/main.yml")["__cluster_gate_options"]
-    before, after = with_old_wiring(
-        "cluster_gate", "mail1", "[old_options, __cluster_gate_check_options]", [{"set_fact": {"old_options": old}}]
-    )
-    assert after == before
-
-
-def test_health_checks_of_groups(evaluate):
-    groups = [["loadbalancers"], ["databases", "mailservers"], ["monitors"], ["firewalls"]]
-    assert evaluate([], f"{groups} | map('mail.ha.health_checks')") == [
-        ["node", "maintenance", "vrrp", "haproxy", "certificates"],
-        ["node", "maintenance", "vrrp", "mail_store", "postfix_queue", "dovecot", "patroni", "etcd", "certificates"],
-        ["node"],
-        ["firewall"],
-    ]
-
-
-def test_cluster_health_info_takes_nodes_without_checks(evaluate):
+def verdict_of_nodes_without_checks():
     nodes = {
         "ops1": {"groups": ["monitors"], "address": "192.0.2.1"},
         "db1": {"groups": ["databases"], "address": "192.0.2.2"},
@@ -297,16 +278,62 @@ def test_cluster_health_info_takes_nodes_without_checks(evaluate):
         "mail.ha.cluster_health_info": {"round": "1", "reports": reports, "nodes": nodes, "addresses": []},
         "register": "verdict",
     }
-    verdict = evaluate([judge], "verdict")
-    assert not verdict["healthy"] and verdict["answered"] == ["ops1"]
-    assert verdict["evidence"]["patroni"].startswith("0 of 1 answered")
+    return Question("verdict", [judge])
 
 
-def test_drift_report_reads_one_variable_for_each_group(evaluate):
+def drift_with_one_variable_for_each_group():
     hostvars = {
         host: {"drift_mailservers": {"state": {"packages": {"postfix": version}}, "errors": []}}
         for host, version in {"mail1": "1", "mail2": "1", "mail3": "2"}.items()
     }
     groups = {"mailservers": list(hostvars)}
-    report = evaluate([], f"{groups} | mail.ha.drift_report({hostvars}, 'example.org', 'drift_')")
+    return Question(f"{groups} | mail.ha.drift_report({hostvars}, 'example.org', 'drift_')")
+
+
+@pytest.fixture(name="closed_port", scope="module")
+def fixture_closed_port():
+    with socket.socket() as closed:  # bound, but not listening
+        closed.bind(("127.0.0.1", 0))
+        yield closed.getsockname()[1]
+
+
+@pytest.fixture(name="old_calls", scope="module")
+def fixture_old_calls(tmp_path_factory, closed_port):
+    """What a role, a module and two filters answer when they are called as before, without any wiring."""
+    directory = tmp_path_factory.mktemp("calls")
+    groups = [["loadbalancers"], ["databases", "mailservers"], ["monitors"], ["firewalls"]]
+    questions = {
+        "checks": Question(f"{groups} | map('mail.ha.health_checks')"),
+        "verdict": verdict_of_nodes_without_checks(),
+        "drift": drift_with_one_variable_for_each_group(),
+        "gate": gate_with_old_options(closed_port, directory),
+    }
+    return evaluate(questions, directory, "mail1,")
+
+
+def test_the_gate_asks_with_its_old_options(old_calls, closed_port):
+    checks = old_calls("gate")
+    assert list(checks) == ["node", "maintenance", "patroni", "etcd", "certificates"]
+    assert f"https://127.0.0.1:{closed_port}/patroni" in json.dumps(checks["patroni"])
+    assert [member["name"] for member in checks["etcd"]["members"]] == ["mail1"]
+    assert checks["certificates"]["certificates"] == []
+
+
+def test_health_checks_of_groups(old_calls):
+    assert old_calls("checks") == [
+        ["node", "maintenance", "vrrp", "haproxy", "certificates"],
+        ["node", "maintenance", "vrrp", "mail_store", "postfix_queue", "dovecot", "patroni", "etcd", "certificates"],
+        ["node"],
+        ["firewall"],
+    ]
+
+
+def test_cluster_health_info_takes_nodes_without_checks(old_calls):
+    verdict = old_calls("verdict")
+    assert not verdict["healthy"] and verdict["answered"] == ["ops1"]
+    assert verdict["evidence"]["patroni"].startswith("0 of 1 answered")
+
+
+def test_drift_report_reads_one_variable_for_each_group(old_calls):
+    report = old_calls("drift")
     assert report["problems"] == [] and [difference["odd"] for difference in report["differences"]] == [["mail3"]]
