@@ -7,16 +7,16 @@ have to be different. Real ansible-playbook, hosts that exist (local connection)
 
 from __future__ import annotations
 
-import os
 import socket
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 import yaml
 
-ANSIBLE_PLAYBOOK = Path(sys.executable).parent / "ansible-playbook"
+from tests.support import playbooks
+from tests.support.ansible_settings import isolated
+
 UNREACHABLE = 4
 FAILED = 2
 
@@ -56,14 +56,12 @@ def fixture_play(tmp_path, closed_port):
         ),
         encoding="utf-8",
     )
-    environment = {
-        **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-        "ANSIBLE_CONFIG": str(configuration),
-        "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
-        "ANSIBLE_NOCOLOR": "1",
-        "ANSIBLE_SSH_ARGS": "-F none -o BatchMode=yes -o ControlMaster=no",
-        "ANSIBLE_ROLES_PATH": str(tmp_path / "roles"),
-    }
+    environment = isolated(
+        ANSIBLE_CONFIG=configuration,
+        ANSIBLE_LOCAL_TEMP=tmp_path / "tmp",
+        ANSIBLE_SSH_ARGS="-F none -o BatchMode=yes -o ControlMaster=no",
+        ANSIBLE_ROLES_PATH=tmp_path / "roles",
+    )
 
     def run(plays: list[dict], folder: str = ".") -> Result:
         path = tmp_path / folder / "playbook.yml"
@@ -71,18 +69,8 @@ def fixture_play(tmp_path, closed_port):
         path.write_text(
             yaml.safe_dump([{"gather_facts": False, **one} for one in plays], sort_keys=False), encoding="utf-8"
         )
-        done = subprocess.run(
-            [ANSIBLE_PLAYBOOK, "-i", inventory, path, "-e", f"trace={trace}"],
-            cwd=tmp_path,
-            env=environment,
-            text=True,
-            timeout=900,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            stdin=subprocess.DEVNULL,
-            check=False,
-        )
-        return Result(done.returncode, done.stdout, trace)
+        done = playbooks.run("-i", inventory, path, "-e", f"trace={trace}", check=False, cwd=tmp_path, env=environment)
+        return Result(done.returncode, done.output, trace)
 
     return run
 

@@ -1,9 +1,7 @@
 """Role certificates renews what is due, on two nodes that are directories of this machine."""
 
 import datetime
-import pathlib
 import shutil
-import subprocess
 import sys
 
 import pytest
@@ -12,7 +10,9 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import commands, playbooks
+from tests.support.playbook_cases import Outcome
+
 NOW = datetime.datetime.now(datetime.UTC)
 PEM = serialization.Encoding.PEM
 CA_NAME = "ha-mail internal CA"
@@ -51,23 +51,10 @@ class Site:
             hook.write_text(f"#!/bin/sh\n[ ! -e {root}/broken ] && echo {node} >>{root}/reloaded\n")
             hook.chmod(0o755)
         (root / "password").write_text("opens it\n")
+        self.vault = ("--vault-password-file", root / "password")
 
-    def ansible(self, program, *arguments):
-        run = subprocess.run(
-            [
-                pathlib.Path(sys.executable).with_name(program),
-                *arguments,
-                "--vault-password-file",
-                self.root / "password",
-            ],
-            cwd=ROOT,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=900,
-            check=False,
-        )
-        return run.returncode, " ".join((run.stdout + run.stderr).split())
+    def run(self, *arguments):
+        return Outcome.of(playbooks.run(*arguments, *self.vault, check=False))
 
     def variables(self):
         return {
@@ -103,8 +90,7 @@ class Site:
                 }
             )
         )
-        return self.ansible(
-            "ansible-playbook",
+        return self.run(
             "-i",
             self.root / "hosts",
             "-e",
@@ -121,7 +107,7 @@ class Site:
         }
         play = {"hosts": "all", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
         (self.root / "play.yml").write_text(yaml.safe_dump([play]))
-        return self.ansible("ansible-playbook", "-i", "one,two", self.root / "play.yml", *options)
+        return self.run("-i", "one,two", self.root / "play.yml", *options)
 
     def files(self):
         return {str(path.relative_to(self.root)): path.read_bytes() for path in self.root.glob("*/*") if path.is_file()}
@@ -132,8 +118,9 @@ class Site:
 
     def verifies(self, name, ca):
         """Whether openssl accepts a certificate now."""
-        command = ["openssl", "verify", "-CAfile", self.root / ca, self.root / name]
-        return subprocess.run(command, capture_output=True, check=False).returncode == 0
+        return (
+            commands.run("openssl", "verify", "-CAfile", self.root / ca, self.root / name, check=False).returncode == 0
+        )
 
 
 @pytest.fixture(name="site")
@@ -142,7 +129,8 @@ def fixture_site(tmp_path):
 
 
 def test_what_is_due_or_expired_is_announced_and_renewed_once(site):
-    assert site.ansible("ansible-vault", "encrypt", site.root / "ca/ca.key", site.root / "ca/ca.crt")[0] == 0
+    vault = playbooks.PROGRAM.with_name("ansible-vault")
+    commands.run(vault, "encrypt", site.root / "ca/ca.key", site.root / "ca/ca.crt", *site.vault, timeout=900)
     before = site.files()
     code, output = site.play("--check")
     assert code == 0 and "Would renew on two, which stays in service: node.crt (expires on " in output, output
@@ -220,11 +208,11 @@ def test_the_job_creates_no_ca(site):
     assert code == 2 and "ca/ca.key" in output and site.changed_since(before) == [], output
 
 
-@pytest.mark.parametrize("public", [True, False])
-def test_with_acme_only_an_internal_service_certificate_is_renewed(site, public):
-    if public:
-        options = ["-x509", "-subj", "/CN=public", "-days", "10", "-key", "service.key", "-out", "service.crt"]
-        subprocess.run(["openssl", "req", *options], cwd=site.root / "two", check=True)
+def test_with_acme_only_an_internal_service_certificate_is_renewed(tmp_path):
+    """Both nodes are due. Node one has a public service certificate, and node two an internal one."""
+    site = Site(tmp_path, days=(("one", 131, -5), ("two", 131, -5)))
+    options = ["-x509", "-subj", "/CN=public", "-days", "10", "-key", "service.key", "-out", "service.crt"]
+    commands.run("openssl", "req", *options, cwd=site.root / "one")
     before = site.files()
-    code, output = site.play("--limit=two", "-e", "certificates_service_acme_key=set")
-    assert code == 0 and site.changed_since(before) == ["two/node.crt"] + ["two/service.crt"] * (not public), output
+    code, output = site.play("-e", "certificates_service_acme_key=set")
+    assert code == 0 and site.changed_since(before) == ["one/node.crt", "two/node.crt", "two/service.crt"], output

@@ -2,14 +2,12 @@
 
 import json
 import os
-import pathlib
-import subprocess
 
 import pytest
 
 from ansible_collections.mail.ha.plugins.plugin_utils._startup import compiled_templates
+from tests.support import playbooks
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 # Jinja's lexer asks for the extension's text once for each compilation.
 COUNTER = """
 import os
@@ -40,14 +38,13 @@ def play(folder, callbacks):
     variables = {"seen": [], "shared": TEXT, "number": 3}
     plays = [{"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": TASKS}]
     (folder / "play.yml").write_text(json.dumps(plays))
-    environment = os.environ | {
+    environment = {
         "ANSIBLE_CALLBACKS_ENABLED": callbacks,
         "ANSIBLE_JINJA2_EXTENSIONS": "counter.Counter",
         "PYTHONPATH": f"{folder}:{os.environ.get('PYTHONPATH', '')}",
         "COMPILED": str(folder / "compiled"),
     }
-    command = ["ansible-playbook", "-i", "localhost,", "-c", "local", folder / "play.yml"]
-    subprocess.run(command, cwd=ROOT, env=environment, check=True, timeout=600, stdin=subprocess.DEVNULL)
+    playbooks.run("-i", "localhost,", "-c", "local", folder / "play.yml", env=environment, timeout=600)
     files = {name: (folder / name).read_text() for name in ("seen", "trimmed", "untrimmed")}
     return files, (folder / "compiled").read_text().splitlines()
 

@@ -1,14 +1,10 @@
 """However a site asks for sudo, the nodes use it and the control node does not."""
 
-import os
-import pathlib
-import subprocess
-import sys
-
 import pytest
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+
 # Records the command, which is its last argument, and runs it as the same user.
 SUDO = '#!/bin/sh\nfor command; do :; done\necho "$command" >>"$0.log"\nexec sh -c "$command"\n'
 PLAYBOOK = """
@@ -50,16 +46,8 @@ def test_only_nodes_use_sudo(variables, options, tmp_path):
     # Not root: Ansible would skip sudo where root runs this test.
     variables = {**variables, "ansible_become_user": "other", "ansible_become_exe": str(sudo)}
     (tmp_path / "site/group_vars/all.yml").write_text(yaml.safe_dump(variables))
-    run = subprocess.run(
-        [pathlib.Path(sys.executable).with_name("ansible-playbook"), "-i", "site", *options, "play.yml"],
-        cwd=tmp_path,
-        env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_STRATEGY": "linear"},
-        capture_output=True,
-        text=True,
-        timeout=600,
-        check=False,
-    )
-    assert run.returncode == 0, run.stdout + run.stderr
+    settings = {"ANSIBLE_CONFIG": ROOT / "ansible.cfg", "ANSIBLE_STRATEGY": "linear"}
+    playbooks.run("-i", "site", *options, "play.yml", cwd=tmp_path, env=settings, timeout=600)
     assert [line.split()[-1] for line in (tmp_path / "sudo.log").read_text().splitlines()] == ["on-node", "on-node"]
 
 

@@ -6,16 +6,17 @@ role that does not exist: whatever arrives comes from that file.
 
 from __future__ import annotations
 
-import os
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+from tests.support.ansible_settings import isolated
+from tests.support.playbook_cases import Outcome
+
 LIVE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, "mail_address": "192.0.2.1"}
 SITE = {
     "mail_service_vips": [],
@@ -49,14 +50,14 @@ def webmail(place: Path) -> dict:
 @pytest.fixture(name="run")
 def fixture_run(tmp_path):
     """Run a playbook with what a role registers -> (exit code, output without line breaks)."""
-    playbooks = tmp_path / "playbooks"
-    wiring = playbooks / "group_vars/all/wiring"
+    copies = tmp_path / "playbooks"
+    wiring = copies / "group_vars/all/wiring"
     wiring.mkdir(parents=True)
     for name in ("cluster.yml", "cluster_gate.yml"):
         shutil.copy(ROOT / "playbooks/group_vars/all/wiring" / name, wiring)
     for name in ("check-health.yml", "check-drift.yml", "check-limit.yml"):
-        shutil.copy(ROOT / "playbooks" / name, playbooks)
-    (playbooks / "gate.yml").write_text(yaml.safe_dump(GATE, sort_keys=False), encoding="utf-8")
+        shutil.copy(ROOT / "playbooks" / name, copies)
+    (copies / "gate.yml").write_text(yaml.safe_dump(GATE, sort_keys=False), encoding="utf-8")
     (tmp_path / "hosts.yml").write_text(
         yaml.safe_dump({"all": {"vars": SITE, "children": {"monitors": {"hosts": {"live1": LIVE, "live2": LIVE}}}}})
     )
@@ -64,29 +65,12 @@ def fixture_run(tmp_path):
     (tmp_path / "live1.conf").write_text("kernel.pid_max = 1\n", encoding="utf-8")
     (tmp_path / "live2.conf").write_text("kernel.pid_max = 1\nkernel.ostype = 1\n", encoding="utf-8")
 
-    def run(playbook: str, *entries: dict) -> tuple[int, str]:
+    def run(playbook: str, *entries: dict) -> Outcome:
         (wiring / "webmail.yml").write_text(yaml.safe_dump({"__webmail_registers": list(entries)}), encoding="utf-8")
-        environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")},
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp"),
-            "ANSIBLE_NOCOLOR": "1",
-            "COLUMNS": "1000",
-            "ANSIBLE_ROLES_PATH": str(ROOT / "roles"),
-            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
-        }
-        done = subprocess.run(
-            [Path(sys.executable).parent / "ansible-playbook", "-i", tmp_path / "hosts.yml", playbooks / playbook],
-            cwd=tmp_path,
-            env=environment,
-            text=True,
-            timeout=900,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            stdin=subprocess.DEVNULL,
-            check=False,
+        environment = isolated(ANSIBLE_LOCAL_TEMP=tmp_path / "tmp", COLUMNS="1000")
+        return Outcome.of(
+            playbooks.run("-i", tmp_path / "hosts.yml", copies / playbook, check=False, cwd=tmp_path, env=environment)
         )
-        return done.returncode, " ".join(done.stdout.split())
 
     return run
 

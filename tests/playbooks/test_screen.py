@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import subprocess
-import sys
-from pathlib import Path
 
 import ansible_runner
 import pytest
 import yaml
 
-ROOT = Path(__file__).resolve().parents[2]
+from tests.support import ROOT, playbooks
+
+SETTINGS = {"ANSIBLE_NOCOLOR": "1", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
 TEXT = "FULL STRENGTH\n\n  node  \"well\"\n"
 ERRORS = "It has 2 errors:\n1. one\n2. two"
 PLAY = [
@@ -43,16 +41,7 @@ def fixture_playbook(tmp_path):
 
 
 def play(path, *arguments, **environment):
-    found = subprocess.run(
-        [Path(sys.executable).parent / "ansible-playbook", "-i", "localhost,", path, *arguments],
-        cwd=ROOT,
-        text=True,
-        timeout=300,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.DEVNULL,
-        check=False,
-        env={**os.environ, "ANSIBLE_NOCOLOR": "1", "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), **environment},
-    )
+    found = playbooks.run("-i", "localhost,", path, *arguments, check=False, timeout=300, env=SETTINGS | environment)
     assert found.returncode == 2
     return found.stdout
 
@@ -71,20 +60,7 @@ def test_a_host_that_cannot_be_reached_takes_one_line_unless_the_report_tells_it
     ssh = tmp_path / "ssh"
     ssh.write_text("#!/bin/sh\nexit 255\n", encoding="utf-8")
     ssh.chmod(0o755)
-    shown = subprocess.run(
-        [Path(sys.executable).parent / "ansible-playbook", "-i", "gone,", path],
-        cwd=ROOT,
-        text=True,
-        timeout=300,
-        capture_output=True,
-        check=False,
-        env={
-            **os.environ,
-            "ANSIBLE_NOCOLOR": "1",
-            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-            "ANSIBLE_SSH_EXECUTABLE": str(ssh),
-        },
-    )
+    shown = playbooks.run("-i", "gone,", path, check=False, timeout=300, env=SETTINGS | {"ANSIBLE_SSH_EXECUTABLE": ssh})
     assert shown.returncode == 4 and re.fullmatch(r"gone: .+\n", shown.stdout), shown.stdout
 
 
@@ -114,7 +90,7 @@ def test_in_awx(playbook, tmp_path, settings):
         project_dir=str(ROOT),
         playbook=str(tmp_path / "check-thing.yml"),
         inventory="localhost,",
-        envvars={"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1", **settings},
+        envvars=SETTINGS | settings,
         quiet=True,
     )
     shown = re.sub(r"\x1b\[[0-9;]*m", "", run.stdout.read()).replace("\r", "")
