@@ -13,6 +13,7 @@ sys.path.append(str(pathlib.Path(__file__).parent))
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import policy as firewall_policy  # noqa: E402  pylint: disable=wrong-import-position
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.session import Session  # noqa: E402  pylint: disable=wrong-import-position
 from simulator import server  # noqa: E402  pylint: disable=wrong-import-position
+from virtual_time.fixtures import clock_file, simulated_time  # noqa: E402, F401  pylint: disable=wrong-import-position,unused-import
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PLATFORMS = sorted(path.stem for path in (pathlib.Path(__file__).parent / "simulator").glob("[a-z]*.py") if path.stem not in ("server", "__init__"))

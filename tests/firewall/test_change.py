@@ -146,6 +146,7 @@ def test_a_change_that_both_members_take_back_at_a_time_is_not_in_force_again(pa
     for device in pair.devices:
         # Long enough for the other one to have seen it too.
         device.faults.slow_at, device.faults.slow_seconds = "^configure exclusive$", 4
+        device.faults.slow_in_real_time = True
     needed = {"firewall_pair_platform": PLATFORM, "firewall_pair_policy": policy(), "firewall_pair_interfaces": MEMBER["interfaces"],
               "firewall_pair_members": ["fw1", "fw2"], "firewall_pair_prober": "localhost", "firewall_pair_services": [], "firewall_pair_advert_interval": 1,
               "firewall_pair_down_after_adverts": 3, "firewall_pair_silent_after": 1000, "firewall_pair_state": "reverted"}

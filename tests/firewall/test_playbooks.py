@@ -1,6 +1,7 @@
 """playbooks/firewalls.yml and playbooks/roll-firewalls.yml as they are, on a simulated pair of every platform, with a service that answers on this machine."""
 
 import json
+import socket
 import socketserver
 import sys
 import threading
@@ -52,6 +53,9 @@ class Site:
     def __init__(self, pair, folder, services):
         self.pair, self.folder, self.services = pair, folder, services
         self.members = [f"{pair.platform.replace('_', '-')}-{number}" for number in (1, 2)]
+        # Bound and not listening: it refuses connections, and no other process can have its port.
+        self.closed_port = socket.socket()
+        self.closed_port.bind(("127.0.0.1", 0))
 
     def variables(self, rules):
         """What a site gives; its service catalogue is the project's own."""
@@ -73,7 +77,7 @@ class Site:
         groups = {**GROUPS, "databases": GROUPS["mailservers"], "monitors": GROUPS["loadbalancers"], "backups": GROUPS["loadbalancers"]}
         children = {group: {"hosts": {name: dict(HOSTVARS[name], ansible_connection="local") for name in names}} for group, names in groups.items()}
         (self.folder / "hosts.yml").write_text(yaml.safe_dump({"all": {
-            "vars": self.variables(rules), "hosts": {"nobody": {"ansible_host": "127.0.0.1", "ansible_port": 1}},
+            "vars": self.variables(rules), "hosts": {"nobody": {"ansible_host": "127.0.0.1", "ansible_port": self.closed_port.getsockname()[1]}},
             "children": {"firewalls": {"hosts": hosts}, **children}}}), encoding="utf-8")
 
     def run(self, playbook, *arguments):
@@ -108,6 +112,7 @@ def fixture_site(pair, service, tmp_path):
     made.forget()
     yield made
     made.forget()
+    made.closed_port.close()
 
 
 def policies(pair):
@@ -173,3 +178,4 @@ def test_what_one_member_does_not_take_is_kept_by_neither(tmp_path):
         assert f"{site.members[1]} was not seen with it; when the reason is mended, run this again." in text, text
     finally:
         pair.close()
+        site.closed_port.close()

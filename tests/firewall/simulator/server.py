@@ -6,6 +6,8 @@ import threading
 import time
 
 import paramiko
+from virtual_time.clock import CLOCK, HANG_SECONDS
+from virtual_time.line import IDLE_REQUEST, Line
 
 ACCOUNT = ("ha-mail", "let me in")
 SECRET = "let me change things"
@@ -18,6 +20,7 @@ class Faults:
         self.drop_at = None  # the line is cut before the command is carried out
         self.slow_at = None  # the answer takes slow_seconds
         self.slow_seconds = 0
+        self.slow_in_real_time = False  # for a race between processes, which simulated time does not order
         self.garble_at = None  # the answer is noise
         self.truncate_at = None  # the answer ends in the middle, without a prompt
         self.refuse_at = None  # the command is answered as unknown
@@ -36,8 +39,8 @@ class Closed(Exception):
 class Terminal:
     """One login. Echoes what comes in, gives lines to the device, writes what the device answers."""
 
-    def __init__(self, channel, device):
-        self.channel, self.device = channel, device
+    def __init__(self, line, device):
+        self.line, self.channel, self.device = line, line.channel, device
         self.waiting = b""
 
     def run(self):
@@ -76,7 +79,7 @@ class Terminal:
                 self.write((text if echo else "") + "\n")
                 return text if end != b"\x04" else None
             try:
-                some = self.channel.recv(65536)
+                some = self.line.receive()
             except OSError as error:
                 raise Closed from error
             if not some:
@@ -142,7 +145,7 @@ class Device:
 
     def now(self):
         """Seconds of the device's own clock."""
-        return time.monotonic() + self.ahead
+        return CLOCK.device_time() + self.ahead
 
     def serve(self, terminal):
         """One command."""
@@ -165,12 +168,13 @@ class Device:
         if said is None:
             return False
         if self.faults.hits("slow_at", command):
-            time.sleep(self.faults.slow_seconds)
+            pause = time.sleep if self.faults.slow_in_real_time else terminal.line.pause
+            pause(self.faults.slow_seconds)
         if self.faults.hits("garble_at", command):
             said = "".join(chr(33 + (ord(letter) * 7) % 90) for letter in said[:300]) + "\n"
         if self.faults.hits("truncate_at", command):
             terminal.write(said[: len(said) // 3])
-            time.sleep(60)
+            terminal.line.pause(60)
             return False
         terminal.write(said)
         return True
@@ -228,22 +232,31 @@ class Device:
         transport = paramiko.Transport(client)
         self._transports.append(transport)
         transport.add_server_key(self.key)
+        line = Line()
         try:
-            transport.start_server(server=_Login(self))
-            channel = transport.accept(20)
+            transport.start_server(server=_Login(self, line))
+            channel = transport.accept(HANG_SECONDS)
         except (paramiko.SSHException, EOFError, OSError):
             return
         if channel is not None:
             self.logins += 1
-            Terminal(channel, self).run()
+            line.begin(channel)
+            try:
+                Terminal(line, self).run()
+            finally:
+                line.end()
         transport.close()
 
 
 class _Login(paramiko.ServerInterface):
     """Who may log in, and that a terminal is what they get."""
 
-    def __init__(self, device):
-        self.device = device
+    def __init__(self, device, line):
+        self.device, self.line = device, line
+
+    def check_global_request(self, kind, message):
+        resume_at = self.line.await_idle(int(message.get_text())) if kind == IDLE_REQUEST else None
+        return resume_at is not None and (str(resume_at),)
 
     def get_allowed_auths(self, _username):
         return "password"
