@@ -4,10 +4,11 @@ import importlib
 import json
 import os
 import pathlib
-import subprocess
 import sys
 
 import pytest
+
+from tests.support import playbooks
 
 sys.path.append(str(pathlib.Path(__file__).parent))
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import policy as firewall_policy  # noqa: E402  pylint: disable=wrong-import-position
@@ -130,9 +131,9 @@ class Clock:
 
 def run_playbook(folder, playbook, *arguments):
     """Run a playbook with the inventory hosts.yml of a folder, as a user does; return (exit code, what it said as data, everything as text)."""
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_STRATEGY")}
-    done = subprocess.run(
-        ["ansible-playbook", "-i", str(folder / "hosts.yml"), str(playbook), *arguments], cwd=ROOT, text=True, capture_output=True, timeout=900, check=False,
+    environment = {name: None for name in os.environ if name.startswith("ANSIBLE_STRATEGY")}
+    done = playbooks.run(
+        "-i", folder / "hosts.yml", playbook, *arguments, check=False,
         env={**environment, "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json", "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
              "ANSIBLE_PERSISTENT_CONTROL_PATH_DIR": str(folder / "pc"), "ANSIBLE_LOCALHOST_WARNING": "false",
              # Between two questions of a playbook that takes what others leave of the processors, more than thirty seconds may pass.

@@ -1,12 +1,13 @@
 """Host keys that ansible-vault encrypted are read by the process that holds the session, which has no vault passwords."""
 
 import pathlib
-import subprocess
 import sys
 
 import pytest
 from conftest import Pair
 from test_change import PLATFORM, play
+
+from tests.support import commands
 
 
 @pytest.mark.parametrize("keep_session", [True, False])
@@ -14,18 +15,8 @@ def test_known_hosts_may_be_encrypted(tmp_path, keep_session):
     pair = Pair(PLATFORM, tmp_path)
     vault = tmp_path / "vault-password"
     vault.write_text("opens it\n")
-    subprocess.run(
-        [
-            pathlib.Path(sys.executable).parent / "ansible-vault",
-            "encrypt",
-            "--vault-password-file",
-            vault,
-            pair.known_hosts,
-        ],
-        check=True,
-        capture_output=True,
-        timeout=300,
-    )
+    program = pathlib.Path(sys.executable).with_name("ansible-vault")
+    commands.run(program, "encrypt", "--vault-password-file", vault, pair.known_hosts, timeout=300)
     try:
         tasks = [{"name": "info", "mail.ha.firewall_info": {"platform": PLATFORM, "version": "21.4"}}]
         tasks[0]["vars"] = {"ansible_netmiko_keep_session": keep_session}

@@ -2,15 +2,13 @@
 
 import functools
 import json
-import os
 import re
-import subprocess
 
 import pytest
-from conftest import ROOT
 
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import nftables
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall.policy import decide
+from tests.support import commands
 
 MEMBER = {"interfaces": {"wan": "wan0", "service": "dmz0", "management": "eth0"}, "local": []}
 # Without the site's own rules, which open some of the same ports.
@@ -26,9 +24,8 @@ def evaluate(inventory, hosts, expression, internet=True):
     command = ["ansible", hosts, "-i", f"inventories/{inventory}/hosts.yml", "--playbook-dir=playbooks", "-c", "local"]
     command += ["-m", "debug", "-a", json.dumps({"msg": "{{ " + expression + " }}"})]
     command += ["-e", json.dumps({"mail_internet": internet})]
-    environment = os.environ | {"ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json", "ANSIBLE_LOAD_CALLBACK_PLUGINS": "1"}
-    done = subprocess.run(command, cwd=ROOT, env=environment, text=True, capture_output=True, timeout=300, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    environment = {"ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json", "ANSIBLE_LOAD_CALLBACK_PLUGINS": "1"}
+    done = commands.run(*command, env=environment, timeout=300)
     output = json.JSONDecoder().raw_decode(done.stdout, done.stdout.index("{"))[0]
     return {host: result["msg"] for host, result in output["plays"][0]["tasks"][0]["hosts"].items()}
 
