@@ -45,6 +45,7 @@ documentation: ['*.md', 'docs/*.png', 'plugins/filter/*.yml', 'plugins/test/*.ym
 # Only the linters and the unit tests read these.
 without_tests: [LICENSE, .config/ansible-lint.yml, '.config/requirements*.in', tools/pin-requirements, docs/generate.py,
                 '.git*', .ci/*, Makefile, '.config/lint*', .config/mypy.ini, .config/ruff.toml, tests/parts.yml, 'tests/suite/*',
+                tests/run-coverage, .config/coverage.ini,
                 tests/run, tests/run-lint, 'tests/unit/*', 'tests/bench/*', 'tests/model/*', 'node/tests/*',
                 node/pyproject.toml]
 # Every part depends on these.
@@ -187,20 +188,20 @@ parts:
   sanity: {run: lab/enter tests/run-sanity, covers: [collection, tests/run-sanity], reads: ['plugins/*']}
   playbooks:
     run: >-
-      lab/enter tests/run-unit tests/playbooks
+      tools/run tests/run-unit tests/playbooks
       --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
     covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
-             incidents, witness, wiring, collection, pytest.ini,
+             incidents, witness, wiring, collection, pytest.ini, tests/support/fork_server.py,
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
     reads: [docs/first-site.md, 'tests/layouts/*']
   compatibility:
-    run: lab/enter tests/run-unit tests/playbooks/test_compatibility.py
+    run: tools/run tests/run-unit tests/playbooks/test_compatibility.py
     covers: [tests/playbooks/interface.py, tests/playbooks/python_interface.py,
              plugins/__init__.py, 'plugins/*/_compat/*']
     reads: [meta/runtime.yml, 'roles/*.yml', 'roles/*.j2', 'playbooks/*', 'plugins/*.py', Makefile]
   firewalls-simulated:
-    run: lab/enter pytest -q -n 3 --dist worksteal tests/firewall
+    run: tools/run pytest -q -n 3 --dist worksteal tests/firewall
     covers: [firewall_pair]
     reads: [roles/firewall_pair/README.md]
 
@@ -212,10 +213,10 @@ parts:
   # These wait for seconds, and have bounds.
   gate-and-drill-refusals:
     formerly: playbooks-in-time
-    run: lab/enter tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
+    run: tools/run tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
     covers: [cluster_gate, drill]
   lock-simulated:
-    run: lab/enter tests/run-unit tests/playbooks/test_cluster_lock.py
+    run: tools/run tests/run-unit tests/playbooks/test_cluster_lock.py
     covers: [lock]
   # Alert rules, receivers and the status page, with real daemons on the loopback interface.
   monitoring-local:

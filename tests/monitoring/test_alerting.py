@@ -17,9 +17,7 @@ from ansible_collections.mail.ha.plugins.module_utils._monitoring.receiver_check
     wait_for_prometheus,
 )
 from tests.support import ROOT, waiting
-
-sys.path.append(str(ROOT / "tests/playbooks"))
-from test_check_inventory import Site, words
+from tests.support.sites import Site, words
 
 REQUEST = {"alert": "", "node": "", "minutes": 60, "author": "anna", "comment": ""}
 

@@ -13,18 +13,14 @@ from pathlib import Path
 
 import yaml
 
-from . import ROOT, commands, forked, playbooks
+from . import ROOT, ansible_settings, commands, forked, playbooks
 from .commands import Argument, Result
 
 PLAYBOOKS = ROOT / "playbooks"
 CHECK_INVENTORY = PLAYBOOKS / "check-inventory.yml"
 TIMEOUT_SECONDS = 900
 # Changes to this process's environment; None removes a variable.
-SETTINGS: dict[str, str | None] = {
-    **{name: None for name in os.environ if name.startswith("ANSIBLE_")},
-    "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
-    "ANSIBLE_NOCOLOR": "1",
-}
+SETTINGS = ansible_settings.isolated()
 
 
 def words(run: Result) -> str:
