@@ -22,8 +22,8 @@ labs:
   archived: {environment: {LAB: archived-test, ARCHIVE: "1"}, make: lab/make-lab, snapshots: true}
   # The cluster without firewalls, where the mailservers share a store.
   shared: {environment: {LAB: shared-test, LAYOUT: shared}, make: lab/make-lab, snapshots: true}
-  # Three machines with a new site's defaults.
   three: {environment: {LAB: three-test, LAYOUT: three}, make: lab/make-lab, snapshots: true}
+  # Three machines with a new site's defaults.
   internet: {environment: {LAB: internet-test, LAYOUT: internet}, make: lab/make-lab, snapshots: true}
   # Three stock machines in different subnets.
   hoster: {environment: {LAB: hoster-test, LAYOUT: hoster}, make: lab/make-lab, snapshots: true}
@@ -97,15 +97,18 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
-  keepalived: ['node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
+  keepalived: [node/ha_mail/keepalived.py,
+               'node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay, node/ha_mail/cluster/overlay.py,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/test_overlay.py]
   floating_address: [node/bin/floating-address, 'node/ha_mail/cluster/floating_address.py',
                      tests/e2e/hoster_api.py, tests/e2e/test_floating_address.py]
   etcd: ['plugins/*/etcd*']
-  postgresql: ['node/bin/patroni-*', 'node/ha_mail/cluster/patroni_*',
+  postgresql: [node/ha_mail/etcd.py,
+               'node/bin/patroni-*', 'node/ha_mail/cluster/patroni_*',
                'node/ha_mail/cluster/leader_fence/*', 'plugins/*/patroni*', 'plugins/*/differing_paths.*']
-  dovecot: ['node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
+  dovecot: [node/ha_mail/doveadm.py,
+            'node/bin/dovecot-*', node/bin/deleted-limit, node/bin/delivered-already, node/bin/end-sessions,
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail/dovecot/*',
             node/bin/junk-learning, 'node/ha_mail/spam/junk_learning/*', node/bin/sieve-sendmail,
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
@@ -135,12 +138,15 @@ areas:
            node/bin/sender-lookup, 'node/ha_mail/spam/senders/*']
   unbound: ['node/ha_mail/internet/unbound/*', 'node/bin/*unbound*']
   valkey: [node/bin/valkey-node, 'node/ha_mail/spam/valkey/*']
-  site_agent: [node/bin/site, 'node/ha_mail/sites/*', 'playbooks/*[-_]site.yml', 'playbooks/*[-_]sites.yml',
+  site_agent: [node/ha_mail/site.py, node/ha_mail/etcd.py,
+               node/bin/site, 'node/ha_mail/sites/*', 'playbooks/*[-_]site.yml', 'playbooks/*[-_]sites.yml',
                playbooks/tasks/find-site-agent.yml, playbooks/group_vars/all/wiring/sites.yml, 'plugins/*/second_site.py']
   witness: ['plugins/*/witness*', playbooks/witness.yml, 'playbooks/tasks/*witness.yml']
-  node_agent: [node/bin/maintenance, 'node/ha_mail/cluster/agent.py']
+  node_agent: [node/ha_mail/maintenance.py,
+               node/bin/maintenance, 'node/ha_mail/cluster/agent.py']
   node_library: ['plugins/*node_programs*', node/ha_mail/moved.py]
-  postfix: ['node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
+  postfix: [node/ha_mail/socketmap.py,
+            'node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
             node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py]
   queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py']
   node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
@@ -190,7 +196,8 @@ parts:
     run: >-
       tools/run tests/run-unit tests/playbooks
       --ignore=tests/playbooks/test_{cluster_gate,cluster_lock,drill_refusals,compatibility}.py
-    covers: [validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
+    covers: [roles, 'playbooks/*', tests/run-unit,
+             validate_inventory, cluster_gate, drill, firewall_pair, mail_store, awx, reports, 'tests/playbooks/*', 'inventories/*',
              incidents, witness, wiring, collection, pytest.ini, tests/support/fork_server.py,
              upgrade, certificates, node_records, package, 'plugins/lookup/*', 'plugins/*/secret_files.py',
              'playbooks/templates/*', 'playbooks/tasks/show-ne*', 'plugins/filter/probe.py', playbooks/check-service.yml]
@@ -214,57 +221,46 @@ parts:
   gate-and-drill-refusals:
     formerly: playbooks-in-time
     run: tools/run tests/run-unit tests/playbooks/test_cluster_gate.py tests/playbooks/test_drill_refusals.py
-    covers: [cluster_gate, drill]
+    covers: [wiring, tests/run-unit, tests/support/fork_server.py,
+             cluster_gate, drill]
   lock-simulated:
     run: tools/run tests/run-unit tests/playbooks/test_cluster_lock.py
     covers: [lock]
   # Alert rules, receivers and the status page, with real daemons on the loopback interface.
   monitoring-local:
     run: lab/enter tests/run-monitoring
-    covers: [monitoring, tests/run-monitoring, 'tests/monitoring/*']
+    covers: [wiring, node_monitor, drill, playbooks/maintenance.yml, 'playbooks/*-node.yml',
+             tests/support/fork_server.py, monitoring, tests/run-monitoring, 'tests/monitoring/*']
     reads: [docs/runbooks.md]
 
   # ---- three machines with a new site's defaults ----
-  three-build:
+  new-site-build:
     run: lab/make-lab
-    covers: &new_site [roles, node_programs, wiring, collection, site, 'inventories/lab/*', 'tests/layouts/three/*']
+    covers: &new_site [roles, node_programs, wiring, collection, site, 'inventories/lab/*', 'tests/layouts/internet/*',
+                       'tests/layouts/three/group_vars/*']
     core: true
-    lab: three
+    lab: internet
     makes: true
-  three-mail:
+  new-site-mail:
     run: lab/enter ansible-playbook playbooks/test-service.yml
     covers: [service, haproxy, postfix, dovecot, directory, mail_store, certificates]
     core: true
-    lab: three
-  three-idempotence:
+    lab: internet
+  new-site-idempotence:
     run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: *new_site
     core: true
-    lab: three
-  three-failover:
+    lab: internet
+  new-site-failover:
     run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k mail1
     covers: *new_site
     core: true
-    lab: three
-  three-torture:
+    lab: internet
+  new-site-torture:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
     core: true
-    lab: three
-  three-drills:
-    formerly: three-lose
-    run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
-      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
-    covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
-    lab: three
-  three-growth:
-    formerly: three-grow
-    run: lab/enter pytest -q -s tests/e2e/test_growth.py
-    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*',
-             tests/e2e/test_nodes_come_and_go.py]
-    alters: true
-    lab: three
+    lab: internet
 
   # ---- the default lab, from bare nodes to a delivered message ----
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
@@ -662,7 +658,7 @@ parts:
   shared-idempotence:
     formerly: shared-again
     run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
-    covers: [mail_store]
+    covers: [wiring, mail_store]
     lab: shared
   shared-failover:
     formerly: shared-lose
@@ -712,6 +708,22 @@ parts:
     covers: [firewall_pair]
     lab: pair
 
+  # ---- three machines on a LAN ----
+  three-drills:
+    formerly: three-lose
+    run: >-
+      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
+      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
+    covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
+    lab: three
+  three-growth:
+    formerly: three-grow
+    run: lab/enter pytest -q -s tests/e2e/test_growth.py
+    covers: [keepalived, haproxy, playbooks/add-node.yml, 'playbooks/tasks/*-load-balancer*',
+             tests/e2e/test_nodes_come_and_go.py]
+    alters: true
+    lab: three
+
   # ---- three machines with Internet mail ----
   # Not in the lab `cluster`, and with a light ledger: there, four mail servers and Ansible saturate two slow cores, so
   # that logins and health checks time out. Mitogen's timeout includes the start of Python on all nodes at once.
@@ -726,7 +738,7 @@ parts:
     lab: internet
 
   # ---- three rented machines ----
-  role-overlay: {run: lab/enter molecule verify -s overlay, covers: [overlay, host_firewall], lab: hoster}
+  role-overlay: {run: lab/enter molecule verify -s overlay, covers: [wiring, overlay, host_firewall], lab: hoster}
   role-floating_address:
     run: lab/enter molecule verify -s floating_address
     covers: [floating_address, overlay, keepalived]
@@ -746,7 +758,7 @@ parts:
   # ---- two sites ----
   two-sites:
     run: lab/make-lab
-    covers: ['tests/layouts/two-sites/*', lab/make-lab, 'lab/site*', 'lab/*/site*', lab/templates/knot.conf.j2]
+    covers: [wiring, 'tests/layouts/two-sites/*', lab/make-lab, 'lab/site*', 'lab/*/site*', lab/templates/knot.conf.j2]
     lab: two-sites
     makes: true
   role-site_agent: {run: lab/enter molecule verify -s site_agent, covers: [site_agent], lab: two-sites}
@@ -892,6 +904,7 @@ parts:
     run: >-
       tests/with-newest-ansible lab/enter tests/run-unit tests/unit/test_{pins,ansible_internals}.py
       tests/playbooks/test_{ansible_facts,compiled_templates,preflight,preload,run_playbook,screen,secrets,cluster_lock}.py
+    reads: [tests/unit/test_pins.py, tests/unit/test_ansible_internals.py, 'tests/playbooks/*', 'tests/support/*.py']
     covers: &newest [tests/with-newest-ansible, .config/requirements-newest.txt, 'plugins/*/_startup/*']
   newest-first-site:
     run: >-

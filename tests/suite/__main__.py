@@ -21,10 +21,9 @@ import sys
 
 from . import changes, parts, record, report
 from .choice import Choice
-from .parts import ROOT, BadParts, Part, Suite
+from .parts import MAIN_LAB, ROOT, BadParts, Part, Suite
 from .running import FAILED, NO_TIME, PASSED, SKIPPED, Plan, Result, Run, say
 
-MAIN_LAB = "cluster"
 # The budget of `make test BASE=commit`.
 LIMIT_SECONDS = 2400
 
@@ -37,10 +36,12 @@ def time_limit(default: float) -> float:
     return int(text) if text else default
 
 
-def change_under_test() -> list[str]:
-    """The files that differ from BASE, or else those of the current change."""
+def change_under_test() -> list[str] | None:
+    """The files that differ from BASE, or else those that are not pushed; None if that does not show a change."""
     base = os.environ.get("BASE")
-    names = changes.since(ROOT, base) if base else changes.current_change(ROOT)
+    if not base:
+        return changes.unpushed(ROOT) or None
+    names = changes.since(ROOT, base)
     if names is None:
         raise BadParts(f"BASE is {base!r}, expected a commit of this repository; fetch it, or name another one.")
     return names
@@ -110,13 +111,14 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float, mode: s
         if stage:
             print(f"{title}: {', '.join(part.name for part in stage)}", flush=True)
     # Commands run in sessions of their own, and would outlive this process.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
     interrupted = False
     try:
         run.all(plan)
     except KeyboardInterrupt:
         interrupted = True
-        print("\nInterrupted. The passes so far are recorded.")
+        print("\nInterrupted. The passes so far are recorded, and a lab that was in use is still up.")
     results = list(run.results.values())
     for part in plan.required + plan.optional:
         if part.name not in run.results:
@@ -124,11 +126,10 @@ def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float, mode: s
     report.summary(results, run.spent())
     if interrupted:
         return 130
-    may_be_skipped = plan.optional if mode == "core" else []
+    optional = set(choice.suite.parts) - set(plan.required) if mode == "core" and not asked else set()
     return int(
         any(
-            result.verdict == FAILED or (result.verdict != PASSED and result.part not in may_be_skipped)
-            for result in results
+            result.verdict == FAILED or (result.verdict != PASSED and result.part not in optional) for result in results
         )
     )
 

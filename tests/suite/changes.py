@@ -94,12 +94,7 @@ def since(root: pathlib.Path, commit: str) -> list[str] | None:
     return sorted(set(f"{changed}\0{untracked}".split("\0")) - {"", RECORD, RECORD_TEMPORARY})
 
 
-def current_change(root: pathlib.Path) -> list[str]:
-    """Files of the change under test: what is not pushed yet, or else what is newer than the record's last commit.
-
-    The second case is that of a fresh clone. A clone of depth 1 has no history, and so no change.
-    """
-    for base in (git(root, "merge-base", "HEAD", "@{upstream}"), git(root, "log", "-1", "--format=%H", "--", RECORD)):
-        if base and (names := since(root, base)):
-            return names
-    return since(root, "HEAD") or []
+def unpushed(root: pathlib.Path) -> list[str]:
+    """Files that differ from the upstream branch; none if there is no such branch."""
+    base = git(root, "merge-base", "HEAD", "@{upstream}")
+    return (since(root, base) or []) if base else []

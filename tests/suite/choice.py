@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 
 from . import changes, record
-from .parts import ROOT, Part, Suite
+from .parts import FILE, ROOT, Part, Suite
 from .record import Entry
 
 
@@ -29,14 +29,15 @@ class Choice:
         entry = self.entries[part.name]
         return entry.checksum == self.checksums[part.name] and not entry.failed
 
-    def touched(self, change: list[str]) -> list[Part]:
-        """The parts that depend on a file of the change and have not passed with it, and those that last failed."""
-        return [
-            part
-            for part in self.suite.parts
-            if not self.is_current(part)
-            and (self.entries[part.name].failed or changes.relevant(self.suite, part, change))
-        ]
+    def touched(self, change: list[str] | None) -> list[Part]:
+        """The parts that depend on a file of the change and have not passed with it, and those that last failed.
+
+        If the change is unknown, or may have redefined parts, every outdated part counts.
+        """
+        due = [part for part in self.suite.parts if not self.is_current(part)]
+        if change is None or FILE in change:
+            return due
+        return [part for part in due if self.entries[part.name].failed or changes.relevant(self.suite, part, change)]
 
     def last_pass(self, part: Part) -> str:
         """When the part last passed, and at which commit."""

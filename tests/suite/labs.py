@@ -158,6 +158,11 @@ class Labs:
         self._mark_converged(part.lab)
         return True
 
+    def abandon(self, part: Part) -> None:
+        """Keep later runs from using the lab of an interrupted part, which may have left a fault in it."""
+        if part.lab and self._mark(part.lab).exists() and not self.suite.labs[part.lab].borrowed:
+            self._mark_altered(part.lab, UNFINISHED)
+
     def finish(self, part: Part, good: bool) -> None:
         """Note what a part has done to its lab."""
         self._left_by_bare_part = part.lab if part.bare else ""

@@ -12,6 +12,7 @@ from .imports import Imports
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FILE = "tests/parts.yml"
+MAIN_LAB = "cluster"
 
 
 class BadParts(Exception):

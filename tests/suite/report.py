@@ -36,7 +36,7 @@ def summary(results: list[Result], seconds: float) -> None:
             log = LOGS / f"{result.part.name}.log"
             print(f"\nFAILED: {result.part.name} ({log.relative_to(ROOT)})", *causes(log), sep="\n")
     if left_out := [result.part.name for result in results if result.verdict == SKIPPED]:
-        print(f'\nNot tested. To run them: make test PART="{" ".join(left_out)}"')
+        print(f"\nNot tested: {' '.join(left_out)}")
     count = {verdict: sum(result.verdict == verdict for result in results) for verdict in (PASSED, FAILED, SKIPPED)}
     print(
         f"\nAfter {seconds / 60:.0f} minutes:\n{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped",

@@ -17,7 +17,7 @@ import time
 from collections.abc import Callable
 
 from .labs import Labs
-from .parts import ROOT, Part, Suite
+from .parts import MAIN_LAB, ROOT, Part, Suite
 
 LOGS = ROOT / ".cache/test"
 # A part times out after this many times its usual duration, but not before so many seconds; the long timeout is for
@@ -132,10 +132,11 @@ class Run:
         makers = [other for other in self.suite.parts if other.makes]
         seconds = sum(map(self._duration, members))
         for lab in {member.lab for member in members if self.labs.needs_build(member)}:
-            # A lab without a part that times its build is estimated like the first one that has such a part.
+            # A lab without a part that times its build is estimated like the main lab.
             own = [maker for maker in makers if maker.lab == lab]
+            main = [maker for maker in makers if maker.lab == MAIN_LAB]
             if not members.intersection(own):
-                seconds += self._duration(next(iter(own + makers), None))
+                seconds += self._duration(next(iter(own + main), None))
         return self.spent() + seconds <= limit
 
     def _attempt(self, part: Part, deadline: float) -> Result:
@@ -155,7 +156,11 @@ class Run:
             LONG_TIMEOUT_SECONDS if part.name not in self.usual else TIMEOUT_SECONDS,
             TIMEOUT_FACTOR * self.usual.get(part.name, 0),
         )
-        good = self.command(part.run, log, part.lab, min(timeout, deadline - began))
+        try:
+            good = self.command(part.run, log, part.lab, min(timeout, deadline - began))
+        except KeyboardInterrupt:
+            self.labs.abandon(part)
+            raise
         seconds = round(self.spent() - began)
         self.labs.finish(part, good)
         hung = seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
@@ -199,11 +204,11 @@ class Run:
 
 
 def end(process: subprocess.Popen) -> None:
-    """End a command with all that it started and did not detach."""
-    for number in (signal.SIGTERM, signal.SIGKILL):
+    """End a command with all that it started and did not detach. SIGINT lets a test clean up."""
+    for number, seconds in ((signal.SIGINT, 30), (signal.SIGTERM, 10), (signal.SIGKILL, 10)):
         try:
             os.killpg(process.pid, number)
-            process.wait(10)
+            process.wait(seconds)
         except ProcessLookupError:
             return
         except subprocess.TimeoutExpired:

@@ -71,5 +71,7 @@ def _guarded(play: Play, number: int) -> list[dict[str, Any]]:
         "ansible.builtin.set_fact": {"failed_case": number},
         "delegate_to": "localhost",
         "delegate_facts": True,
+        # Shows the task even where the output leaves out unchanged ones.
+        "changed_when": True,
     }
     return [skip, {"block": play["tasks"], "rescue": [record]}]

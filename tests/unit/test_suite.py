@@ -83,7 +83,7 @@ def test_common_and_unassigned_files_count_for_all(name):
     "name", ["playbooks/group_vars/all/wiring/cluster.yml", f"{PLUGINS}/plugin_utils/_topology/topology.py"]
 )
 def test_a_fix_in_the_wiring_builds_a_site_and_outdates_few_parts(name):
-    assert {"three-build", "lab-build", "playbooks"} <= runs_after(name) and len(runs_after(name)) < 15
+    assert {"new-site-build", "lab-build", "playbooks"} <= runs_after(name) and len(runs_after(name)) < 20
 
 
 def test_a_part_depends_on_the_test_files_that_it_imports(tmp_path):
@@ -100,7 +100,7 @@ def test_a_part_depends_on_the_test_files_that_it_imports(tmp_path):
 
 def test_the_core_builds_one_lab():
     core = [part for part in SUITE.parts if part.core]
-    assert {part.lab for part in core} == {"", "three"} and next(part for part in core if part.lab).makes
+    assert {part.lab for part in core} == {"", "internet"} and next(part for part in core if part.lab).makes
 
 
 def test_documentation_invalidates_only_the_parts_that_read_it():
@@ -304,12 +304,14 @@ def test_a_pass_holds_for_the_files_that_it_began_with(tmp_path):
 
 @pytest.fixture(name="changed")
 def fixture_changed(tmp_path):
-    """All parts take 100 s. Part a is outdated by an older commit; the last one touches c and d."""
+    """All parts take 100 s. Part a is outdated by a pushed commit; the unpushed one touches c and d."""
     checkout = Checkout(tmp_path, a={}, b={}, c={}, d={}, e={"core": True})
     checkout.run("--all")
     checkout.amend_record(**{name: {"seconds": 100} for name in "abcd"})
     checkout.write("src/a", "2")
     checkout.commit()
+    checkout.git("branch", "pushed")
+    checkout.git("branch", "--set-upstream-to=pushed")
     for name in ("src/c", "src/d"):
         checkout.write(name, "2")
     checkout.commit()
@@ -318,12 +320,12 @@ def fixture_changed(tmp_path):
 
 def test_with_a_limit_the_core_is_followed_by_what_fits_and_the_rest_is_named(changed):
     assert changed.run(LIMIT="90") == "core e"
-    assert changed.last_line == "2 passed, 0 failed, 2 skipped" and 'make test PART="c d"' in changed.output
+    assert changed.last_line == "2 passed, 0 failed, 2 skipped" and "Not tested: c d\n" in changed.output
     assert changed.run(LIMIT="140") == "core e c d"
 
 
 def test_changed_fails_if_a_touched_part_was_left_out(changed):
-    assert changed.run("--changed", code=1, LIMIT="90") == "" and 'make test PART="c d"' in changed.output
+    assert changed.run("--changed", code=1, LIMIT="90") == "" and "Not tested: c d\n" in changed.output
     assert changed.run("--changed") == "c d"
 
 
@@ -332,11 +334,24 @@ def test_a_common_file_touches_all_parts(changed):
     assert changed.run("--changed") == "core a b c d e"
 
 
-@pytest.mark.parametrize("depth, expected", [("1", ""), ("9", "c d")])
-def test_a_fresh_clone_finds_the_change_unless_it_is_shallow(changed, depth, expected):
-    changed.git("clone", "--quiet", "--depth", depth, changed.root.as_uri(), "../clone")
+def test_a_fresh_clone_takes_every_outdated_part_also_after_a_commit_of_the_record(changed):
+    changed.run()
+    changed.commit()
+    changed.git("clone", "--quiet", "--depth", "1", changed.root.as_uri(), "../clone")
     changed.root = changed.base / "clone"
-    assert changed.run("--changed") == expected
+    assert changed.run("--changed") == "a c d"
+
+
+def test_a_new_command_touches_its_part(changed):
+    changed.write("tests/parts.yml", (changed.root / "tests/parts.yml").read_text().replace("echo b ", "echo B "))
+    assert "B" in changed.run("--changed", BASE="HEAD")
+
+
+def test_an_interrupted_part_cleans_up_and_its_lab_is_not_used_again(tmp_path):
+    interrupted = """test -z "${KILL:-}" || { trap 'echo cleaned >>"$TRACE"' INT; kill -HUP $PPID; sleep 20; }"""
+    checkout = Checkout(tmp_path, a={**ON_LAB, "run": interrupted})
+    assert checkout.run("--all", code=130, KILL="1") == "core +cluster a cleaned"
+    assert checkout.run("--all") == "-cluster +cluster a -cluster"
 
 
 def test_base_says_where_the_change_begins(changed):

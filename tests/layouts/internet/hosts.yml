@@ -1,4 +1,4 @@
-# The layout three with Internet mail and one monitor, which leaves CPU time for a fourth mail server on two slow cores.
+# The layout three with Internet mail, which makes it what a new site gets by default. `make test` builds it.
 #   make lab LAYOUT=internet
 # What is the same as in the lab comes from there: lab/enter names inventories/lab/shared.yml first.
 all:
@@ -16,7 +16,7 @@ all:
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     monitors:
-      hosts: {mail3: {}}
+      hosts: {mail2: {}, mail3: {}}
     lab_infrastructure:
       hosts:
         router1:

@@ -1,7 +1,7 @@
-# Three machines in one network, with the defaults of a new site.   make lab LAYOUT=three
+# Three machines in one network, each a load balancer, mail server and database.   make lab LAYOUT=three
 # What is the same as in the lab comes from there: lab/enter names inventories/lab/shared.yml first.
 all:
-  vars: {mail_monitoring: true, mail_internet: true}
+  vars: {mail_monitoring: true}
   children:
     site_a:
       hosts:
