@@ -40,7 +40,7 @@ class Site:
         ssh = directory / "ssh"
         ssh.write_text(f'#!/bin/sh\necho "$@" >>{self.touched}\nexit 255\n', encoding="utf-8")
         ssh.chmod(0o755)
-        self.environment: dict[str, str | None] = {
+        self.environment: dict[str, Argument | None] = {
             **SETTINGS,
             "ANSIBLE_SSH_EXECUTABLE": str(ssh),
             "ANSIBLE_LOCAL_TEMP": str(directory / "tmp"),
