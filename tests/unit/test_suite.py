@@ -348,7 +348,9 @@ def test_a_new_command_touches_its_part(changed):
 
 
 def test_an_interrupted_part_cleans_up_and_its_lab_is_not_used_again(tmp_path):
-    interrupted = """test -z "${KILL:-}" || { trap 'echo cleaned >>"$TRACE"' INT; kill -HUP $PPID; sleep 20; }"""
+    interrupted = (
+        """[ -z "${KILL:-}" ] || { trap 'echo cleaned >>"$TRACE"' INT; sleep 1; kill -HUP $PPID; sleep 20; }"""
+    )
     checkout = Checkout(tmp_path, a={**ON_LAB, "run": interrupted})
     assert checkout.run("--all", code=130, KILL="1") == "core +cluster a cleaned"
     assert checkout.run("--all") == "-cluster +cluster a -cluster"
