@@ -2,7 +2,8 @@
 
     tools/run python tests/bench/inventory.py [MAILSERVERS:ACCOUNTS ...]     5:10000 and 50:100000 by default
 
-Each site is the example inventory with other mail servers, four seats for each, and other accounts.
+Each site is the example inventory with other mail servers, four seats for each, and other accounts. The exit
+code is 1 if the check of the example inventory itself takes 5 s of CPU time or more.
 """
 
 import ipaddress
@@ -30,6 +31,7 @@ WIRING = """
         that: query('vars', *query('varnames', '{names}')) | to_json | length > 1000
         quiet: true
 """
+EXAMPLE_AIM_SECONDS = 5
 STEPS = {
     "placement": WIRING.format(hosts="mail1", names="^__seats$"),
     "wiring of one mail server": WIRING.format(
@@ -92,7 +94,7 @@ def write_site(directory, servers, accounts):
     rewrite(directory / "group_vars/all/accounts.yml", directory_entries)
 
 
-def measure(inventory, playbook):
+def usage_of(inventory, playbook):
     with tempfile.TemporaryFile("w+") as output:
         command = playbooks.command("--inventory", inventory, "--check", playbook)
         process = subprocess.Popen(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
@@ -100,6 +102,11 @@ def measure(inventory, playbook):
         if status:
             output.seek(0)
             sys.exit(output.read()[-3000:])
+    return usage
+
+
+def measure(inventory, playbook):
+    usage = usage_of(inventory, playbook)
     return f"{usage.ru_utime + usage.ru_stime:.0f} s of CPU time, largest process {usage.ru_maxrss // 1000} MB"
 
 
@@ -117,7 +124,11 @@ def main(sizes):
             for name, text in STEPS.items():
                 playbook.write_text(text)
                 print(f"  {name}: {measure(inventory, playbook)}", flush=True)
+    usage = usage_of("inventories/example", "playbooks/check-inventory.yml")
+    seconds = usage.ru_utime + usage.ru_stime
+    print(f"example inventory: checked in {seconds:.1f} s of CPU time, aim below {EXAMPLE_AIM_SECONDS} s")
+    return int(seconds >= EXAMPLE_AIM_SECONDS)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:] or ["5:10000", "50:100000"])
+    sys.exit(main(sys.argv[1:] or ["5:10000", "50:100000"]))

@@ -67,13 +67,6 @@ def test_two_providers_as_the_example_shows_them(site):
     ), run.stdout
 
 
-def test_it_takes_less_than_five_seconds_of_processor_time(site):
-    before = os.times()
-    assert site.play(CHECK_INVENTORY).returncode == 0
-    after = os.times()
-    assert after.children_user + after.children_system - before.children_user - before.children_system < 5
-
-
 def test_nothing_after_it_runs_and_no_host_is_touched(site):
     site.edit(
         "group_vars/all/site.yml",
