@@ -14,6 +14,7 @@ from sample_queue import NOW, listing
 from ansible_collections.mail.ha.plugins.module_utils._health import asking, postfix_queue
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import postfix_queue as check
 
+
 def found():
     return postfix_queue.summarize(listing(), NOW)
 

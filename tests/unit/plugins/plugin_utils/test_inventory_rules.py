@@ -9,6 +9,7 @@ from sample_inventory import ALL, add, both, change, define, good, regroup, sent
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.finding import ERROR, WARNING, enumerate_names, show
 from ansible_collections.mail.ha.plugins.plugin_utils._inventory.rules import check_inventory
 
+
 def new_host(name, groups, **variables):
     """Add a host."""
     def apply(data):
