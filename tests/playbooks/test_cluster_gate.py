@@ -140,7 +140,8 @@ def test_a_node_that_hangs(play, tmp_path):
 def test_a_check_that_hangs(play):
     """Much longer than the node is waited for."""
     result = play({"live1": LIVE}, [gate(cluster_gate_timeout=2), behind()], command=("sleep", "60"))
-    assert result.passed == [] and "live1 gave no report" in result.output
+    # If the module starts within a second, the check's own deadline comes before the task's timeout.
+    assert result.passed == [] and ("live1 gave no report" in result.output or "no answer within 1 s" in result.output)
 
 
 def test_what_was_said_before_does_not_count(play, dead):
