@@ -247,7 +247,7 @@ parts:
     core: true
     lab: internet
   new-site-idempotence:
-    run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
+    run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: *new_site
     core: true
     lab: internet
@@ -263,13 +263,12 @@ parts:
     lab: internet
 
   # ---- the default lab, from bare nodes to a delivered message ----
-  # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair. Its connections begin
-  # all at once, hence the timeout.
+  # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair.
   check-mode:
     run: >-
       lab/enter lab/build-image &&
       lab/enter ansible-playbook playbooks/lab-up.yml -e lab_only=lb1,mail1,ops1 &&
-      ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook --check --diff --skip-tags firewall_pair --limit localhost,lb1,mail1,ops1 playbooks/site.yml
+      lab/enter ansible-playbook --check --diff --skip-tags firewall_pair --limit localhost,lb1,mail1,ops1 playbooks/site.yml
     covers: [tasks, site]
     reads: ['playbooks/group_vars/all/wiring/*']
     lab: untouched
@@ -290,7 +289,7 @@ parts:
     makes: true
   idempotence:
     formerly: again
-    run: ANSIBLE_TIMEOUT=60 lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
+    run: lab/enter ansible-playbook playbooks/test-again.yml -e test_again_how=run
     covers: [roles, restarts, directory, site, playbooks/test-again.yml, 'inventories/lab/*',
              node_programs, node_records, wiring, 'plugins/*/*_playbook.py']
     lab: cluster
@@ -423,8 +422,7 @@ parts:
   role-haproxy: {run: lab/enter molecule verify -s haproxy, covers: [haproxy], lab: cluster}
   role-keepalived: {run: lab/enter molecule verify -s keepalived, covers: [keepalived], lab: cluster}
   ledger: {run: lab/enter pytest -q tests/e2e/test_ledger.py, covers: [ledger], lab: cluster}
-  # Drills under the loss ledger, as a user runs them. That a shared machine takes longer is no defect, so budgets are not judged here (ALLOWANCE); that a
-  # message is lost or doubled is one.
+  # Drills under the loss ledger, as a user runs them.
   drill-haproxy:
     run: FAULTS=haproxy-frozen lab/enter tests/drills
     covers: [haproxy, keepalived, drill, ledger]
@@ -569,7 +567,7 @@ parts:
     lab: cluster
   # An IMAP client stays open during each change of an account.
   account-changes:
-    run: STAY=80 lab/enter pytest -q -s tests/e2e/test_account_changes.py
+    run: lab/enter pytest -q -s tests/e2e/test_account_changes.py
     covers: [directory, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
     lab: cluster
   password-reset:
@@ -711,9 +709,7 @@ parts:
   # ---- three machines on a LAN ----
   three-drills:
     formerly: three-lose
-    run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
-      FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
+    run: FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
     covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
   three-growth:
@@ -725,13 +721,8 @@ parts:
     lab: three
 
   # ---- three machines with Internet mail ----
-  # Not in the lab `cluster`, and with a light ledger: there, four mail servers and Ansible saturate two slow cores, so
-  # that logins and health checks time out. Mitogen's timeout includes the start of Python on all nodes at once.
   fourth-mailserver:
-    run: >-
-      ANSIBLE_TIMEOUT=60 LEDGER='{"rate": 0.1, "poll_interval": 15,
-      "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}'
-      lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', 'tests/layouts/internet/*']
     reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
     alters: true
@@ -745,9 +736,7 @@ parts:
     lab: hoster
   hoster-drills:
     formerly: hoster-lose
-    run: >-
-      LEDGER='{"rate": 0.3, "poll_interval": 5, "probe_interval": {"smtp": 1, "submission": 1.5, "imap": 1.5}}'
-      FAULTS=mailserver-power-off+mailserver-cut lab/enter tests/drills
+    run: FAULTS=mailserver-power-off+mailserver-cut lab/enter tests/drills
     covers: [overlay, keepalived, replicator, queue_journal, drill]
     lab: hoster
   hoster-torture:
@@ -918,13 +907,6 @@ parts:
 environment:
   # A lab shares the processors with what runs beside it, process by process (lab/vars.yml).
   SHARES: '0'
-  # What drills and the ledger do on a machine that does other things too: the lab's own rhythm (inventories/lab) fills two slow cores, and a service
-  # without a core is not what a drill of one tier is about. Budgets are measured at that rhythm, by `make drills` on a machine of its own.
-  # A probe gets the allowance too: on saturated cores a login takes about its default timeout of 2 s.
-  LEDGER: >-
-    {"rate": 0.5, "poll_interval": 3, "probe_timeout": 7, "probe_interval": {"smtp": 0.5, "submission": 2, "imap": 2}}
-  ALLOWANCE: '5'
-  HEAL: '25'
   # The verdicts of an interrupted part may be about other code.
   RESUME: '0'
   STEP: ''

@@ -1,5 +1,4 @@
-# By its playbook, which runs others as processes of their own; with numbers as -e NAME=VALUE gives them, and more than one run. The ledger does
-# what LEDGER says, as for tests/drills.
+# By its playbook, which runs others as processes of their own; with numbers as -e NAME=VALUE gives them, and more than one run.
 - name: Converge
   hosts: localhost
   gather_facts: false
@@ -11,7 +10,6 @@
       ansible.builtin.command:
         cmd: >-
           ansible-playbook --inventory inventories/lab/hosts.yml playbooks/drill.yml
-          -e drill_fault=haproxy-frozen -e drill_runs=2 -e drill_hold=16 -e drill_heal=25 -e drill_allowance=5
-          -e '{"drill_ledger": {{ lookup('ansible.builtin.env', 'LEDGER', default='{}') }}}'
+          -e drill_fault=haproxy-frozen -e drill_runs=2 -e drill_hold=16 -e drill_heal=25
         chdir: "{{ playbook_dir }}/../.."
       changed_when: true

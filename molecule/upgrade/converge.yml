@@ -22,7 +22,6 @@
         dest: /var/log/alerts.jsonl
         mode: '0644'
 
-# The ledger does what LEDGER says, as for tests/drills.
 - name: Upgrade while mail flows
   hosts: localhost
   gather_facts: false
@@ -36,11 +35,9 @@
       block:
         - name: Start the ledger
           ansible.builtin.command:
-            argv: "{{ __converge_playbook + ['playbooks/ledger-start.yml', '--extra-vars', __converge_ledger | combine(__converge_settings) | to_json] }}"
+            argv: "{{ __converge_playbook + ['playbooks/ledger-start.yml', '--extra-vars', __converge_ledger | to_json] }}"
             chdir: "{{ playbook_dir }}/../.."
           changed_when: true
-          vars:
-            __converge_settings: {ledger_overrides: "{{ lookup('ansible.builtin.env', 'LEDGER', default='{}') | from_json }}"}
 
         - name: Upgrade
           ansible.builtin.command:

@@ -20,8 +20,8 @@ from tests.support.waiting import wait_for
 
 # Seconds for which the person stays: a run of the playbook, and what Postfix needs for mail that was put off.
 STAY = float(os.environ.get("STAY", "120"))
-# Seconds for which nobody gets in. The pause is some seconds long, and a shared machine takes longer for each task.
-OUTSIDE = 20 * float(os.environ.get("ALLOWANCE", "1"))
+# Seconds for which nobody gets in.
+OUTSIDE = 20
 MOVER, MOVED = "mover@alpha.test", "moved@alpha.test"
 
 on = functools.partial(nodes.on, timeout=300)

@@ -150,7 +150,7 @@ def fixture_without_old_copies():
     ids=["copying", "behind", "both", "burnt"],
 )
 def test_each_message_is_stored_once_on_both(faults):
-    with ledger("copies", rate=1):
+    with ledger("copies"):
         for fault in faults:
             for number in range(RUNS):
                 node, began = MAILSERVERS[-1 - number % len(MAILSERVERS)], time.monotonic()

@@ -16,8 +16,6 @@ LAB = os.environ["LAB"]
 TARGET = "mail2"
 HOLD, MARGIN = 12, 5  # seconds that it would last, and after which the node no longer waits for the drill to mend it
 BEGINS = 600  # seconds for all that a drill does before it breaks anything; it may ask for full strength more than once
-# Slowly: what clients see is another test's matter.
-LEDGER = {"rate": 1, "probe_interval": {"smtp": 1, "submission": 1, "imap": 4}}
 SLACK = 5  # seconds for a busy machine
 WHOLE = 120
 
@@ -70,8 +68,7 @@ def kill(leader):
 
 def test_a_drill_that_is_killed(tmp_path):
     on(TARGET, "rm -rf /run/ha-mail-drill")  # what an earlier drill left
-    settings = {"drill_fault": "postfix-frozen", "drill_target": TARGET, "drill_settle": 1, "drill_hold": HOLD, "drill_margin": MARGIN,
-                "drill_ledger": LEDGER}
+    settings = {"drill_fault": "postfix-frozen", "drill_target": TARGET, "drill_settle": 1, "drill_hold": HOLD, "drill_margin": MARGIN}
     command = ["ansible-playbook", "playbooks/drill.yml", "-e", json.dumps(settings)]
     with open(tmp_path / "drill.log", "w+", encoding="utf-8") as log:
         def said():

@@ -40,11 +40,8 @@ def playbook(name, balancers, *arguments, **options):
 
 @pytest.fixture(name="ledger")
 def fixture_ledger():
-    settings = {
-        "ledger_overrides": {"rate": 0.2, "poll_interval": 5, "probe_interval": {"smtp": 2, "submission": 4, "imap": 4}}
-    }
     wait_for(is_healthy, 180, "the cluster is healthy", interval=0.2)
-    playbooks.run("playbooks/ledger-start.yml", "-e", json.dumps(settings))
+    playbooks.run("playbooks/ledger-start.yml")
     yield
     playbooks.run("playbooks/ledger-stop.yml")
     print(playbooks.run("playbooks/ledger-report.yml").stdout[-2500:])

@@ -22,8 +22,6 @@ from tests.torture.lab import Node
 
 RUNS = int(os.environ.get("RUNS", "1"))
 AIM_SECONDS, RESIGN_SECONDS, TTL_SECONDS = 10, 10, 20
-# For a busy test machine; the lease alone takes longer than that. ALLOWANCE=0 tests the aim itself.
-ALLOWANCE_SECONDS = float(os.environ.get("ALLOWANCE", "5"))
 DATA, IMAGE = "/var/lib/postgresql/17", "/var/lib/postgresql/fence-test.img"
 WRITER = """
 import sys, time, uuid, psycopg2
@@ -226,7 +224,7 @@ def on_an_image(node):
 @pytest.mark.parametrize("fault", [killed, cut, frozen] * RUNS + [wrongly_suspected], ids=lambda fault: fault.__name__)
 def test_a_silent_leader_is_replaced(nodes, fault):
     seconds, log = fail_over(nodes, fault)
-    assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < AIM_SECONDS, log
 
 
 def test_a_deposed_leader_that_returns_within_its_lease_does_not_promote_itself(nodes):
@@ -249,7 +247,7 @@ def patroni_log(node, since):
 
 def test_a_leader_whose_patroni_hangs_gives_up(nodes):
     seconds, log = fail_over(nodes, patroni_frozen)
-    assert "with the votes of" in log and seconds < AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < AIM_SECONDS, log
 
 
 def test_a_second_loss_soon_after_waits_for_the_lease(nodes):
@@ -269,7 +267,7 @@ def test_a_leader_whose_disk_hangs_gives_up(nodes):
         wait_for_cluster(nodes)
         leader.run("patronictl", "switchover", "--force", "--candidate", candidate.name)
         seconds, log = fail_over(nodes, disk_hung)
-    assert "with the votes of" in log and seconds < RESIGN_SECONDS + AIM_SECONDS + ALLOWANCE_SECONDS, log
+    assert "with the votes of" in log and seconds < RESIGN_SECONDS + AIM_SECONDS, log
 
 
 def test_one_replica_alone_deposes_no_leader(nodes):

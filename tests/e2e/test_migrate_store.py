@@ -96,8 +96,7 @@ def test_a_site_changes_its_strategy_while_mail_flows():
     before = contents(["mail1"])[0]
     assert len(before) >= 5 and any("Flagged" in line for line in before)
 
-    # The pause grows with the messages in a batch, and with the CPU time that its refused sessions take from Ansible.
-    with ledger("migrate", rate=0.3, poll_interval=5, reconnect_longest=10):
+    with ledger("migrate"):
         timed("site", *MOVING)
         assert "FULL STRENGTH" in wait_until_healthy(*MOVING)
         assert "expected addresses of accounts" in playbook(

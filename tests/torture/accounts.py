@@ -16,8 +16,6 @@ from .lab import NODE_ENVIRONMENT, Lab, LabError, Node, wait_until
 
 PARENT_DOMAIN = "torture.test"
 USERS = 6
-# The daemons of two sites alone take over half of two slow cores, and six users need more than the rest.
-TWO_SITES_USERS = 3
 
 
 @dataclasses.dataclass
@@ -98,7 +96,7 @@ class Accounts:
         spread = list({tuple(lab.seats[seat]): seat for seat in seats}.values())
         self.all = [
             Account(f"user{number}", f"user{number}@{self.domain}", spread[number % len(spread)])
-            for number in range(1, (TWO_SITES_USERS if lab.two_sites else USERS) + 1)
+            for number in range(1, USERS + 1)
         ]
         # In another domain, so that no fault chooses its files and the verdict does not read them.
         self.probe = Account("probe", f"probe@probe-{self.domain}", spread[0])

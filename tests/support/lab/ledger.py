@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 from collections.abc import Iterator
 from typing import Any
 
 from .. import ROOT, nodes
 from .operations import TIMEOUT_SECONDS, playbook
 
-SETTINGS = json.loads(os.environ.get("LEDGER", "{}"))
 # Generous, because Ansible takes the CPUs from the nodes.
 GAP_SECONDS = 30
 
@@ -24,11 +22,11 @@ def assert_available(report: dict[str, Any]) -> None:
 
 
 @contextlib.contextmanager
-def ledger(name: str, **settings: object) -> Iterator[None]:
+def ledger(name: str) -> Iterator[None]:
     """Send mail during the block. The report must then show no loss, no duplicate and no outage."""
     arguments = ("-e", f"ledger_name={name}")
     nodes.run("outside", "rm", "-rf", f"/var/lib/ha-mail-ledger/{name}", timeout=TIMEOUT_SECONDS)
-    playbook("ledger-start", *arguments, "-e", json.dumps({"ledger_overrides": SETTINGS | settings}))
+    playbook("ledger-start", *arguments)
     try:
         yield
     finally:

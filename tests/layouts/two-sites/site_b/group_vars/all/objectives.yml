@@ -1,1 +1,0 @@
-../../../group_vars/all/objectives.yml
