@@ -18,6 +18,8 @@ STATE = "/var/lib/ha-mail-health"
 USERS = ["anna@alpha.test", "ben@alpha.test"]
 REPAIR_SECONDS = 120
 OUTAGE_SECONDS = 60  # all checks run once, and the remedies read their results
+# Without Dovecot alone, the tunnel would deliver to the seats on other nodes.
+DELIVERY_UNITS = ("ha-mail-lmtp-tunnel", "dovecot")
 
 on = functools.partial(nodes.on, timeout=60, strip=True)
 wait_for = functools.partial(waiting.wait_for, interval=3)
@@ -102,10 +104,10 @@ def fixture_reporting_node():
 
 @pytest.fixture(name="deferred_mail", scope="module")
 def fixture_deferred_mail():
-    """The subject and time of a message on mail1, whose Dovecot is stopped. Tests that use it come last."""
+    """The subject and time of a message on mail1, which cannot deliver. Tests that use it come last."""
     reset_limits()
     try:
-        on("mail1", "systemctl", "stop", "dovecot")
+        on("mail1", "systemctl", "stop", *DELIVERY_UNITS)
         subject, sent = uuid.uuid4().hex, time.time()
         send(subject)
         wait_for(lambda: deferred_file(subject), 20, queue)
@@ -113,7 +115,7 @@ def fixture_deferred_mail():
         on("mail1", "systemctl", "restart", "ha-mail-health")
         yield subject, sent
     finally:
-        on("mail1", "systemctl", "start", "dovecot")
+        on("mail1", "systemctl", "start", *DELIVERY_UNITS)
         on("mail1", "postqueue", "-f")
 
 
@@ -189,7 +191,7 @@ def test_deferred_mail_is_flushed_after_an_outage(deferred_mail):
 
     wait_for(postpone, 20, queue)
     assert not acts("mail1", sent, flushes=True)
-    on("mail1", "systemctl", "start", "dovecot")
+    on("mail1", "systemctl", "start", *DELIVERY_UNITS)
     (act,) = wait_for(lambda: acts("mail1", sent, flushes=True), 140, lambda: (journal("mail1", sent), queue()))
     print(f"flush_queue on mail1: {act['outcome']} after {act['time'] - sent:.0f} s")
     assert act["outcome"] == "repaired", journal("mail1", sent)
