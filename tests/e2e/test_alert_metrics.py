@@ -27,9 +27,17 @@ MAY_BE_ABSENT = {
     "ha_mail_remedy_last_timestamp_seconds": "it appears with the first remedy",
     "ha_mail_replicator_further_oldest": "the lab has no additional replicas",
     "ha_mail_sending_limit_reached_timestamp_seconds": "it appears when an account reaches its limit",
+    "ha_mail_site_mode": "the lab has only one site",
 }
 # The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks this value with one.
 EMAIL_ONLY = {("alertmanager_notifications_failed_total", "receiver_name", ".+/failures")}
+# Rules exclude these values, which belong to features that the lab does not have.
+OTHER_FEATURES = {
+    ("ha_mail_command_ok", "command", "archive"),
+    ("ha_mail_command_ok", "command", "import"),
+    ("ha_mail_command_ok", "command", "password page"),
+    ("up", "job", "site"),
+}
 
 on = functools.partial(nodes.on, timeout=60, strip=True)
 
@@ -74,7 +82,7 @@ def fixture_metrics_of_timers():
 
 @pytest.mark.parametrize("monitor", ["ops1", "mail3"])
 def test_the_rules_use_only_metrics_and_labels_that_exist(monitor):
-    required = set(requirements(monitor)) - EMAIL_ONLY
+    required = set(requirements(monitor)) - EMAIL_ONLY - OTHER_FEATURES
     assert ("ha_mail_check_ok", "check", "postfix_queue") in required
     wait_for(lambda: not unmet(monitor, required), 60, lambda: "\n".join(unmet(monitor, required)), interval=3)
 
