@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import socket
 
 from tests.support import playbooks
@@ -81,9 +82,9 @@ print(json.dumps({"gaps": gaps, "errors": errors, "counts": {name: len(found) fo
 """
 
 
-def node(name, *command, check=True, input=""):
+def node(name, *command, check=True, timeout=120, input=""):
     """For the tests in .config/lint-exempt.txt; the others use tests.support.nodes."""
-    return on(name, *command, check=check, stdin=input)
+    return on(name, *command, check=check, timeout=timeout, stdin=input)
 
 
 def status(member):
@@ -203,6 +204,12 @@ def mail_server():
             yield vips
         finally:
             on("mail1", "systemctl", "stop", "postfix")
+
+
+def changed_nothing(output):
+    """Whether the recap has both members, and no change on any host."""
+    changes = dict(re.findall(r"(\S+) +: ok=\d+ +changed=(\d+)", output))
+    return set(MEMBERS) <= set(changes) and set(changes.values()) == {"0"}
 
 
 def running(member):

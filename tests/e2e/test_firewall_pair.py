@@ -14,7 +14,7 @@ import time
 
 import pytest
 import yaml
-from firewall_lab import MEMBERS, PROBE, SERVE, mail_server, own, roles, running, status, wait_for_ssh
+from firewall_lab import MEMBERS, PROBE, SERVE, changed_nothing, mail_server, own, roles, running, status, wait_for_ssh
 
 from tests.support import ROOT, nodes, playbooks
 from tests.support.commands import one_line
@@ -432,7 +432,7 @@ def test_a_second_run_changes_nothing():
     for member in MEMBERS:
         wait_for_ssh(member)
     done = playbooks.run("playbooks/firewalls.yml", timeout=300, check=False)
-    assert done.returncode == 0 and done.stdout.count("changed=0") == 2, done.output
+    assert done.returncode == 0 and changed_nothing(done.stdout), done.output
 
 
 def play(tmp_path, change, state="present", deadline=30):
@@ -562,9 +562,7 @@ def test_a_run_waits_for_what_a_killed_one_left_armed(tmp_path):
     code, said = play(tmp_path, {"firewall_pair_silent_after": 450}, state="armed", deadline=45)
     assert code == 0 and running(standby)[0] != before[0], said
     done = playbooks.run("playbooks/firewalls.yml", timeout=300, check=False)
-    assert done.returncode == 0 and "FAILED - RETRYING" in done.stdout and done.stdout.count("changed=0") == 2, (
-        done.output
-    )
+    assert done.returncode == 0 and "FAILED - RETRYING" in done.stdout and changed_nothing(done.stdout), done.output
     assert running(standby) == before and status(standby)["armed"] == "-"
 
 

@@ -16,6 +16,7 @@ import yaml
 from firewall_lab import (
     PROBE,
     SERVE,
+    changed_nothing,
     mail_server,
     own,
     roles,
@@ -132,7 +133,7 @@ def test_a_change_goes_to_both_members_and_no_session_notices(service):
 def test_without_a_change_nothing_is_touched():
     before = roles(), running("fw1"), running("fw2")
     code, said = roll()
-    assert code == 0 and said.count("changed=0") == 2, said
+    assert code == 0 and changed_nothing(said), said
     assert (roles(), running("fw1"), running("fw2")) == before
 
 
@@ -269,7 +270,7 @@ def test_a_control_node_that_dies_after_the_switchover_leaves_the_old_policy_and
     # The pair is healthy, and whoever comes next finds nothing to do.
     assert roles() == (standby, active)
     code, said = roll()
-    assert code == 0 and said.count("changed=0") == 2, said
+    assert code == 0 and changed_nothing(said), said
 
 
 def test_a_pair_that_is_not_whole_is_not_touched():
