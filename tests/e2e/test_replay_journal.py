@@ -5,7 +5,6 @@ Runs on the control host of a lab (LAB) that is up, with accounts.
 
 import functools
 import json
-import math
 import time
 
 import pytest
@@ -13,7 +12,7 @@ import pytest
 from tests.support import nodes, playbooks, waiting
 from tests.support.commands import one_line
 from tests.support.lab import MAILSERVERS
-from tests.support.lab.cluster import wait_for_health
+from tests.support.lab.cluster import REJOIN_SECONDS, wait_for_health
 from tests.support.lab.directory import is_probe
 from tests.support.mail import count_stored, sendmail
 
@@ -65,7 +64,7 @@ def fixture_stuck():
     yield
     nodes.power_on("mail2", timeout=600, check=False)
     on("mail2", "sh", "-c", "postconf -X defer_transports; systemctl reload postfix || true")
-    wait_for_health(math.inf, timeout=600, interval=2)
+    wait_for_health(2 * REJOIN_SECONDS, timeout=600, interval=2)
 
 
 @pytest.mark.usefixtures("stuck")
@@ -167,13 +166,15 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
         wait_for(lambda: copies(primary, mark) == 3, 60)
         assert not any(copies(node, mark) for node in others)
         # The reserve holds no mail, and its daemon would refill it during the deletion.
+        # site.yml would write .directory to a new disk, as it does .copy.
         on(
             primary,
             "sh",
             "-ec",
-            """
+            r"""
             systemctl stop dovecot ha-mail-replicator
-            find /srv/mail -mindepth 1 ! -name .copy ! -name '.probe-*' ! -path '/srv/mail/.reserve*' -delete
+            find /srv/mail -mindepth 1 ! -name .copy ! -name .directory ! -name '.probe-*' \
+                ! -path '/srv/mail/.reserve*' -delete
             cat /proc/sys/kernel/random/uuid >/srv/mail/.copy""",
         )
     finally:
