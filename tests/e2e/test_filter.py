@@ -312,4 +312,5 @@ def test_a_virus_is_refused_and_a_dead_scanner_stops_no_mail():
         with changed(node, "systemctl kill -s STOP clamav-daemon", "systemctl kill -s CONT clamav-daemon"):
             assert signatures(node) == [("beta.test", "dkim1", "pass")]
     finally:
-        playbooks.run("playbooks/site.yml", "--tags=rspamd,untagged", f"--limit=localhost,{node}", timeout=None)
+        # The removal is untagged, and the tag clamav records that the role is off again.
+        playbooks.run("playbooks/site.yml", "--tags=clamav,rspamd,untagged", f"--limit=localhost,{node}", timeout=None)
