@@ -148,6 +148,14 @@ def seen_of(ledger, user, count):
     return found[:count]
 
 
+def first_inbound(ledger, user):
+    """Number of the first message from the Internet that a watcher saw in a mailbox."""
+    records = ledger.records()
+    inbound = {record["n"] for record in records if record["e"] == "try" and record["p"] == "smtp"}
+    seen = (record["n"] for record in records if record["e"] == "seen" and record["to"] == user)
+    return next(number for number in seen if number in inbound)
+
+
 def test_a_rehearsal_sends_nothing_and_tells_what_is_in_the_way(ledger):
     def rehearse(**given):
         return playbook(
@@ -221,7 +229,8 @@ def test_it_says_exactly_what_was_done(ledger):
     finally:
         on(held_on, "sh", "-c", f"sleep {LATE}; postconf -X defer_transports; systemctl reload postfix; postqueue -f")
     playbook("stop", ledger.name)
-    lost, twice = seen_of(ledger, ANNA, 1)[0], seen_of(ledger, BEN, 1)[0]
+    # Port 25 would refuse the copy of a user's own message as forged.
+    lost, twice = seen_of(ledger, ANNA, 1)[0], first_inbound(ledger, BEN)
     sink_lost, sink_twice = seen_of(ledger, SINK, 2)
     assert len(in_mailbox(ANNA, run_id, lost)) == len(in_mailbox(BEN, run_id, twice)) == 1
     [gone], [copied] = in_sink(run_id, sink_lost), in_sink(run_id, sink_twice)
