@@ -123,7 +123,7 @@ def delivery_blocked(nodes: list[str]) -> Fault:
     drill = yaml.safe_load((ROOT / "roles/drill/vars/faults/delivery-outage.yml").read_bytes())
     return Fault(
         nodes,
-        "Dovecot's LMTP socket had mode 0, so Postfix deferred all local mail",
+        "Dovecot's LMTP socket and the directory /run/ha-mail-lmtp had mode 0, so Postfix deferred all local mail",
         inject=f"here={STATE}; mkdir -p $here\n{drill['__drill_break']}",
         present='[ "$(stat -c %a "$(postconf -hx virtual_transport | cut -d: -f3)")" = 0 ]',
         undo=f"here={STATE}; [ -e $here/mode ] || exit 0\n{drill['__drill_mend']}",
