@@ -14,6 +14,12 @@ from awx_project import Project
 INVENTORY = ROOT / "inventories/lab"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def fixture_converged():
+    """Other parts leave roles to apply, which both the upgrade plan and site.yml would rightly find."""
+    playbooks.run("playbooks/site.yml", timeout=None)
+
+
 @pytest.fixture(name="job", scope="module")
 def fixture_job(tmp_path_factory):
     project = Project(ROOT, INVENTORY / "hosts.yml", tmp_path_factory.mktemp("awx"))
@@ -41,8 +47,6 @@ def test_the_upgrade_plan_drains_no_node(job):
 
 
 def test_site_skips_the_roles_that_a_run_from_the_command_line_has_applied(job):
-    # Earlier tests run roles alone and renew certificates, which rightly makes the next run apply those roles.
-    playbooks.run("playbooks/site.yml", timeout=None)
     stats = job("site", "--diff")
     assert "Roles to apply: none." in stats["output"] and stats["changed"] == {}
 
