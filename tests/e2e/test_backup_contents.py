@@ -74,7 +74,8 @@ os.chdir("/")
 os.environ["PGSERVICEFILE"] = "/etc/ha-mail/backup/pg_service.conf"
 from ha_mail_backup import archive, directory, mailboxes, prove, restore, run, settings, state
 given = json.load(open("/etc/ha-mail/backup/settings.json")) | {{"folder": {folder!r}, "places": ()}}
-ours = settings.Settings(**{{field.name: given[field.name] for field in dataclasses.fields(settings.Settings)}})
+fields = {{field.name for field in dataclasses.fields(settings.Settings)}}
+ours = settings.Settings(**{{name: value for name, value in given.items() if name in fields}})
 os.makedirs(ours.work, exist_ok=True)
 everybody = mailboxes.all_of_them
 mailboxes.all_of_them = lambda: [one for one in everybody() if one.name == {name!r}]
