@@ -5,7 +5,7 @@ Runs on the control host of a lab (LAB) that is up, with accounts.
 
 from tests.support import nodes
 from tests.support.lab.directory import users
-from tests.support.lab.operations import empty_machine, playbook, timed
+from tests.support.lab.operations import playbook, timed
 from tests.support.nodes import on
 
 BURNT = ("mail1", "mail2", "mail3")
@@ -26,7 +26,8 @@ def test_all_mailservers_burn():
     for node in BURNT:
         nodes.kill(node, timeout=3600)
     for node in BURNT:
-        empty_machine(node)
+        nodes.remove(node, timeout=3600)
+    playbook("lab-up", "-e", f"lab_only={','.join(BURNT)}")
     timed("site")
     assert not any(messages().values()), "the machines are empty"
     timed("restore", "-e", "what=all")
