@@ -111,7 +111,8 @@ def test_the_database_stays_unless_etcd_says_that_it_is_being_copied(node, stand
 
 
 @pytest.mark.parametrize(
-    ("program", "code", "message"), [("pgrep", 0, "PostgreSQL still runs"), ("systemctl", 1, "exit code 1")]
+    ("program", "code", "message"),
+    [("pgrep", 0, "PostgreSQL still runs"), ("pgrep", 3, "Cannot tell whether"), ("systemctl", 1, "exit code 1")],
 )
 def test_a_database_that_has_not_stopped_stays(node, stand_ins, program, code, message):
     stand_ins.put(program, f"exit {code}")

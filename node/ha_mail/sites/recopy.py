@@ -109,8 +109,14 @@ class Steps:
         self._require_copying(epoch)
         self.stop_database(epoch)
         data = self._settings.data_dir
-        if not commands.run("pgrep", "--uid", "postgres", "--pidfile", f"{data}/postmaster.pid").returncode:
+        search = commands.run("pgrep", "--uid", "postgres", "--pidfile", f"{data}/postmaster.pid")
+        if not search.returncode:
             raise Problem("PostgreSQL still runs without Patroni, expected it to stop. End Patroni's pause.")
+        if search.returncode != 1:  # 1 means no such process, or no PID file
+            raise Problem(
+                f"Cannot tell whether PostgreSQL has stopped: pgrep ended with exit code {search.returncode}. "
+                f"{search.stderr.strip()} Repeat the rejoin."
+            )
         kept = f"{data}.before-epoch-{epoch}"
         if os.path.isdir(kept):
             shutil.rmtree(data, ignore_errors=True)  # a copy of the active site, from an interrupted rejoin
