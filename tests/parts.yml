@@ -190,7 +190,11 @@ areas:
 
 parts:
   # ---- without a lab ----
-  lint: {run: lab/enter tests/run-lint, covers: [tests/run-lint], reads: ['*'], core: true}
+  lint:
+    run: lab/enter tests/run-lint
+    covers: [tests/run-lint, tests/support/forked_lint.py]
+    reads: ['*']
+    core: true
   sanity: {run: lab/enter tests/run-sanity, covers: [collection, tests/run-sanity], reads: ['plugins/*']}
   playbooks:
     run: >-
@@ -217,6 +221,10 @@ parts:
     covers: [tests/run-unit, tools/environment, pytest.ini]
     reads: ['*']
     core: true
+  unit-with-daemons:
+    run: lab/enter tests/run-with-daemons
+    covers: [importer, backup, directory, tests/run-with-daemons]
+    reads: ['node/tests/*']
   # These wait for seconds, and have bounds.
   gate-and-drill-refusals:
     formerly: playbooks-in-time

@@ -1,14 +1,12 @@
 """A key is installed only if it opens the repositories. With the real restic."""
 
-import shutil
-
 import pytest
 
 from ha_mail.backup import archive, key_check
 from ha_mail.transfer.settings import Place, Settings
 
 
-@pytest.mark.skipif(not shutil.which("restic"), reason="restic is not installed")
+@pytest.mark.daemons
 def test_a_key_must_open_local_and_remote_repositories(tmp_path, monkeypatch):
     def host(name, *repositories):
         return Settings(str(tmp_path / name), 1, "slot", 1, {}, 1, tuple(Place("far", one) for one in repositories))

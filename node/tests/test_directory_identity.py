@@ -68,8 +68,6 @@ def disks(mark, *homes):
 
 @pytest.fixture(name="site", scope="class")
 def fixture_site():
-    if not TOOLS:
-        pytest.skip("needs PostgreSQL's server programs")
     before = os.getresuid()
     with pytest.MonkeyPatch.context() as patch:
         patch.chdir("/")
@@ -100,6 +98,7 @@ def fixture_site():
             shutil.rmtree(site.root)
 
 
+@pytest.mark.daemons
 class TestWithDatabase:
     def test_a_recreated_directory_repeats_no_home_and_fails_the_lookup_of_the_daemons(self, site):
         former, first = site.create(), site.add("anna")

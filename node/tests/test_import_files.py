@@ -4,7 +4,6 @@ import bz2
 import contextlib
 import gzip
 import lzma
-import os
 import random
 
 import pytest
@@ -15,9 +14,6 @@ from ha_mail.importer import files, names, settings, stage
 TEXT = b"Subject: test\r\n\r\n" + b"".join(b"line %d\r\n" % number for number in range(500))
 SIZES = [f",S={len(TEXT)}", f",S={len(TEXT)},W={len(TEXT)}"]
 PLACES = [("maildir", ".A/cur/2:2,"), ("maildir-fs", "A/B/new/2"), ("mbox", "A/B"), ("mbox", "INBOX")]
-needs_dovecot = pytest.mark.skipif(
-    not os.path.exists(files.IMAP) or not os.getuid(), reason="needs dovecot-imapd 2.4, and a user other than root"
-)
 
 
 @pytest.fixture(name="pull")
@@ -46,7 +42,7 @@ def test_mail_crypt_refuses_the_account(pull, kind, name):
         pull(kind, name, b"CRYPTED\x03\x07\x02" + bytes(200))
 
 
-@needs_dovecot
+@pytest.mark.daemons
 @pytest.mark.parametrize(("kind", "name"), PLACES)
 @pytest.mark.parametrize("cause", ["xz", "binary", "OpenPGP", "compress"])
 def test_undecodable_files_are_named_with_their_cause(pull, kind, name, cause):
@@ -60,13 +56,13 @@ def test_undecodable_files_are_named_with_their_cause(pull, kind, name, cause):
     assert not texts and stage.lacks_mail(problems) and cause in problems[0]
 
 
-@needs_dovecot
+@pytest.mark.daemons
 @pytest.mark.parametrize("encode", [bytes, gzip.compress, bz2.compress])
 def test_intact_files_are_read(pull, encode):
     assert pull("maildir", f"cur/1{SIZES[1]}:2,", encode(TEXT)) == ([TEXT], [])
 
 
-@needs_dovecot
+@pytest.mark.daemons
 @pytest.mark.parametrize("sizes", SIZES)
 @pytest.mark.parametrize("encode", [bytes, gzip.compress])
 def test_truncated_files_are_unreadable(pull, sizes, encode):
@@ -74,6 +70,6 @@ def test_truncated_files_are_unreadable(pull, sizes, encode):
     assert not texts and stage.lacks_mail(problems)
 
 
-@needs_dovecot
+@pytest.mark.daemons
 def test_truncated_files_can_be_accepted(pull):
     assert pull("maildir", f"cur/1{SIZES[0]}:2,", TEXT[:-10], accepts_truncated=True) == ([TEXT[:-10]], [])

@@ -30,6 +30,7 @@ PROGRESS_SECONDS = 60
 HUNG_SECONDS = 300
 PASSED, FAILED, SKIPPED = "passed", "FAILED", "skipped"
 NO_TIME, ALL_TESTS_SKIPPED, NO_LAB = "no time", "all its tests were skipped", "its lab could not be built"
+SOME_TESTS_SKIPPED = "some of its tests were skipped; the core runs all of them on every machine"
 # pytest exits with 0 although it ran nothing.
 ONLY_SKIPS = re.compile(r"(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in \d")
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
@@ -170,6 +171,8 @@ class Run:
             return Result(part, SKIPPED, seconds, NO_TIME)
         if good and ONLY_SKIPS.match(tail(log, 1)):
             return Result(part, SKIPPED, seconds, ALL_TESTS_SKIPPED)
+        if good and part.core and re.search(r"\d+ skipped.* in \d", tail(log, 1)):
+            return Result(part, SKIPPED, seconds, SOME_TESTS_SKIPPED)
         return Result(part, PASSED if good else FAILED, seconds)
 
     def _remove(self, lab: str) -> None:

@@ -250,8 +250,9 @@ def test_the_core_is_the_same_whatever_has_changed_or_passed(tmp_path):
         )
 
 
-def test_the_core_fails_unless_all_of_it_ran(tmp_path):
-    checkout = Checkout(tmp_path, a={"core": True, "run": "echo '2 skipped in 0.1s'"})
+@pytest.mark.parametrize("summary", ["2 skipped", "7 passed, 1 skipped"])
+def test_the_core_fails_unless_all_of_it_ran(tmp_path, summary):
+    checkout = Checkout(tmp_path, a={"core": True, "run": f"echo '{summary} in 0.1s'"})
     checkout.run(code=1)
     checkout.run(code=1, LIMIT="100")
 
