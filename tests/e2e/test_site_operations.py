@@ -11,6 +11,8 @@ from tests.support.lab.two_sites import SITES, find, is_on_far_disk, link, run, 
 from tests.torture.lab import Node
 
 FAR = f"{LAB}-far1"
+# A plain run skips the roles of a node that has not changed.
+APPLY_ALL_ROLES = "site_b mail.ha.site -e mail_force_roles=true"
 
 wait_for = functools.partial(waiting.wait_for, interval=0.5)
 
@@ -54,7 +56,7 @@ def test_an_upgrade_with_a_reboot_leaves_the_site_passive(subject):
 
 def test_site_yml_leaves_the_site_passive(subject):
     epoch = status("mail1")["epoch"]
-    run("site_b mail.ha.site")
+    run(APPLY_ALL_ROLES)
     assert_state(subject, epoch, "passive", standby=True)
 
 
@@ -77,8 +79,9 @@ def test_a_fenced_site_stays_closed_through_site_yml(subject, monkeypatch):
         if not far.pid:
             far.start()
     wait_for(lambda: status("far1").get("active") == "site_a", 90, "far1 to learn of the switch")
-    run("site_b mail.ha.site")
-    assert_state(subject, epoch, "closed", standby=False)
+    for command in ("site_b mail.ha.site", APPLY_ALL_ROLES):
+        run(command)
+        assert_state(subject, epoch, "closed", standby=False)
     assert "site_b is closed" in run("site_b mail.ha.upgrade_node -e node=far1", succeeds=False)
 
 
