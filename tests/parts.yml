@@ -420,7 +420,11 @@ parts:
     covers: [acme, certificates, tests/e2e/renewal_client.py]
     lab: cluster
   internet-drills:
-    run: lab/enter pytest -q -s tests/e2e/test_internet_drills.py
+    run: lab/enter pytest -q -s tests/e2e/test_internet_drills.py -k killed
+    covers: [rspamd, valkey, unbound, postsrsd]
+    lab: cluster
+  internet-drills-frozen:
+    run: lab/enter pytest -q -s tests/e2e/test_internet_drills.py -k frozen
     covers: [rspamd, valkey, unbound, postsrsd]
     lab: cluster
   internet-switch:
@@ -638,6 +642,10 @@ parts:
       lab/enter python -m tests.torture --seed 3 --minutes 1
       --faults "$(echo {rspamd,senders,valkey,unbound,postsrsd}-{killed,frozen})"
     covers: [rspamd, valkey, unbound, postsrsd]
+    lab: cluster
+  torture-lmtp:
+    run: lab/enter python -m tests.torture --seed 7 --minutes 0 --faults "lmtp-killed lmtp-frozen"
+    covers: [postfix]
     lab: cluster
   torture-leader:
     run: lab/enter python -m tests.torture --seed 4 --minutes 1 --faults "leader-isolated leader-patroni-frozen"

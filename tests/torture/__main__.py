@@ -65,6 +65,7 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
         "monitoring": ("prometheus", schedule.MONITORING_KINDS),
         "rspamd": ("rspamd", schedule.INTERNET_KINDS),
         "checker for keepalived": ("ha-mail-vrrp-checker", schedule.CHECKER_KINDS),
+        "LMTP tunnel": ("ha-mail-lmtp-tunnel", schedule.LMTP_KINDS),
         "archive": ("ha-mail-archive", schedule.ARCHIVE_KINDS),
         "fast failover of the database": ("ha-mail-patroni-fence", schedule.LEADER_KINDS),
     }

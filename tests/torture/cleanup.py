@@ -4,7 +4,7 @@ from . import archive, disks, imports, remedies
 from .accounts import PARENT_DOMAIN, queued, remove_from_directory
 from .faults import INJECTORS, PacketFilter, remove_filter
 from .lab import PROGRAMS, Lab, Node, in_parallel, wait_until
-from .schedule import INTERNET_UNITS, MONITORING_UNITS, UNITS
+from .schedule import INTERNET_UNITS, LMTP_UNITS, MONITORING_UNITS, UNITS
 
 
 def heal_everything(lab: Lab) -> None:
@@ -45,7 +45,9 @@ def heal_everything(lab: Lab) -> None:
 
 
 def _heal_monitoring(node: Node) -> None:
-    node.run("systemctl", "kill", "--signal", "CONT", *(MONITORING_UNITS | INTERNET_UNITS).values(), check=False)
+    node.run(
+        "systemctl", "kill", "--signal", "CONT", *(MONITORING_UNITS | INTERNET_UNITS | LMTP_UNITS).values(), check=False
+    )
     remedies.reset_limits(node)
 
 

@@ -10,6 +10,7 @@ from .schedule import (
     IMPORT_KINDS,
     INTERNET_KINDS,
     LINE_KINDS,
+    LMTP_KINDS,
     OBSERVER_KINDS,
     SITE_POWER_KINDS,
 )
@@ -31,7 +32,16 @@ PLANNED = frozenset(
 SITE_LOST = frozenset({*SITE_POWER_KINDS, "site-frozen", "both-sites-written"})
 # These excuse no refusal, no stale read and no loss.
 WITHOUT_WINDOW = frozenset(
-    {*OBSERVER_KINDS, *INTERNET_KINDS, *ARCHIVE_KINDS, *IMPORT_KINDS, *LINE_KINDS, *CHECKER_KINDS, "witness-lost"}
+    {
+        *OBSERVER_KINDS,
+        *INTERNET_KINDS,
+        *ARCHIVE_KINDS,
+        *IMPORT_KINDS,
+        *LINE_KINDS,
+        *CHECKER_KINDS,
+        *LMTP_KINDS,
+        "witness-lost",
+    }
 )
 # The node stops at once, so it acknowledges nothing that its peer lacks.
 ABRUPT = frozenset({"power-cut", "power-cut-all", "empty-disk", "rollback"})

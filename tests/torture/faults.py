@@ -11,7 +11,16 @@ from . import archive, disks, imports, messages, remedies
 from .accounts import Account, Accounts, database_leader, sql
 from .exceptions import Record
 from .lab import Lab, LabError, Node, in_parallel, wait_until
-from .schedule import ALL_UNITS, CHECKER_KINDS, DAEMON_KINDS, INTERNET_KINDS, LEADER_KINDS, OBSERVER_KINDS, Fault
+from .schedule import (
+    ALL_UNITS,
+    CHECKER_KINDS,
+    DAEMON_KINDS,
+    INTERNET_KINDS,
+    LEADER_KINDS,
+    LMTP_KINDS,
+    OBSERVER_KINDS,
+    Fault,
+)
 
 PLAYBOOK_SECONDS = 600
 REMEDY_SECONDS = 240
@@ -468,7 +477,7 @@ class NewOwner(Playbook):
 
 
 INJECTORS: dict[str, type[Injector]] = {
-    **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS, Daemon),
+    **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS + LMTP_KINDS, Daemon),
     **dict.fromkeys((*OBSERVER_KINDS, "archiver-killed", "archiver-frozen"), Observer),
     **dict.fromkeys(CHECKER_KINDS, Checker),
     "archive-destroyed": ArchiveDestroyed,

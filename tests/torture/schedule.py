@@ -49,7 +49,9 @@ ARCHIVE_KINDS = ("archiver-killed", "archiver-frozen", "archive-destroyed")
 IMPORT_KINDS = ("importer-killed", "import-stage-destroyed", "old-server-killed")
 CHECKER_UNITS = {"checker": "ha-mail-vrrp-checker"}
 CHECKER_KINDS = ("checker-killed", "checker-frozen")
-ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS | ARCHIVE_UNITS | CHECKER_UNITS
+LMTP_UNITS = {"lmtp": "ha-mail-lmtp-tunnel"}
+LMTP_KINDS = ("lmtp-killed", "lmtp-frozen")
+ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS | ARCHIVE_UNITS | CHECKER_UNITS | LMTP_UNITS
 OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how in ("killed", "frozen"))
 # Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
 REMEDY_KINDS = ("dovecot-hung", "postfix-hung", "haproxy-hung", "postfix-drained")
@@ -74,6 +76,7 @@ ALL_KINDS = (
     *ARCHIVE_KINDS,
     *IMPORT_KINDS,
     *CHECKER_KINDS,
+    *LMTP_KINDS,
     *SITE_KINDS,
 )
 # Too long for a run that has not named them.
@@ -141,7 +144,7 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
 
     `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
     """
-    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, CHECKER_KINDS)
+    optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, CHECKER_KINDS, LMTP_KINDS)
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
         for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))

@@ -34,7 +34,7 @@ def test_every_kind_is_drawn_and_can_be_injected():
 
 def test_a_seed_keeps_its_schedule_on_a_single_site():
     """Seeds are quoted in issues and in tests/parts.yml."""
-    kinds = [kind for kind in DEFAULT_LAB if kind not in schedule.CHECKER_KINDS]
+    kinds = [kind for kind in DEFAULT_LAB if kind not in schedule.CHECKER_KINDS + schedule.LMTP_KINDS]
     schedules = repr([rounds(seed, 60, kinds) for seed in range(5)])
     assert hashlib.sha256(schedules.encode()).hexdigest()[:16] == "292002d61599893f"
 
@@ -56,7 +56,7 @@ def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 112, ONE_SITE)
+        mixed = rounds(seed, 120, ONE_SITE)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 
