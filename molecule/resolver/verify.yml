@@ -6,8 +6,8 @@
       ansible.builtin.include_role:
         name: resolver
       vars:
-        # Nobody has it (RFC 5737), and no route leads there.
-        resolver_servers: "{{ ['192.0.2.1'] + mail_nameservers }}"
+        # An unused address of the lab. Any other one, even of RFC 5737, would be reached by the default route.
+        resolver_servers: "{{ [lab_dmz_prefix ~ '.250'] + mail_nameservers }}"
 
     - name: Ask for names that nobody has asked for yet
       ansible.builtin.command:

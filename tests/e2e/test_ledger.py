@@ -171,7 +171,10 @@ def test_a_rehearsal_sends_nothing_and_tells_what_is_in_the_way(ledger):
         on("outside", "sh", "-c", f"ls {ledger.dir}/ledger.jsonl || systemctl is-active ha-mail-ledger", check=False)
         == "inactive\n"
     )
-    nobody = rehearse(ledger_overrides={"vips": ["203.0.113.1"]})
+    unused_address = (
+        on("outside", "ip", "-4", "-brief", "address", "show", "wan0").split()[2].rpartition(".")[0] + ".250"
+    )
+    nobody = rehearse(ledger_overrides={"vips": [unused_address]})
     assert (
         nobody.returncode == 2
         and "The prober could not begin: the service does not answer before the first message" in nobody.stdout
