@@ -37,7 +37,7 @@ def test_one_node_that_differs():
         in said
     ), said
     assert (
-        f"mail2: sysctl {SYSCTL} is 4095, the others (mail1, mail3) have {before}; run mail.ha.site --limit mail2."
-        in said
+        f"mail2: sysctl {SYSCTL} is 4095, the others (mail1, mail3) have {before}; run mail.ha.site --limit mail2, "
+        "then `systemctl restart systemd-sysctl` there." in said
     ), said
     assert "2 differences, 0 without an answer." in said, said

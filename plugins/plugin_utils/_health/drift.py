@@ -28,6 +28,7 @@ _REMEDIES = {
     'chrony': 'look at `chronyc sources` on {odd}',
     'directory': 'look at `patronictl list`: a replica that is behind catches up by itself, one that does not is copied anew by `patronictl reinit`',
     'maps': 'look which database {odd} asks (`postmap -q KEY pgsql:FILE`) and at `patronictl list`',
+    'sysctl': 'run mail.ha.site --limit {odd}, then `systemctl restart systemd-sysctl` there',
     'certificates': 'run mail.ha.site --limit {odd}: it issues, and reloads what serves an old one',
 }
 _REMEDY = 'run mail.ha.site --limit {odd}'
