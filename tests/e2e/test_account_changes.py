@@ -8,21 +8,25 @@ import json
 import os
 import signal
 import threading
-import time
+import uuid
 
 import pytest
 
 from tests.support import nodes, playbooks
 from tests.support.lab import MAILSERVERS
 from tests.support.lab.account_changes import PASSWORD, account_variables
-from tests.support.lab.clients import install_clients, start_client
+from tests.support.lab.clients import (
+    fixture_clients,  # noqa: F401
+    start_client,
+)
 from tests.support.waiting import wait_for
 
 # Seconds for which the person stays: a run of the playbook, and what Postfix needs for mail that was put off.
 STAY = float(os.environ.get("STAY", "120"))
 # Seconds for which nobody gets in.
 OUTSIDE = 20
-MOVER, MOVED = "mover@alpha.test", "moved@alpha.test"
+MARK = uuid.uuid4().hex[:6]
+MOVED = f"moved-{MARK}@alpha.test"
 
 on = functools.partial(nodes.on, timeout=300)
 
@@ -54,9 +58,9 @@ def is_paused(user):
 class Stay:
     """A person at work, whose sessions are looked at all the time."""
 
-    def __init__(self, user=MOVER, address=MOVER, seconds=STAY, sender="ben@alpha.test"):
+    def __init__(self, user, seconds=STAY, sender="ben@alpha.test"):
         self.user, self.doubled, self.over = user, [], threading.Event()
-        who = json.dumps({"user": user, "password": PASSWORD, "address": address, "sender": sender})
+        who = json.dumps({"user": user, "password": PASSWORD, "address": user, "sender": sender})
         self.process = start_client("stay.py", str(seconds))
         self.process.stdin.write(who)
         self.process.stdin.close()
@@ -96,52 +100,48 @@ def assert_he_came_back(seen):
     print(f"\n{outside:.1f} s outside, {len(seen['sent'])} messages")
 
 
-@pytest.fixture(scope="module", autouse=True)
-def fixture_clients():
-    """The programs on `outside`, and nothing left of the accounts at the end."""
-    install_clients()
-    yield
+@pytest.fixture(name="movers", scope="module")
+def fixture_movers(request):
+    """An address for each test. One run of the playbook creates all accounts, and one removes them."""
+    tests = [item for item in request.session.items if "mover" in item.fixturenames]
+    movers = {test: f"mover{number}-{MARK}@alpha.test" for number, test in enumerate(tests)}
+    change(*({"address": address, "seat": "seat01"} for address in movers.values()))
+    yield movers
     change(
-        {"address": MOVER, "state": "absent"},
-        {"address": MOVED, "state": "absent"},
-        mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
+        *({"address": address, "state": "absent"} for address in (*movers.values(), MOVED)),
+        mail_aliases=[{"address": address, "state": "absent"} for address in movers.values()],
     )
     # account_variables has replaced the settings of the inventory's domains.
     playbooks.run("playbooks/accounts.yml", timeout=600)
 
 
-@pytest.fixture(autouse=True)
-def fixture_account(fixture_clients):  # pylint: disable=unused-argument
-    """Each test begins with an account of its own, new and empty."""
-    change(
-        {"address": MOVER, "state": "absent"},
-        {"address": MOVED, "state": "absent"},
-        mail_aliases=[{"address": MOVER, "state": "absent", "destinations": [MOVED]}],
-    )
-    change({"address": MOVER, "seat": "seat01"})
+@pytest.fixture(name="mover")
+def fixture_mover(request, movers):
+    """The address of a new, empty account on seat01."""
+    return movers[request.node]
 
 
-def test_another_seat():
-    person = Stay()
-    before = served(MOVER)
+def test_another_seat(mover):
+    person = Stay(mover)
+    before = served(mover)
     # seat01 is on mail1 and mail3. mail2 serves seat06, and has no copy of this mailbox yet.
-    change({"address": MOVER, "seat": "seat06"})
-    after = wait_for(lambda: served(MOVER), OUTSIDE, "he does not come back")
-    assert "changed=0" in change({"address": MOVER, "seat": "seat06"}).rsplit("localhost", 1)[1].splitlines()[0]
+    change({"address": mover, "seat": "seat06"})
+    after = wait_for(lambda: served(mover), OUTSIDE, "he does not come back")
+    assert "changed=0" in change({"address": mover, "seat": "seat06"}).rsplit("localhost", 1)[1].splitlines()[0]
     assert_he_came_back(person.end())
     assert before and not before & after, "another node serves him now"
 
 
-def test_another_address():
+def test_another_address(mover):
     """He goes on with the old name in his program, and mail to it arrives."""
-    person = Stay()
-    home = on("mail1", "doveadm", "user", "-f", "home", MOVER)
-    change({"address": MOVED, "renamed_from": MOVER})
+    person = Stay(mover)
+    home = on("mail1", "doveadm", "user", "-f", "home", mover)
+    change({"address": MOVED, "renamed_from": mover})
     seen = person.end()
     assert_he_came_back(seen)
     assert {"Sent", "Trash"} <= set(seen["folders"])
     assert on("mail1", "doveadm", "user", "-f", "home", MOVED) == home
-    later = Stay(user=MOVED, address=MOVED, seconds=15).end()
+    later = Stay(MOVED, seconds=15).end()
     assert later["ended"] == [] and later["refused"] == []
     assert "STORAGE" in on("mail1", "doveadm", "quota", "get", "-u", MOVED).upper()
 
@@ -157,32 +157,27 @@ for number in range(12):
 """
 
 
-def test_a_wrong_password_that_a_proxy_passes_on_is_no_login():
+def test_a_wrong_password_that_a_proxy_passes_on_is_no_login(mover):
     """An address from which the owner has logged in may guess a hundred times, so the account has to be a new one."""
-    address = f"guessed{time.time_ns()}@alpha.test"
-    change({"address": address})
-    try:
-        answers = on("outside", "python3", "-c", GUESS, address).splitlines()
-    finally:
-        change({"address": address, "state": "absent"})
+    answers = on("outside", "python3", "-c", GUESS, mover).splitlines()
     assert len(answers) == 12 and "AUTHENTICATIONFAILED" in answers[0], answers
     assert "Too many different passwords" in answers[-1], answers
 
 
-def test_disabled():
-    person = Stay(seconds=60, sender=None)
-    change({"address": MOVER, "enabled": False})
-    assert served(MOVER) == set()
+def test_disabled(mover):
+    person = Stay(mover, seconds=60, sender=None)
+    change({"address": mover, "enabled": False})
+    assert served(mover) == set()
     seen = person.end()
     assert len(seen["ended"]) == 1 and seen["back"][-1] < seen["ended"][0]
     assert "AUTHENTICATIONFAILED" in seen["refused"][-1][1]
 
 
-def test_the_mail_of_a_disabled_account_moves_with_its_seat():
-    sent = Stay(seconds=20).end()["sent"]
+def test_the_mail_of_a_disabled_account_moves_with_its_seat(mover):
+    sent = Stay(mover, seconds=20).end()["sent"]
     # seat01 is on mail1 and mail3, and mail2 serves seat06.
-    change({"address": MOVER, "seat": "seat06", "enabled": False})
-    home = on("mail1", "doveadm", "user", "-f", "home", MOVER).strip()
+    change({"address": mover, "seat": "seat06", "enabled": False})
+    home = on("mail1", "doveadm", "user", "-f", "home", mover).strip()
     stored = {
         node: len(on(node, "find", f"{home}/mail/mailboxes/INBOX", "-name", "u.*", check=False).splitlines())
         for node in MAILSERVERS
@@ -190,42 +185,42 @@ def test_the_mail_of_a_disabled_account_moves_with_its_seat():
     assert stored["mail2"] and sorted(stored.values()) == [0, len(sent), len(sent)]
 
 
-def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back():
-    first = Stay(seconds=20).end()
+def test_the_next_owner_finds_an_empty_mailbox_and_the_old_one_can_come_back(mover):
+    first = Stay(mover, seconds=20).end()
     assert first["sent"] and set(first["found"].values()) == {1}
-    kept = on("mail1", "doveadm", "user", "-f", "home", MOVER).strip()
-    change({"address": MOVER, "state": "absent"})
+    kept = on("mail1", "doveadm", "user", "-f", "home", mover).strip()
+    change({"address": mover, "state": "absent"})
     # mail2 serves seat10, and has no copy of the mailbox that will come back.
-    change({"address": MOVER, "seat": "seat10"})
-    assert on("mail1", "doveadm", "user", "-f", "home", MOVER).strip() != kept
-    assert on("mail1", "doveadm", "search", "-u", MOVER, "ALL") == ""
-    change({"address": MOVER, "mailbox": "previous"})
-    assert on("mail1", "doveadm", "user", "-f", "home", MOVER).strip() == kept
-    assert len(on("mail1", "doveadm", "search", "-u", MOVER, "mailbox", "INBOX").splitlines()) == len(first["sent"])
-    assert "changed=0" in change({"address": MOVER, "mailbox": "previous"}).rsplit("localhost", 1)[1].splitlines()[0]
+    change({"address": mover, "seat": "seat10"})
+    assert on("mail1", "doveadm", "user", "-f", "home", mover).strip() != kept
+    assert on("mail1", "doveadm", "search", "-u", mover, "ALL") == ""
+    change({"address": mover, "mailbox": "previous"})
+    assert on("mail1", "doveadm", "user", "-f", "home", mover).strip() == kept
+    assert len(on("mail1", "doveadm", "search", "-u", mover, "mailbox", "INBOX").splitlines()) == len(first["sent"])
+    assert "changed=0" in change({"address": mover, "mailbox": "previous"}).rsplit("localhost", 1)[1].splitlines()[0]
 
 
-def test_a_run_that_dies_leaves_nobody_outside():
+def test_a_run_that_dies_leaves_nobody_outside(mover):
     """Killed with all its processes as soon as the accounts are paused."""
-    run = playbooks.start("playbooks/accounts.yml", variables=account_variables({"address": MOVER, "seat": "seat03"}))
+    run = playbooks.start("playbooks/accounts.yml", variables=account_variables({"address": mover, "seat": "seat03"}))
     for line in run.stdout:
         if "End the sessions of the accounts that change" in line:
             os.killpg(run.pid, signal.SIGKILL)
             break
     run.wait()
-    wait_for(lambda: is_paused(MOVER), 10, "the run was not killed during the pause")
-    wait_for(lambda: not is_paused(MOVER), 150, "still paused")
-    assert "/srv/mail/" in on("mail1", "doveadm", "user", "-f", "home", MOVER)
-    change({"address": MOVER, "seat": "seat03"})
-    assert on("mail1", "doveadm", "auth", "lookup", "-f", "host", MOVER).strip().endswith("203")
+    wait_for(lambda: is_paused(mover), 10, "the run was not killed during the pause")
+    wait_for(lambda: not is_paused(mover), 150, "still paused")
+    assert "/srv/mail/" in on("mail1", "doveadm", "user", "-f", "home", mover)
+    change({"address": mover, "seat": "seat03"})
+    assert on("mail1", "doveadm", "auth", "lookup", "-f", "host", mover).strip().endswith("203")
 
 
-def test_a_mailserver_that_is_silent_stops_the_change_before_anybody_is_disturbed():
-    person = Stay(seconds=60)
+def test_a_mailserver_that_is_silent_stops_the_change_before_anybody_is_disturbed(mover):
+    person = Stay(mover, seconds=60)
     route = on("mail3", "ip", "route", "show", "default").split()  # goes with the interface
     on("mail3", "ip", "link", "set", "eth0", "down")  # the network by which it is managed
     try:
-        said = change({"address": MOVER, "seat": "seat04"}, code=2)
+        said = change({"address": mover, "seat": "seat04"}, code=2)
     finally:
         on("mail3", "ip", "link", "set", "eth0", "up")
         on("mail3", "ip", "route", "replace", *route)
