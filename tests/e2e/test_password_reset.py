@@ -53,6 +53,8 @@ def users():
         *({"address": address, "state": "absent"} for address in (OLD_NAME, VICTIM, OTHER, DISABLED, REMOVED)),
         mail_aliases=[{"address": OLD_NAME, "state": "absent"}],
     )
+    # account_variables has replaced the settings of the inventory's domains.
+    playbooks.run("playbooks/accounts.yml", timeout=600)
 
 
 def test_renaming_disabling_and_removing_close_all_sessions():
