@@ -3,7 +3,7 @@
 from tests.support.commands import one_line
 from tests.support.lab import MAILSERVERS
 from tests.support.lab.directory import sql
-from tests.support.lab.operations import playbook
+from tests.support.lab.operations import playbook, wait_until_healthy
 from tests.support.lab.replication import settled, until
 from tests.support.nodes import on
 
@@ -21,6 +21,7 @@ def test_a_foreign_disk_fails_the_probe_and_a_foreign_directory_the_lookup():
         until(lambda: f"expected {FOREIGN}" in on("mail3", *log), 30, "Dovecot's health check is refused")
     finally:
         on("mail3", "sh", "-c", f"echo {own} >{RECORD}")
+    wait_until_healthy()  # the seats of mail3 may not have left yet
     until(settled, 180, "all seats at home")
 
 
@@ -39,3 +40,5 @@ def test_a_lost_directory_is_refused_until_it_is_restored():
     assert sql(state) == before
     until(settled, 180, "all seats at home")
     assert on("mail1", "doveadm", "search", "-u", ANNA, "subject", "before the loss")
+    # It also releases the cluster lock, which the refused run has kept.
+    playbook("site", "--tags", "directory")
