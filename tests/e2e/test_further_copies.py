@@ -30,7 +30,6 @@ from tests.support.nodes import on, power_off, power_on, run
 
 SITE = ROOT / "inventories/lab/group_vars/all/site.yml"
 ANNA = "anna@alpha.test"
-MAILBOX = "/srv/mail/alpha.test/anna*"
 
 
 def whole():
@@ -40,6 +39,11 @@ def whole():
         for state in states()
         for peer in state["further"].values()
     )
+
+
+def home():
+    """The directory of anna's mailbox. Those of earlier accounts with her address may lie beside it."""
+    return on("mail1", "doveadm", "user", "-f", "home", ANNA, strip=True)
 
 
 def store(node):
@@ -69,9 +73,8 @@ def fixture_three_copies():
     until(settled, 120, "two copies")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "tidy", "/srv/mail")
-    assert {
-        node for node in MAILSERVERS if run(node, "sh", "-c", f"test -d {MAILBOX}", check=False).returncode == 0
-    } == set(holders(ANNA))
+    having = {node for node in MAILSERVERS if run(node, "test", "-d", home(), check=False).returncode == 0}
+    assert having == set(holders(ANNA))
 
 
 @pytest.fixture(name="nodes")
@@ -128,10 +131,10 @@ def test_it_follows_the_other_holder(nodes):
 def test_both_holders_lose_a_mailbox(nodes):
     """It comes back by itself, and giving it back once more doubles nothing."""
     first, second, third = nodes
-    before, seat = mails(first, ANNA), seat_of(ANNA)
+    before, seat, mailbox = mails(first, ANNA), seat_of(ANNA), home()
     with stopped(SERVICE, first, second):
         for node in (first, second):
-            on(node, "sh", "-c", f"rm -r {MAILBOX}")
+            on(node, "rm", "-r", mailbox)
     until(whole, 120, "three copies")
     until(lambda: all(mails(node, ANNA) == before for node in nodes), 60, "all mail is back")
     since = store(first)
