@@ -51,7 +51,8 @@ def wait_between_outbound_messages(name):
         lines = on("outside", "cat", f"/var/lib/ha-mail-ledger/{name}/ledger.jsonl")
         events = map(json.loads, lines.split("\n")[:-1])
         sent = [event["t"] for event in events if event.get("p") == "outbound"]
-        if sent and 5 < time.time() - sent[-1] < 10:
+        # At the lab's rate, the next one follows after about 10 s.
+        if sent and 5 < time.time() - sent[-1] < 7:
             return
         time.sleep(1)
     pytest.fail("the ledger made no pause of 5 s after an outbound message")
