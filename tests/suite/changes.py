@@ -45,29 +45,28 @@ def _expression(patterns: tuple[str, ...]) -> re.Pattern[str]:
     return re.compile("|".join(map(fnmatch.translate, patterns)) or "(?!)")
 
 
-@functools.cache
 def matches(name: str, patterns: tuple[str, ...]) -> bool:
     """Whether a path fits one of the patterns; ``*`` stands for slashes too."""
     return _expression(patterns).match(name) is not None
+
+
+@functools.cache
+def _matching(names: tuple[str, ...], patterns: tuple[str, ...]) -> frozenset[str]:
+    return frozenset(filter(_expression(patterns).match, names))
 
 
 def unassigned(suite: Suite, names: list[str]) -> list[str]:
     """Files that tests/parts.yml does not mention."""
     covered = tuple(sorted({pattern for part in suite.parts for pattern in part.covers}))
     known = covered + suite.documentation + suite.without_tests + suite.common
-    return [name for name in sorted(names) if name != RECORD and not matches(name, known)]
-
-
-def is_specific(suite: Suite, part: Part, name: str) -> bool:
-    """Whether a part itself names a file, under `covers` or `reads`."""
-    return matches(name, part.reads) or (matches(name, part.covers) and not matches(name, suite.documentation))
+    return sorted(set(names) - _matching(tuple(names), known) - {RECORD})
 
 
 def relevant(suite: Suite, part: Part, names: list[str]) -> list[str]:
     """The files that a part depends on: its own, the common ones and, to be safe, those that are not assigned yet."""
-    shared = {name for name in names if matches(name, suite.common) and not matches(name, suite.documentation)}
-    shared.update(unassigned(suite, names))
-    return [name for name in sorted(names) if name in shared or is_specific(suite, part, name)]
+    matching = functools.partial(_matching, tuple(names))
+    covered = (matching(suite.common) | matching(part.covers)) - matching(suite.documentation)
+    return sorted(covered.union(matching(part.reads), unassigned(suite, names)))
 
 
 def fingerprint(suite: Suite, part: Part, now: dict[str, str]) -> str:
