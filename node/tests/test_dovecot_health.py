@@ -16,6 +16,7 @@ def fixture_program(load, monkeypatch, tmp_path):
     monkeypatch.setattr(module, "DEADLINE", 0.5)
     monkeypatch.setattr(module, "CHECK", str(tmp_path / "health-check"))
     monkeypatch.setattr(module, "AUTH", str(tmp_path / "auth-health"))
+    monkeypatch.setattr(module, "RESTART_WORKERS", str(tmp_path / "restart-auth-workers"))
     monkeypatch.setattr(module, "PRESSURE", str(tmp_path / "no-pressure"))
     return module
 
@@ -103,6 +104,24 @@ def test_a_failure_is_not_remembered(program, capfd):
         "<4>Dovecot is of no use here: directory lookups fail",
         "<5>Dovecot is of use again",
     ]
+
+
+@pytest.mark.parametrize(
+    ("change", "restarts"),
+    [({"answers": [b"FAIL\t1\n"] * 5}, 1), ({"answers": [b"FAIL\t1\n", b"NOTFOUND\t1\n"]}, 0), ({"hangs": 0.6}, 0)],
+    ids=["no database", "one lost connection", "overload"],
+)
+def test_the_workers_restart_only_if_lookups_keep_failing_and_not_for_each(program, change, restarts):
+    async def scene(dovecot, ask):
+        vars(dovecot).update(change)
+        service = Dovecot()
+        async with await asyncio.start_unix_server(service.script, program.RESTART_WORKERS):
+            for _question in range(3):
+                await ask()
+            await asyncio.sleep(0.1)
+        assert service.started == restarts
+
+    run(program, scene)
 
 
 @pytest.mark.parametrize(

@@ -7,12 +7,13 @@ is the gate without the play behind it; that nothing behind a gate runs is held 
 import functools
 import json
 import subprocess
+import time
 
 import pytest
 
 from tests.support import nodes
 from tests.support.lab.cluster import check_health
-from tests.support.waiting import wait_for_value
+from tests.support.waiting import wait_for, wait_for_value
 
 DATABASES = ["mail1", "mail2", "mail3"]
 HEALED = 120  # seconds until the cluster must be whole again
@@ -88,9 +89,18 @@ def test_no_leader(ask):
     try:
         for name in DATABASES:
             stop_database(name)
+        stopped_at = time.monotonic()
         code, verdict = ask()
+        # After 31 s, Dovecot's auth workers wait 125 s before they reconnect.
+        time.sleep(max(0, stopped_at + 40 - time.monotonic()))
     finally:
         for name in DATABASES:
             on(name, "systemctl", "start", "patroni")
     assert code != 0 and verdict["strength"] == "down" and verdict["can_lose"] == []
     assert "databases that take writes: none, expected exactly one." in verdict["problems"]
+    probe = ("/usr/local/lib/ha-mail/dovecot-health-probe", "10100")
+    wait_for(
+        lambda: all(on(name, *probe, check=False).strip() == "PONG" for name in DATABASES),
+        45,
+        "Dovecot has not reconnected to the directory",
+    )

@@ -13,6 +13,7 @@ work is overloaded next. So while processes wait for a processor nearly all the 
 
 import asyncio
 import collections
+import contextlib
 import math
 import socket
 import sys
@@ -26,9 +27,12 @@ START_REQUEST = b"VERSION\tscript\t4\t0\nnoreply\n\n"
 # The previous release's configuration has only this service, which takes no request.
 CHECK = "/run/dovecot/health-check"
 AUTH = "/run/dovecot/auth-health"
+RESTART_WORKERS = "/run/dovecot/restart-auth-workers"
+LOOKUPS_FAIL = "directory lookups fail"
 # Seconds.
 DEADLINE = 2
 PATIENCE = 120  # longer than the longest lookup, which Dovecot ends after 60
+RESTART_WORKERS_SECONDS = 5
 OVERLOADED = 15  # for so long the last success counts on a machine that is overloaded
 RELOAD = (
     0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
@@ -111,7 +115,7 @@ async def denied() -> str | None:
             if line.startswith(b"FAIL\t"):
                 failures += 1
                 if failures == 5:
-                    return "directory lookups fail"
+                    return LOOKUPS_FAIL
                 writer.write(question)
     except ConnectionResetError:
         pass
@@ -134,6 +138,19 @@ async def lookup() -> str:
     return "the auth service closed the connection" if found is None else found
 
 
+async def restart_workers() -> None:
+    """Have Dovecot end its auth workers. New ones connect to the database at once.
+
+    A worker reconnects after 1, 5, 25, 125 and 625 s, and fails every lookup until then: Debian's Dovecot 2.4.1 needs a
+    connection to escape a query, and so never reaches the code that would shorten these delays.
+    """
+    # The previous release's configuration lacks the service.
+    with contextlib.suppress(OSError):
+        _reader, writer = await asyncio.open_unix_connection(RESTART_WORKERS)
+        writer.write(START_REQUEST)
+        writer.close()
+
+
 class Directory:
     """One lookup at a time. Dovecot 2.4.1's auth process dies of a client that leaves the userdb socket before its answer came: a lookup is
     waited for however late it is, while those who asked are told in time."""
@@ -141,10 +158,14 @@ class Directory:
     def __init__(self) -> None:
         self.under_way: asyncio.Future[str] | None = None
         self.answered_at = -math.inf  # the last success, even if it missed its deadline
+        self.workers_restarted_at = -math.inf
 
     async def _lookup(self) -> str:
         if not (fault := await lookup()):
             self.answered_at = time.monotonic()
+        elif fault == LOOKUPS_FAIL and time.monotonic() > self.workers_restarted_at + RESTART_WORKERS_SECONDS:
+            self.workers_restarted_at = time.monotonic()
+            await restart_workers()
         return fault
 
     async def fault(self, deadline: float) -> str:

@@ -7,6 +7,7 @@ dovecot_packages:
   - dovecot-managesieved
   - dovecot-sieve
   - dovecot-pgsql
+  - procps
   - python3-psycopg2
 dovecot_services:
   - {name: imaps, protocol: imap, tls: implicit}

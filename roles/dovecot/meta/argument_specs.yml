@@ -17,6 +17,7 @@ argument_specs:
           - dovecot-managesieved
           - dovecot-sieve
           - dovecot-pgsql
+          - procps
           - python3-psycopg2
         description: Debian packages of the role.
       dovecot_service_name:
