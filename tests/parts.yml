@@ -270,6 +270,73 @@ parts:
     core: true
     lab: internet
 
+  # ---- the same three machines: what needs no firewall, backup host or separate load balancer ----
+  trace:
+    run: lab/enter pytest -q tests/e2e/test_trace_message.py
+    covers: [playbooks/trace-message.yml, playbooks/show-queues.yml, 'plugins/*/mail_log*', 'plugins/*/mail_search.py',
+             'plugins/*/mail_journal.py', 'plugins/*/mail_story*', 'plugins/*/mail_trace*',
+             'plugins/*/given_text.py', 'plugins/*/postfix_queue*', 'plugins/*/queues_text.py']
+    lab: internet
+  torture-internet:
+    run: >-
+      lab/enter python -m tests.torture --seed 3 --minutes 1
+      --faults "$(echo {rspamd,senders,valkey,unbound,postsrsd}-{killed,frozen})"
+    covers: [rspamd, valkey, unbound, postsrsd]
+    lab: internet
+  torture-lmtp:
+    run: lab/enter python -m tests.torture --seed 7 --minutes 0 --faults "lmtp-killed lmtp-frozen"
+    covers: [postfix]
+    lab: internet
+  torture-leader:
+    run: lab/enter python -m tests.torture --seed 4 --minutes 1 --faults "leader-isolated leader-patroni-frozen"
+    covers: [postgresql]
+    lab: internet
+  leader-fence:
+    run: lab/enter pytest -q -s tests/e2e/test_leader_fence.py
+    covers: [postgresql]
+    lab: internet
+  drill-killed:
+    run: lab/enter pytest -q tests/e2e/test_drill_killed.py
+    covers: [drill]
+    lab: internet
+  # An IMAP client stays open during each change of an account.
+  account-changes:
+    run: lab/enter pytest -q -s tests/e2e/test_account_changes.py
+    covers: [directory, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
+    lab: internet
+  password-reset:
+    run: lab/enter pytest -q tests/e2e/test_password_reset.py
+    covers: [directory, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
+             'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail/dovecot/sessions/*']
+    lab: internet
+  store-cases:
+    run: lab/enter pytest -q -s tests/e2e/test_store_cases.py
+    covers: [replicator, tests/e2e/outside/mail_user.py]
+    lab: internet
+  mail-disk-limits:
+    run: lab/enter pytest -q -s tests/e2e/test_mail_disk_limits.py
+    covers: [dovecot, mail_store]
+    lab: internet
+  # Each of these two ends with a new machine in the place of one that burnt.
+  replicas-under-load:
+    formerly: copies-under-load
+    run: lab/enter pytest -q -s tests/e2e/test_copies_under_load.py
+    covers: [replicator, queue_journal]
+    alters: true
+    lab: internet
+  replicas:
+    formerly: second-copies
+    run: lab/enter pytest -q -s tests/e2e/test_second_copies.py
+    covers: [replicator]
+    alters: true
+    lab: internet
+  fourth-mailserver:
+    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
+    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', 'tests/layouts/internet/*']
+    reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
+    alters: true
+    lab: internet
+
   # ---- the default lab, from bare nodes to a delivered message ----
   # What check mode says of nodes on which nothing was ever done, one of each kind; of firewalls it is asked in the lab of the pair.
   check-mode:
@@ -441,16 +508,8 @@ parts:
     lab: cluster
   # The same fault twice under one ledger, and what a drill leaves behind.
   role-drill: {run: lab/enter molecule test --destroy=never -s drill, covers: [drill, ledger], lab: cluster}
-  drill-killed:
-    run: lab/enter pytest -q tests/e2e/test_drill_killed.py
-    covers: [drill]
-    lab: cluster
   drill-firewall: {run: FAULTS=firewall-killed lab/enter tests/drills, covers: [firewall_pair, drill, ledger], lab: cluster}
   drill-dovecot: {run: FAULTS=dovecot-frozen lab/enter tests/drills, covers: [dovecot, mail_store, drill, ledger], lab: cluster}
-  leader-fence:
-    run: lab/enter pytest -q -s tests/e2e/test_leader_fence.py
-    covers: [postgresql]
-    lab: cluster
   drill-postgresql:
     run: FAULTS=postgresql-leader-killed lab/enter tests/drills
     covers: [postgresql, etcd, directory, drill, ledger]
@@ -577,16 +636,6 @@ parts:
              playbooks/upgrade.yml]
     reads: [docs/operations.md]
     lab: cluster
-  # An IMAP client stays open during each change of an account.
-  account-changes:
-    run: lab/enter pytest -q -s tests/e2e/test_account_changes.py
-    covers: [directory, 'plugins/*/mail_pause.py', 'plugins/*/pausing.py', 'plugins/filter/password*']
-    lab: cluster
-  password-reset:
-    run: lab/enter pytest -q tests/e2e/test_password_reset.py
-    covers: [directory, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
-             'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail/dovecot/sessions/*']
-    lab: cluster
   secrets-guard:
     run: lab/enter pytest -q tests/e2e/test_secrets_guard.py
     covers: [node_records]
@@ -596,60 +645,19 @@ parts:
     covers: [directory, mail_store, node/ha_mail/directory_id.py,
              node/ha_mail/backup/lost_directory.py]
     lab: cluster
-  trace:
-    run: lab/enter pytest -q tests/e2e/test_trace_message.py
-    covers: [playbooks/trace-message.yml, playbooks/show-queues.yml, 'plugins/*/mail_log*', 'plugins/*/mail_search.py',
-             'plugins/*/mail_journal.py', 'plugins/*/mail_story*', 'plugins/*/mail_trace*',
-             'plugins/*/given_text.py', 'plugins/*/postfix_queue*', 'plugins/*/queues_text.py']
-    lab: cluster
   encrypted-secrets:
     run: lab/enter pytest -q tests/e2e/test_encrypted_secrets.py
     covers: [certificates, 'plugins/lookup/*', 'plugins/plugin_utils/secret_files.py']
-    lab: cluster
-  store-cases:
-    run: lab/enter pytest -q -s tests/e2e/test_store_cases.py
-    covers: [replicator, tests/e2e/outside/mail_user.py]
-    lab: cluster
-  mail-disk-limits:
-    run: lab/enter pytest -q -s tests/e2e/test_mail_disk_limits.py
-    covers: [dovecot, mail_store]
     lab: cluster
   additional-replicas:
     formerly: further-copies
     run: lab/enter pytest -q -s tests/e2e/test_further_copies.py
     covers: [replicator]
     lab: cluster
-  # Each of these two ends with a new machine in the place of one that burnt.
-  replicas-under-load:
-    formerly: copies-under-load
-    run: lab/enter pytest -q -s tests/e2e/test_copies_under_load.py
-    covers: [replicator, queue_journal]
-    alters: true
-    lab: cluster
-  replicas:
-    formerly: second-copies
-    run: lab/enter pytest -q -s tests/e2e/test_second_copies.py
-    covers: [replicator]
-    alters: true
-    lab: cluster
   # Users and about a minute of faults, judged by a model (tests/torture/README.md).
   torture:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
-    lab: cluster
-  torture-internet:
-    run: >-
-      lab/enter python -m tests.torture --seed 3 --minutes 1
-      --faults "$(echo {rspamd,senders,valkey,unbound,postsrsd}-{killed,frozen})"
-    covers: [rspamd, valkey, unbound, postsrsd]
-    lab: cluster
-  torture-lmtp:
-    run: lab/enter python -m tests.torture --seed 7 --minutes 0 --faults "lmtp-killed lmtp-frozen"
-    covers: [postfix]
-    lab: cluster
-  torture-leader:
-    run: lab/enter python -m tests.torture --seed 4 --minutes 1 --faults "leader-isolated leader-patroni-frozen"
-    covers: [postgresql]
     lab: cluster
   torture-restore:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore
@@ -735,14 +743,6 @@ parts:
              tests/e2e/test_nodes_come_and_go.py]
     alters: true
     lab: three
-
-  # ---- three machines with Internet mail ----
-  fourth-mailserver:
-    run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
-    covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', 'tests/layouts/internet/*']
-    reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
-    alters: true
-    lab: internet
 
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [wiring, overlay, host_firewall], lab: hoster}
