@@ -294,6 +294,33 @@ def test_an_erasure_that_the_second_copy_missed_fails_and_is_completed_later(arc
     assert not archive.problems("check", "repair") and not archive.file(number, copy=True).exists()
 
 
+@pytest.fixture(name="returned")
+def fixture_returned(archive):
+    """Two messages. The first was erased by the last entry, and its file is there again."""
+    archive.configure(second_copy="")
+    numbers = [archive.add(mail("erased")), archive.add(mail("other"))]
+    content = archive.file(numbers[0]).read_bytes()
+    assert not archive.problems("erase", subject="erased", confirm=1)
+    archive.file(numbers[0]).write_bytes(content)
+    return numbers
+
+
+def test_the_file_of_an_erased_message_is_deleted_only_by_a_repair(archive, returned):
+    assert "is still there" in archive.problems("check") and present(archive, returned) == [True, True]
+    assert not archive.problems("check", "repair") and present(archive, returned) == [False, True]
+
+
+def test_a_repair_deletes_nothing_on_the_word_of_a_damaged_record(archive, returned):
+    [erasure] = (
+        entry
+        for entry in chain.entries(archive.root, chain.START, chain.end(archive.root).number)
+        if entry.type == "erasure"
+    )
+    archive.file(erasure.number).write_bytes(records.prepare("erasure", {"numbers": returned}).compressed)
+    assert archive.file(erasure.number).name in archive.problems("check", "repair")
+    assert present(archive, returned) == [True, True]
+
+
 def test_periods():
     leap_day = calendar.timegm((2024, 2, 29, 12, 0, 0))
     assert removal.expires_at(leap_day, "1y") == calendar.timegm((2025, 3, 1, 12, 0, 0))

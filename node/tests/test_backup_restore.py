@@ -80,6 +80,40 @@ def test_a_replay_of_the_queue_journal_stands_for_its_original():
         assert wanted.counts() == expected and not wanted.lacking(*mailbox({"INBOX": "r", "Work": "a"}))
 
 
+def live_mailbox(contents):
+    """It records what it is told to do, and does not change."""
+    folders, messages = mailbox(contents)
+    return mock.Mock(folders=lambda: folders, messages=lambda: messages)
+
+
+def test_a_staged_message_is_expunged_only_if_an_ordinary_folder_has_it():
+    contents = {"INBOX": "a", DELETED: "b", STAGED: "abc", f"{plan.STAGING_PREFIX}notes": "a"}
+    live = live_mailbox(contents)
+    transfer.carry_out(planned(contents), live, mock.Mock(), True, mock.Mock())
+    assert live.method_calls == [
+        mock.call.expunge(STAGED, [1]),
+        mock.call.subscribe("Restored"),
+        mock.call.create("Restored"),
+        mock.call.move(STAGED, [2, 3], "Restored"),
+        mock.call.delete_empty(STAGED),
+    ]
+
+
+def test_a_staged_message_stays_if_the_user_has_deleted_its_twin_during_the_restore():
+    live = live_mailbox({"INBOX": "", STAGED: "a"})
+    transfer.carry_out(planned({"INBOX": "a", STAGED: "a"}), live, mock.Mock(), True, mock.Mock())
+    live.expunge.assert_called_once_with(STAGED, [])
+    live.move.assert_called_once_with(STAGED, [1], "Restored")
+
+
+def test_nothing_staged_is_removed_after_a_restore_that_lacks_messages():
+    contents = {"INBOX": "a", STAGED: "ab"}
+    live = live_mailbox(contents)
+    with pytest.raises(Problem, match="1 of 1 messages are not in the mailbox"):
+        transfer.carry_out(planned(contents, {"INBOX": "ab"}), live, mock.Mock(), True, mock.Mock())
+    assert not live.expunge.called and not live.delete_empty.called
+
+
 def test_the_result_is_counted():
     wanted = planned({DELETED: "a"}, {"INBOX": "ab"})
     assert (

@@ -142,3 +142,14 @@ def test_only_the_temporary_directories_of_ended_processes_are_deleted(settings)
     with state.scratch(settings) as in_use:
         state.remove_abandoned(settings)
         assert sorted(os.listdir(settings.work)) == [os.path.basename(in_use), "other"]
+
+
+@pytest.mark.parametrize(
+    ("target", "only", "deletes"), [("work", [], True), ("work", ["a.test/anna"], False), ("new", [], False)]
+)
+def test_restic_deletes_in_a_target_only_to_make_all_of_it_equal(settings, monkeypatch, target, only, deletes):
+    given, path = [], f"{settings.folder}/{target}"
+    monkeypatch.setattr(archive, "restic", lambda *_, options, **_rest: given.extend(options))
+    snapshot = archive.Snapshot(datetime.datetime.now(datetime.UTC), "first", "/present", "1")
+    assert archive.bring(settings, snapshot, "mail", path, only=only)
+    assert f"--target={path}" in given and ("--delete" in given) == deletes

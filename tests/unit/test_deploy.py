@@ -184,6 +184,31 @@ def test_prune_deletes_only_an_empty_parent(root):
     assert tree(root).keys() == {"b", "b/theirs"}
 
 
+def test_only_deletes_other_files_but_no_directory_and_no_target_of_a_link(root):
+    deploy(root, {"path": "{item}", "each": ["maps/a.db", "maps/stray", "maps/below/file", "target"], "content": "x"})
+    (root / "maps/link").symlink_to(root / "target")
+    before = tree(root).keys()
+    deploy(root, {"path": "maps", "state": "directory"})
+    assert tree(root).keys() == before
+    deploy(root, {"path": "maps", "state": "directory", "only": ["*.db"]})
+    assert tree(root).keys() == before - {"maps/stray", "maps/link"}
+
+
+def test_purge_refuses_a_directory_with_a_mount_point_in_it(root, monkeypatch):
+    deploy(root, {"path": "cache/disk/1", "content": "message"})
+    monkeypatch.setattr(os.path, "ismount", lambda path: str(path) == f"{root}/cache/disk")
+    with pytest.raises(DeployError, match="found a mount point"):
+        deploy(root, {"path": "cache", "state": "absent", "purge": True})
+    assert (root / "cache/disk/1").exists()
+
+
+def test_a_new_file_deletes_only_its_own_temporary_files(root):
+    for name in (".[a].1.ha-mail-new", ".a.1.ha-mail-new", ".[a].1.swp"):
+        (root / name).touch()
+    deploy(root, {"path": "[a]", "content": "x"})
+    assert tree(root).keys() == {"[a]", ".a.1.ha-mail-new", ".[a].1.swp"}
+
+
 def test_force_false_keeps_the_content(root):
     (root / "spool").write_text("queued")
     deploy(root, {"path": "spool", "content": "", "force": False, "mode": "0600"})

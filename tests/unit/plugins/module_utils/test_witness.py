@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import shutil
 
 import pytest
 
@@ -178,3 +179,13 @@ def test_the_log_stays_if_a_second_observation_does_not_confirm_the_removal(monk
     monkeypatch.setattr(witness_host.time, "sleep", lambda _seconds: setattr(machine, "others", ALL))
     machine.host.converge(restart=False)
     assert not machine.host.done and machine.log.exists()
+
+
+@pytest.mark.parametrize(("listed", "removed"), [(ALL, [{"ID": str(IDS[A])}]), (WITHOUT_A, [])])
+def test_a_member_without_a_log_removes_only_its_own_entry(monkeypatch, tmp_path, listed, removed):
+    machine, asked = Machine(tmp_path, monkeypatch), []
+    shutil.rmtree(tmp_path / "member")
+    machine.others, admit = listed, machine.membership
+    machine.membership = lambda *request: asked.append(request[1:]) or admit(*request)
+    assert machine.host.converge(restart=False) == []
+    assert [body for verb, body in asked if verb == "remove"] == removed
