@@ -8,7 +8,7 @@ import time
 import pytest
 from archive_site import NOON, mail
 
-from ha_mail.archive import chain, directory, feed, mailboxes, records, removal, store
+from ha_mail.archive import chain, directory, feed, heads, mailboxes, records, removal, store
 from ha_mail.transfer.store import Message as StoredMessage
 
 DAY = 86400
@@ -319,6 +319,30 @@ def test_a_repair_deletes_nothing_on_the_word_of_a_damaged_record(archive, retur
     archive.file(erasure.number).write_bytes(records.prepare("erasure", {"numbers": returned}).compressed)
     assert archive.file(erasure.number).name in archive.problems("check", "repair")
     assert present(archive, returned) == [True, True]
+
+
+@pytest.mark.parametrize("has_second_copy", [True, False])
+def test_a_repair_discards_nothing_for_a_rewritten_chain(archive, has_second_copy):
+    if not has_second_copy:
+        archive.configure(second_copy="")
+    kept, last = archive.add(mail("kept")), archive.add(mail("replaced by an erasure"))
+    heads.seal(archive.settings)
+    archive.push()
+    original = archive.file(last).read_bytes()
+    entries = list(chain.entries(archive.root, chain.START, last))
+    forged = records.prepare("erasure", {"numbers": [kept]})
+    archive.file(last).write_bytes(forged.compressed)
+    entries[-1] = entries[-1]._replace(
+        type="erasure", key="", file=chain.digest(forged.compressed), content=forged.content_hash
+    )
+    for path in archive.root.glob("manifest/*"):
+        path.unlink()
+    chain.append(archive.root, entries)
+    assert "The chain was rewritten" in archive.problems("check", "repair")
+    assert archive.file(kept).exists()
+    if has_second_copy:
+        assert archive.file(kept, copy=True).exists()
+        assert archive.file(last, copy=True).read_bytes() == original
 
 
 def test_periods():

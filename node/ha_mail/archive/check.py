@@ -56,6 +56,8 @@ class Check:
     def __init__(self, settings: Settings, shares: int = 1, share: int = 0, repair: bool = False) -> None:
         self.settings, self.root, self.result = settings, settings.root, Result()
         self.shares, self.share, self.repair = shares, share, repair
+        # Only a chain that agrees with its signed heads is evidence for deleting a file or overwriting the second copy.
+        self.may_discard = False
         self.removed, self.intact_heads, self.unindexed = bytearray(), list[pathlib.Path](), 0
         self.intact, self.gone, self.damaged = array.array("q"), array.array("q"), array.array("q")
 
@@ -111,7 +113,7 @@ class Check:
         if self.removed[entry.number] and entry.type == records.MESSAGE:
             self.gone.append(entry.number)
             if (path := self.root / records.path_of(entry.number)).exists():
-                if self.repair:
+                if self.may_discard:
                     path.unlink()
                     self.result.repaired += 1
                 else:
@@ -177,40 +179,40 @@ class Check:
                     self.result.add(f"{self.root / records.path_of(number)} is damaged or missing in both copies.")
             del self.damaged[: len(batch)]
 
-    def _compare_files(self, mirror: Mirror, names: list[str], may_repair: bool) -> None:
+    def _compare_files(self, mirror: Mirror, names: list[str]) -> None:
         options = "--dry-run", "--checksum", "--out-format=%n", f"{self.root}/", mirror.place
         different = [name for name in mirror.rsync(*options, names=names).split() if not name.endswith("/")]
-        if self.repair and may_repair:
+        if self.may_discard:
             mirror.send(self.root, different)
             self.result.repaired += len(different)
         else:
             for name in different:
                 self.result.add(f"{mirror.place}{name} is missing or differs, in the second copy.")
 
-    def _compare_copy(self, mirror: Mirror, is_chain_sound: bool) -> None:
+    def _compare_copy(self, mirror: Mirror) -> None:
         copied = mirror.position().number
         self._restore_records(mirror)
         for batch in _batches(self.intact):
-            self._compare_files(mirror, [records.path_of(number) for number in batch if number <= copied], True)
+            self._compare_files(mirror, [records.path_of(number) for number in batch if number <= copied])
         full = range(0, (copied + 1) // chain.SEGMENT_ENTRIES * chain.SEGMENT_ENTRIES, chain.SEGMENT_ENTRIES)
         names = [f"heads/{path.name}" for path in self.intact_heads if int(path.stem) <= copied]
-        self._compare_files(mirror, [*map(chain.path_of, full), *names], is_chain_sound)
+        self._compare_files(mirror, [*map(chain.path_of, full), *names])
         # The last file is longer here.
         if copied and (copied + 1) % chain.SEGMENT_ENTRIES:
             name = chain.path_of(copied)
             theirs = mirror.fetch([name]) / name
             ours = b"".join(chain.segment(self.root, copied)[: copied % chain.SEGMENT_ENTRIES + 1])
             if not theirs.exists() or not theirs.read_bytes().startswith(ours):
-                if self.repair and is_chain_sound:
+                if self.may_discard:
                     mirror.send_manifest(Position(copied - 1, ""), Position(copied, ""))
                     self.result.repaired += 1
                 else:
                     self.result.add(f"{mirror.place}{name} is missing or differs, in the second copy.")
         for batch in _batches(self.gone):
-            said = mirror.delete(batch, "--itemize-changes", *([] if self.repair else ["--dry-run"]))
+            said = mirror.delete(batch, "--itemize-changes", *([] if self.may_discard else ["--dry-run"]))
             for line in (line for line in said.splitlines() if line.startswith("*deleting")):
-                self.result.repaired += self.repair
-                if not self.repair:
+                self.result.repaired += self.may_discard
+                if not self.may_discard:
                     self.result.add(f"{mirror.place}{line.split()[-1]} was removed here, and is in the second copy.")
 
     def run(self) -> Result:
@@ -227,12 +229,12 @@ class Check:
             with state.lock(self.settings, "chain"):
                 end = chain.end(self.root)
             self._walk(end, signed)
-        is_chain_sound = result.problem_count == before
+        self.may_discard = self.repair and result.problem_count == before
         with result.noting():
             self._verify_records()
         if self.settings.second_copy:
             with result.noting(), second_copy.opened(self.settings) as mirror:
-                self._compare_copy(mirror, is_chain_sound)
+                self._compare_copy(mirror)
         if count := len(list(self.root.glob(f"{second_copy.UNCHAINED}/*"))):
             result.add(
                 f"{self.root / second_copy.UNCHAINED} has {count} records that the rebuild found without an entry. "
