@@ -14,7 +14,8 @@ from tests.support.lab import MAILSERVERS
 from tests.support.lab.directory import users
 from tests.support.lab.ledger import ledger
 from tests.support.lab.operations import empty_machine, playbook
-from tests.support.lab.replication import SERVICE, TUNNEL, all_same, holders, mails, states, until
+from tests.support.lab.replication import SERVICE, TUNNEL, all_same, holders, mails, settled, states, until
+from tests.support.mail import count_stored, deliver_on, new_mark
 from tests.support.nodes import on
 
 RUNS = int(os.environ.get("RUNS") or 1)
@@ -105,10 +106,19 @@ def cut_with_mail_on_both_sides(node):
 
 def lost_while_comparing(node):
     """It has mail that the other holders lack, and they take more before it is back."""
+    until(settled, 240, f"{node} is the primary of its seats")
+    user = next(user for user in users() if holders(user)[0] == node)
+    subject = new_mark()
+    # Without the replicator only an opened mailbox takes mail, and the ledger may not have opened one since a handover.
+    assert deliver_on(node, new_mark(), user) == 0
     on(node, "systemctl", "stop", SERVICE)
+    # Above 1 MiB a message needs a transfer of its own, at which the network is cut.
+    assert deliver_on(node, subject, user, ("x" * 76 + "\n") * 30_000) == 0
     time.sleep(LASTS)
     on(node, "timeout", "30", "python3", "-c", CUT_WHILE_CATCHING_UP)
     lose(node)
+    until(lambda: caught_up() and serves(node), 240, f"{node} is back")
+    assert count_stored(user, subject) == 1
 
 
 def one_holder_after_the_other(node):
