@@ -3,7 +3,6 @@
 Runs on the control host of a lab (LAB) that is up, with accounts, under the loss ledger. Each step is one command, as a user gives it.
 """
 
-import contextlib
 import functools
 import json
 import os
@@ -108,18 +107,15 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         assert_no_page(started)
 
 
-# Thirteen nodes and the ledger are more than two processors can bear, so the databases come and go without it.
-@pytest.mark.parametrize(
-    "grown, nodes, watched", [("third-loadbalancer", ["lb3"], True), ("five-databases", ["db4", "db5"], False)]
-)
-def test_others_come_and_go(grown, nodes, watched):
+@pytest.mark.parametrize("grown, nodes", [("third-loadbalancer", ["lb3"]), ("five-databases", ["db4", "db5"])])
+def test_others_come_and_go(grown, nodes):
     inventory = [*INVENTORY, "-i", f"inventories/lab/files/{grown}.yml"]
     leaving = ["-e", f"node={','.join(nodes)}"]
     started = time.time()
     try:
         for node in nodes:
             empty_machine(node, inventory)
-        with ledger("others") if watched else contextlib.nullcontext():
+        with ledger("others"):
             said = timed("add-node", inventory=inventory)
             assert all(node in said for node in nodes)
             assert "FULL STRENGTH" in wait_until_healthy(inventory=inventory)
