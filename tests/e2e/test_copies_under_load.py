@@ -12,7 +12,7 @@ import pytest
 from tests.support import nodes
 from tests.support.lab import MAILSERVERS
 from tests.support.lab.directory import users
-from tests.support.lab.ledger import ledger
+from tests.support.lab.ledger import ledger, wait_between_outbound_messages
 from tests.support.lab.operations import empty_machine, playbook
 from tests.support.lab.replication import SERVICE, TUNNEL, all_same, holders, mails, settled, states, until
 from tests.support.mail import count_stored, deliver_on, new_mark
@@ -115,6 +115,7 @@ def lost_while_comparing(node):
     # Above 1 MiB a message needs a transfer of its own, at which the network is cut.
     assert deliver_on(node, subject, user, ("x" * 76 + "\n") * 30_000) == 0
     time.sleep(LASTS)
+    wait_between_outbound_messages("copies")
     on(node, "timeout", "30", "python3", "-c", CUT_WHILE_CATCHING_UP)
     lose(node)
     until(lambda: caught_up() and serves(node), 240, f"{node} is back")
@@ -122,8 +123,10 @@ def lost_while_comparing(node):
 
 
 def one_holder_after_the_other(node):
+    wait_between_outbound_messages("copies")
     lose(node)
     until(lambda: caught_up() and serves(node), 240, f"{node} has all that came meanwhile")
+    wait_between_outbound_messages("copies")
     lose(after(node))
 
 

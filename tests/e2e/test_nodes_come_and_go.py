@@ -4,7 +4,6 @@ Runs on the control host of a lab (LAB) that is up, with accounts, under the los
 """
 
 import functools
-import json
 import os
 import signal
 import time
@@ -13,7 +12,7 @@ import pytest
 
 from tests.support import nodes, playbooks
 from tests.support.lab.alerts import received
-from tests.support.lab.ledger import ledger
+from tests.support.lab.ledger import ledger, wait_between_outbound_messages
 from tests.support.lab.operations import INVENTORY, empty_machine, playbook, timed, wait_until_healthy
 from tests.support.nodes import kill, remove
 
@@ -39,22 +38,6 @@ def cut_short(name, *words, inventory):
             os.killpg(half.pid, signal.SIGKILL)
             break
     assert half.wait() == -signal.SIGKILL, f"{name}.yml ended before its first change:\n{''.join(output)[-5000:]}"
-
-
-def wait_between_outbound_messages(name):
-    """A crash just after a delivery to another system repeats that delivery (docs/architecture.md).
-
-    The ledger fails on that, and would send its first outbound message at the moment of the crash.
-    """
-    for _ in range(120):
-        lines = on("outside", "cat", f"/var/lib/ha-mail-ledger/{name}/ledger.jsonl")
-        events = map(json.loads, lines.split("\n")[:-1])
-        sent = [event["t"] for event in events if event.get("p") == "outbound"]
-        # At the lab's rate, the next one follows after about 10 s.
-        if sent and 5 < time.time() - sent[-1] < 7:
-            return
-        time.sleep(1)
-    pytest.fail("the ledger made no pause of 5 s after an outbound message")
 
 
 def test_a_mailserver_that_burnt_is_rebuilt():

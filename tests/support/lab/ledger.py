@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import json
+import time
 from collections.abc import Iterator
 from typing import Any
 
 from .. import ROOT, nodes
+from ..waiting import wait_for
 from .operations import TIMEOUT_SECONDS, playbook
 
 # Generous, because Ansible takes the CPUs from the nodes.
@@ -36,3 +38,18 @@ def ledger(name: str) -> Iterator[None]:
     print(f"\n{name}: {report['messages']['sent']} messages, {json.dumps(report['verdict'])}")
     assert report["verdict"]["ok"]
     assert_available(report)
+
+
+def wait_between_outbound_messages(name: str) -> None:
+    """A crash within a second of a delivery to another system repeats that delivery (docs/architecture.md).
+
+    The ledger fails on that, and sends its first outbound message just when a test is ready to crash a node.
+    """
+
+    def is_between() -> bool:
+        lines = nodes.on("outside", "cat", f"/var/lib/ha-mail-ledger/{name}/ledger.jsonl")
+        sent = [event["t"] for event in map(json.loads, lines.split("\n")[:-1]) if event.get("p") == "outbound"]
+        # At the lab's rate, the next one follows after about 10 s.
+        return bool(sent) and 2 < time.time() - sent[-1] < 5
+
+    wait_for(is_between, 120, "a pause of 2 s after an outbound message of the ledger", interval=1)
