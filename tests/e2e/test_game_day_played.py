@@ -9,6 +9,7 @@ import select
 import signal
 import subprocess
 import sys
+import time
 
 import pytest
 
@@ -135,6 +136,8 @@ def test_the_next_run_restores_the_lab_after_a_kill(cluster, start):
 def test_ctrl_c_restores_the_lab(start):
     terminal = start(10)
     assert " PAGE " in terminal.read()
+    # Python's input() misses a signal that arrives between its prompt and its read. No person is that quick.
+    time.sleep(1)
     terminal.process.send_signal(signal.SIGINT)
     assert "The lab is healthy." in terminal.read()
     assert terminal.process.wait(10) == 130
