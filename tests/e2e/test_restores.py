@@ -220,7 +220,11 @@ def test_a_damaged_backup_is_no_proof(command, again, sentence):
         )
     time.sleep(3)
     with damaged(command, again):
-        result, said = playbook("prove-restore", check=False)
+        arguments = []
+        if "archive.key" in command:
+            assert "Different: backup_archive" in playbook("prove-restore", code=2)[1]
+            arguments = ["-e", "mail_secrets_replace=backup_archive"]  # past the comparison of secrets, to restic
+        result, said = playbook("prove-restore", *arguments, check=False)
         assert result.returncode == 2 and sentence in said, said[-3000:]
         found = json.loads((ROOT / ".cache/backups/ops1.json").read_text())
         assert (
