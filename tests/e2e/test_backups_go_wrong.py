@@ -5,8 +5,8 @@ Runs on the control host of a lab (LAB) that is up, with accounts.
 
 import functools
 import json
+import re
 import subprocess
-import time
 
 import pytest
 
@@ -17,6 +17,7 @@ from tests.support.lab.directory import database_leader
 
 ANNA = "anna@alpha.test"
 ROOM = "/var/tmp/small"
+DSYNC = "doveadm .*backup .*tcps:"
 
 on = functools.partial(nodes.on, timeout=600)
 
@@ -27,13 +28,25 @@ def backup():
     return done.returncode == 0, done.stderr
 
 
-def begin():
-    """One that has begun."""
+def begin(program=DSYNC):
+    """Start a backup, and stop the first of its programs that matches, for a whole backup takes about a second.
+
+    Returns the backup, and the command lines of what is stopped.
+    """
     put(ANNA, "Test", "something new")
+    script = f"echo; until pkill -STOP -u ha-mail-backup -f '{program}'; do :; done"
+    watcher = nodes.start("ops1", "timeout", "60", "sh", "-c", script, stdout=subprocess.PIPE)
+    watcher.stdout.readline()
     started = nodes.start("ops1", *PROGRAM, "run", stderr=subprocess.PIPE)
-    time.sleep(1.5)
+    watcher.communicate(timeout=90)
+    assert watcher.returncode == 0, f"the backup did not start {program}"
+    stopped = on("ops1", "pgrep", "--list-full", "-u", "ha-mail-backup", "-f", program)
     assert started.poll() is None, "it was over before anything could go wrong"
-    return started
+    return started, stopped
+
+
+def resume():
+    on("ops1", "pkill", "-CONT", "-u", "ha-mail-backup")
 
 
 def whole_again():
@@ -77,7 +90,7 @@ def test_a_full_disk():
 
 
 def test_the_backup_host_dies():
-    started = begin()
+    started, _stopped = begin()
     nodes.power_off("ops1")
     started.communicate(timeout=60)
     nodes.power_on("ops1", timeout=600)
@@ -87,23 +100,30 @@ def test_the_backup_host_dies():
 
 
 def test_a_mailserver_dies():
-    started = begin()
-    nodes.power_off("mail3")
+    """The one from which a mailbox is being fetched."""
+    started, stopped = begin()
+    seat = re.search(r"tcps:([\d.]+):", stopped)[1]
+    [primary] = [node for node in ("mail1", "mail2", "mail3") if on(node, "ip", "-o", "address", "show", "to", seat)]
+    nodes.power_off(primary)
     try:
+        resume()
         said = started.communicate(timeout=300)[1]
         # Seats are with others within seconds, so nobody's mail is left out.
         assert started.returncode == 0, said
     finally:
-        nodes.power_on("mail3", timeout=600)
+        nodes.power_on(primary, timeout=600)
     whole_again()
 
 
 def test_another_database_leads():
     """While the directory is copied whole."""
     on("ops1", "sh", "-c", f"rm -rf {BACKUPS}/present/directory/base")
-    started = begin()
     now = database_leader(timeout=600)
-    on(now, "patronictl", "switchover", "--leader", now, "--force")
+    started, _stopped = begin("pg_basebackup")
+    try:
+        on(now, "patronictl", "switchover", "--leader", now, "--force")
+    finally:
+        resume()
     said = started.communicate(timeout=300)[1]
     if started.returncode:
         assert "Directory: " in said
