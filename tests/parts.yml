@@ -771,19 +771,31 @@ parts:
     run: lab/enter pytest -qs tests/e2e/test_site_alerts.py
     covers: [tests/e2e/test_site_alerts.py]
     lab: two-sites
-  disaster-recovery:
-    run: lab/enter pytest -q -x tests/e2e/test_disaster_recovery.py
+  # A failure of these parts may leave the other site active.
+  site-switch:
+    run: lab/enter pytest -q -x tests/e2e/test_disaster_recovery.py -k 'not (cut_line or lone_site)'
     covers: [site_agent]
-    reads: [docs/disaster-recovery.md]
+    alters: true
+    lab: two-sites
+  disaster-recovery:
+    run: lab/enter pytest -q -x tests/e2e/test_disaster_recovery.py -k 'cut_line or lone_site'
+    covers: [site_agent]
+    alters: true
     lab: two-sites
   site-backups:
     run: lab/enter pytest -q -x tests/e2e/test_site_backups.py
     covers: [node/ha_mail/backup/periods.py]
+    alters: true
     lab: two-sites
   role-archive: {run: lab/enter molecule verify -s archive, covers: [archive], lab: two-sites}
   site-operations:
-    run: lab/enter pytest -q -x tests/e2e/test_site_operations.py
+    run: lab/enter pytest -q -x tests/e2e/test_site_operations.py -k 'not (fenced or new_machine)'
     covers: [site_agent, upgrade, site, playbooks/tasks/check-site.yml]
+    lab: two-sites
+  site-replacement:
+    run: lab/enter pytest -q -x tests/e2e/test_site_operations.py -k 'fenced or new_machine'
+    covers: [site_agent, site, playbooks/tasks/check-site.yml]
+    alters: true
     lab: two-sites
   # Each site fault under load (tests/torture/README.md). Most change the active site, so both directions are played.
   two-sites-torture:
@@ -794,7 +806,7 @@ parts:
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
     lab: site-faults
   torture-archive-sites:
-    run: lab/enter python -m tests.torture --seed 5 --minutes 0 --faults "site-switch archive-destroyed site-switch"
+    run: lab/enter python -m tests.torture --seed 5 --minutes 0 --faults "site-switch site-switch archive-destroyed"
     covers: [archive, 'tests/torture/*archive.py']
     lab: site-faults
   # These add the witness to the lab, so parts that expect none belong above them.
@@ -828,10 +840,14 @@ parts:
     bare: true
   # The README's path on stock machines, as a sudo user with encrypted secrets, over plain ssh.
   first-site:
-    run: FAST=0 LAYOUT=hoster LAB=first-test lab/enter pytest -qsx tests/e2e/test_first_site.py
-    covers: [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
-             'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', 'plugins/*new_site*', monitoring, prober, node_monitor]
+    run: tests/run-first-site build
+    covers: &first_site [overlay, base, certificates, upgrade, new_machine, 'tools/new*', 'inventories/hoster/*',
+                         'playbooks/upgrade*', 'plugins/*/*upgrade*', 'plugins/lookup/*', 'plugins/*new_site*',
+                         monitoring, prober, node_monitor, tests/run-first-site, tests/e2e/test_first_site.py]
+    together: &first_site_parts [first-site, first-site-routine, first-site-recovery]
     bare: true
+  first-site-routine: {run: tests/run-first-site routine, covers: *first_site, together: *first_site_parts}
+  first-site-recovery: {run: tests/run-first-site recovery, covers: *first_site, together: *first_site_parts}
   # From the tarball and from git, as an ordinary user who cannot read the checkout.
   installed-release:
     run: >-
@@ -907,16 +923,24 @@ parts:
   # ---- the newest ansible-core, which needs Python 3.13 ----
   newest-playbooks:
     run: >-
-      tests/with-newest-ansible lab/enter tests/run-unit tests/unit/test_{pins,ansible_internals}.py
+      tests/with-newest-ansible tools/run tests/run-unit tests/unit/test_{pins,ansible_internals}.py
       tests/playbooks/test_{ansible_facts,compiled_templates,preflight,preload,run_playbook,screen,secrets,cluster_lock}.py
     reads: [tests/unit/test_pins.py, tests/unit/test_ansible_internals.py, 'tests/playbooks/*', 'tests/support/*.py']
     covers: &newest [tests/with-newest-ansible, .config/requirements-newest.txt, 'plugins/*/_startup/*']
   newest-first-site:
-    run: >-
-      FAST=0 LAYOUT=hoster LAB=first-test tests/with-newest-ansible
-      lab/enter pytest -qsx tests/e2e/test_first_site.py
-    covers: *newest
+    run: tests/with-newest-ansible tests/run-first-site build
+    covers: &newest_first_site [tests/with-newest-ansible, .config/requirements-newest.txt, 'plugins/*/_startup/*',
+                                tests/run-first-site, tests/e2e/test_first_site.py]
+    together: &newest_first_site_parts [newest-first-site, newest-first-site-routine, newest-first-site-recovery]
     bare: true
+  newest-first-site-routine:
+    run: tests/with-newest-ansible tests/run-first-site routine
+    covers: *newest_first_site
+    together: *newest_first_site_parts
+  newest-first-site-recovery:
+    run: tests/with-newest-ansible tests/run-first-site recovery
+    covers: *newest_first_site
+    together: *newest_first_site_parts
   newest-upgrade: {run: tests/with-newest-ansible tests/upgrade-from 53e58ff, covers: *newest, bare: true}
 
 # What all commands find in their environment.

@@ -43,6 +43,8 @@ class OrdinaryUser:
             packages.append("mitogen")
             strategies = shutil.copytree(ROOT / "lab/strategy_plugins", directory / "strategy_plugins")
             self.environment |= {"ANSIBLE_STRATEGY": "mitogen_untied", "ANSIBLE_STRATEGY_PLUGINS": str(strategies)}
+            # As docs/installation.md sets it for Mitogen.
+            self.environment["ANSIBLE_TIMEOUT"] = "30"
         subprocess.run([Path(sys.executable).resolve(), "-m", "venv", "--without-pip", venv], check=True)
         subprocess.run(
             [

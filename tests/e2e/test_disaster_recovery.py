@@ -3,10 +3,8 @@
 import re
 import uuid
 
-from tests.support import ROOT
 from tests.support.lab.two_sites import (
     SITES,
-    executed,
     find,
     link,
     power,
@@ -18,8 +16,6 @@ from tests.support.lab.two_sites import (
     wait_for_modes,
 )
 from tests.support.waiting import wait_for
-
-DOCUMENTED = re.findall(r"^ansible-playbook -i (.*)$", (ROOT / "docs/disaster-recovery.md").read_text(), re.MULTILINE)
 
 
 def test_adding_the_site_again_changes_nothing():
@@ -93,7 +89,3 @@ def test_a_lone_site_is_forced_open():
 def test_the_drill_passes():
     run("site_a mail.ha.drill_site")
     wait_for_modes(site_a="active", site_b="passive")
-
-
-def test_every_documented_command_has_run():
-    assert set(DOCUMENTED) <= executed

@@ -72,7 +72,7 @@ def wait_until_healthy():
         lambda: playbook("check-health", check=False).returncode == 0,
         300,
         "the cluster is fully redundant",
-        interval=0.2,
+        interval=5,
     )
 
 

@@ -83,6 +83,8 @@ def entries():
         f"dn: cn=team,{UNIT}\nobjectClass: groupOfNames\nobjectClass: extensibleObject\ncn: team\nmail: team@{DOMAIN}\n"
     )
     group += f"member: CN=p1, {UNIT}\nmember: cn=p2,{UNIT}\n"
+    # A recent synchronization keeps the timer from copying the entries before the first test has looked.
+    sql("INSERT INTO mail.ldap_sync VALUES (true, now(), '{}') ON CONFLICT (only_row) DO UPDATE SET time = now()")
     add(
         f"dn: {UNIT}\nobjectClass: organizationalUnit\nou: {DOMAIN}\n\n"
         + "".join(person(f"p{n}") for n in range(PEOPLE))
@@ -94,7 +96,6 @@ def entries():
 
 
 def test_all_pages_are_copied_and_a_second_run_changes_nothing():
-    sql("INSERT INTO mail.ldap_sync VALUES (true, now(), '{}') ON CONFLICT (only_row) DO UPDATE SET time = now()")
     assert f"account p449@{DOMAIN}: created" in play("sync_ldap", "--check") and enabled() == 0
     sql("DELETE FROM mail.ldap_sync")
     wait_for(lambda: enabled() == PEOPLE, 180, "the timer has synchronized")

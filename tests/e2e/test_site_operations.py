@@ -36,6 +36,7 @@ def fixture_subject():
     return subject
 
 
+@pytest.mark.usefixtures("subject")
 def test_the_bandwidth_limit_delays_a_large_message_and_no_small_one():
     """The lab's 48 Mbit/s are 2 MB/s for each of three nodes. Base64 makes 27 MB of these 20."""
     began = time.monotonic()

@@ -1,5 +1,6 @@
 """Everything that the manual refers to exists: pages, headings, playbooks, plugins and source files."""
 
+import ast
 import functools
 import re
 import subprocess
@@ -106,3 +107,16 @@ def test_messages_and_comments_name_existing_pages_and_headings():
         heading, _, page = reference.rpartition(" in ")
         assert page in PAGES
         assert not heading or heading.strip('"') in headings(page)
+
+
+def test_every_command_of_disaster_recovery_has_a_lab_test_in_which_it_succeeds():
+    page = (ROOT / "docs/disaster-recovery.md").read_text()
+    documented = set(re.findall(r"^ansible-playbook -i (.*)$", page, re.MULTILINE))
+    tested = {
+        node.args[0].value
+        for node in ast.walk(ast.parse((ROOT / "tests/e2e/test_disaster_recovery.py").read_text()))
+        if isinstance(node, ast.Call)
+        and ast.unparse(node.func) == "run"
+        and "succeeds" not in [keyword.arg for keyword in node.keywords]
+    }
+    assert documented and documented <= tested

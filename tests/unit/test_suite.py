@@ -109,7 +109,6 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
         "roles/upgrade/README.md": {"upgrade-failures"},
         "roles/firewall_pair/README.md": {"firewalls-simulated"},
         "docs/first-site.md": {"playbooks"},
-        "docs/disaster-recovery.md": {"disaster-recovery"},
         "docs/runbooks.md": {"monitoring-local", "runbooks"},
     }
     for name in FILES:

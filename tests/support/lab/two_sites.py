@@ -16,7 +16,6 @@ from . import LAB
 
 SITES = {"site_a": ["mail1", "mail2", "mail3"], "site_b": ["far1"]}
 USER = "anna@alpha.test"
-executed: set[str] = set()
 
 
 def run(command: str, succeeds: bool = True, tries: int = 1) -> str:
@@ -28,7 +27,6 @@ def run(command: str, succeeds: bool = True, tries: int = 1) -> str:
     if done.returncode and tries > 1:
         return run(command, succeeds, tries - 1)
     assert (done.returncode == 0) == succeeds, output[-4000:]
-    executed.add(command)
     return output
 
 
