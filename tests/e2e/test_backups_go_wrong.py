@@ -46,7 +46,7 @@ def begin(program=DSYNC):
 
 
 def resume():
-    on("ops1", "pkill", "-CONT", "-u", "ha-mail-backup")
+    on("ops1", "pkill", "-CONT", "-u", "ha-mail-backup", check=False)
 
 
 def whole_again():
@@ -59,6 +59,7 @@ def fixture_good():
     good, said = backup()
     assert good, said
     yield
+    resume()
     on("mail1", "doveadm", "mailbox", "delete", "-s", "-u", ANNA, "Test", check=False)
 
 
@@ -102,7 +103,7 @@ def test_the_backup_host_dies():
 def test_a_mailserver_dies():
     """The one from which a mailbox is being fetched."""
     started, stopped = begin()
-    seat = re.search(r"tcps:([\d.]+):", stopped)[1]
+    seat = on("ops1", "getent", "hosts", re.search(r"tcps:(\S+):", stopped)[1]).split()[0]
     [primary] = [node for node in ("mail1", "mail2", "mail3") if on(node, "ip", "-o", "address", "show", "to", seat)]
     nodes.power_off(primary)
     try:
