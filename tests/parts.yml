@@ -649,10 +649,12 @@ parts:
     run: lab/enter pytest -q tests/e2e/test_encrypted_secrets.py
     covers: [certificates, 'plugins/lookup/*', 'plugins/plugin_utils/secret_files.py']
     lab: cluster
+  # Replaces a mailbox, which a later restore of the site would merge with its earlier backup.
   additional-replicas:
     formerly: further-copies
     run: lab/enter pytest -q -s tests/e2e/test_further_copies.py
     covers: [replicator]
+    alters: true
     lab: cluster
   # Users and about a minute of faults, judged by a model (tests/torture/README.md).
   torture:
