@@ -58,7 +58,8 @@ def execute(request: dict[str, Any]) -> NoReturn:
         os.environ.update(request["environment"])
         sys.argv = request["argv"]
         # Ansible created the server's directory on import. Children that shared it would share its caches.
-        constants.set_constant("DEFAULT_LOCAL_TMP", constants.config.get_config_value("DEFAULT_LOCAL_TMP"))
+        directory = constants.config.get_config_value("DEFAULT_LOCAL_TMP", variables=vars(constants))
+        constants.set_constant("DEFAULT_LOCAL_TMP", directory)
         importlib.import_module(f"ansible.cli.{MODULES[pathlib.Path(sys.argv[0]).name]}").main()
     except SystemExit as end:
         if isinstance(end.code, str):
