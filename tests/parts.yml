@@ -147,8 +147,9 @@ areas:
   node_library: ['plugins/*node_programs*', node/ha_mail/moved.py]
   postfix: [node/ha_mail/socketmap.py,
             'node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
-            node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py]
-  queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py']
+            node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py, node/ha_mail/postfix/queue_events.py]
+  queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py',
+                  node/ha_mail/postfix/queue_events.py]
   node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail/monitoring/verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
                playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,

@@ -16,24 +16,19 @@ In doubt it comes again. Only when nothing can be known at all the answer is "tr
 """
 
 import asyncio
-import contextlib
-import ctypes
 import datetime
 import functools
 import os
 import socket
-import struct
 import sys
 import time
 
 from ha_mail import socketmap
+from ha_mail.postfix.queue_events import IN_DELETE, IN_MOVED_FROM, IN_MOVED_TO, IN_Q_OVERFLOW, QueueEvents
 
 QUEUE = "/var/spool/postfix"
 # Seconds. Both times are whole ones; Postfix waits longer before it tries again (postfix_retry_first).
 TOUCHED = 3
-# inotify(7).
-EVENT = struct.Struct("iIII")
-IN_MOVED_FROM, IN_MOVED_TO, IN_DELETE, IN_Q_OVERFLOW = 0x40, 0x80, 0x200, 0x4000
 # A pause of this process for so long means that the node was frozen. replay-journal.yml accepts a node as lost after twice this time.
 FROZEN_SECONDS = 10
 
@@ -46,26 +41,19 @@ class History:
         self.updated = time.time()
         self.thawed = 0.0
         self.last_cookie = 0
-        libc = ctypes.CDLL(None, use_errno=True)
-        self.events = libc.inotify_init1(os.O_NONBLOCK | os.O_CLOEXEC)
-        self.incoming, self.active = (
-            libc.inotify_add_watch(
-                self.events, os.fsencode(f"{queue}/{stage}"), IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE
-            )
-            for stage in ("incoming", "active")
-        )
-        if min(self.incoming, self.active) < 0:
+        self.events = QueueEvents(queue, ("incoming", "active"), IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE)
+        if self.events.error:
             print(
-                f"{queue} cannot be watched ({os.strerror(ctypes.get_errno())}), so more deliveries are marked than necessary",
+                f"{queue} cannot be watched ({self.events.error}), so more deliveries are marked than necessary",
                 file=sys.stderr,
             )
 
-    def _apply(self, watch: int, mask: int, cookie: int, name: str) -> None:
+    def _apply(self, stage: str, mask: int, cookie: int, name: str) -> None:
         if mask & IN_Q_OVERFLOW:
             self.first_pass.clear()
-        elif watch == self.incoming and mask & IN_MOVED_FROM:
+        elif stage == "incoming" and mask & IN_MOVED_FROM:
             self.last_cookie = cookie
-        elif watch == self.incoming and mask & IN_MOVED_TO and cookie == self.last_cookie:
+        elif stage == "incoming" and mask & IN_MOVED_TO and cookie == self.last_cookie:
             # A new file gets its queue id by a rename within this directory.
             self.first_pass.add(name)
         elif mask & (IN_MOVED_FROM | IN_DELETE):
@@ -77,13 +65,8 @@ class History:
         if now - self.updated > FROZEN_SECONDS:
             self.thawed = now
         self.updated = now
-        with contextlib.suppress(BlockingIOError):
-            while min(self.incoming, self.active) >= 0:
-                data, place = os.read(self.events, 1 << 16), 0
-                while place < len(data):
-                    watch, mask, cookie, length = EVENT.unpack_from(data, place)
-                    place += EVENT.size + length
-                    self._apply(watch, mask, cookie, os.fsdecode(data[place - length : place].rstrip(b"\0")))
+        for event in self.events.read():
+            self._apply(*event)
 
 
 def comes_again(queue_id: str, date: str, queue: str = QUEUE, history: History | None = None) -> bool:

@@ -11,8 +11,11 @@ import time
 from ha_mail.postfix.journal import postfix_log, queue_file
 from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
 from ha_mail.postfix.journal.postfix_log import SENT
+from ha_mail.postfix.queue_events import IN_DELETE, QueueEvents
 
 POLL_SECONDS = 1.0
+# An early round waits for this multiple of the last round's CPU time, which limits them to 5 % of a core.
+EARLY_ROUND_PAUSE_FACTOR = 20
 # While the queue is empty, for the peers that get no copies. Well below the silence after which a replay is allowed.
 IDLE_SECONDS = 5.0
 # A copy is not replaced more often than this: most messages are delivered by then.
@@ -174,11 +177,26 @@ class Following:
         for old in (self.checked, self.copies.sent, self.copies.uncopied):
             for name in old.copy().keys() - waiting.keys() - self.departures.descriptors.copy().keys():
                 old.pop(name, None)
+        self.copies.outbound -= self.copies.outbound - waiting.keys() - self.departures.descriptors.copy().keys()
+
+    def _wait_for_outbound_delivery(self, deletions: QueueEvents, deadline: float) -> None:
+        """Until the peers hear of such a delivery a replay repeats it, and another system stores it twice."""
+        while (seconds_left := deadline - time.monotonic()) > 0:
+            deletions.wait(seconds_left)
+            if {event.name for event in deletions.read()} & self.copies.outbound:
+                return
 
     def run(self, ending: threading.Event) -> None:
         """Until the service ends."""
+        deletions = QueueEvents(self.departures.spool, ["active"], IN_DELETE)
+        if deletions.error:
+            print(f"<4>the queue cannot be watched, so deliveries are reported later: {deletions.error}", flush=True)
         while not ending.is_set():
             began = time.thread_time()
             self.step()
+            cpu_seconds = time.thread_time() - began
             # A long queue is scanned less often.
-            ending.wait(max(POLL_SECONDS, 5 * (time.thread_time() - began)))
+            pause_seconds = max(POLL_SECONDS, 5 * cpu_seconds)
+            deadline = time.monotonic() + pause_seconds
+            ending.wait(min(pause_seconds, EARLY_ROUND_PAUSE_FACTOR * cpu_seconds))
+            self._wait_for_outbound_delivery(deletions, deadline)

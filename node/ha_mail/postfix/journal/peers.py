@@ -15,6 +15,7 @@ from ha_mail import site
 from ha_mail.postfix.journal import queue_file
 from ha_mail.postfix.journal.archive_spool import Spool
 from ha_mail.postfix.journal.departures import Departures
+from ha_mail.postfix.journal.directory import account_of
 from ha_mail.postfix.journal.kept import PIECE, Kept
 from ha_mail.postfix.journal.links import Context, Link
 from ha_mail.postfix.journal.queue_file import Owners
@@ -130,6 +131,8 @@ class Copies:
         self.sent: dict[str, tuple[float, int]] = {}
         # Messages without a copy, and since when.
         self.uncopied: dict[str, float] = {}
+        # Messages with a recipient that is not known as an account.
+        self.outbound: set[str] = set()
 
     def _put(self, peers: list[Peer], name: str, file: BinaryIO, trailer: bytes) -> str:
         """The first of these peers that takes a copy; empty if none does."""
@@ -154,6 +157,8 @@ class Copies:
                 if arriving
                 else self.kept.owners(self.queue, name)
             )
+            if any(account_of(one.address) not in owners for one in message.recipients):
+                self.outbound.add(name)
             trailer = queue_file.trailer(owners)
             self.kept.keep_own(self.queue, name, file, trailer)
             near_name = self._put(self.peers, name, file, trailer) if near else ""
