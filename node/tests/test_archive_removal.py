@@ -321,28 +321,38 @@ def test_a_repair_deletes_nothing_on_the_word_of_a_damaged_record(archive, retur
     assert present(archive, returned) == [True, True]
 
 
-@pytest.mark.parametrize("has_second_copy", [True, False])
-def test_a_repair_discards_nothing_for_a_rewritten_chain(archive, has_second_copy):
+@pytest.mark.parametrize(
+    ("evidence", "has_second_copy"),
+    [("head", True), ("head", False), ("damaged head", False), ("copy", True), ("broken link", True)],
+)
+def test_a_repair_discards_nothing_for_a_rewritten_chain(archive, evidence, has_second_copy):
     if not has_second_copy:
         archive.configure(second_copy="")
-    kept, last = archive.add(mail("kept")), archive.add(mail("replaced by an erasure"))
-    heads.seal(archive.settings)
+    kept, replaced = archive.add(mail("kept")), archive.add(mail("replaced by an erasure"))
+    if evidence == "broken link":
+        archive.add(mail("after it"))
+    head = None if evidence == "copy" else heads.seal(archive.settings)
     archive.push()
-    original = archive.file(last).read_bytes()
-    entries = list(chain.entries(archive.root, chain.START, last))
+    if evidence == "broken link":
+        archive.add(mail("not pushed, so that the push finds the break first"))
+    if evidence == "damaged head":
+        head.write_text("damaged")
+    original = archive.file(replaced).read_bytes()
+    entries = list(chain.entries(archive.root, chain.START, chain.end(archive.root).number))
     forged = records.prepare("erasure", {"numbers": [kept]})
-    archive.file(last).write_bytes(forged.compressed)
-    entries[-1] = entries[-1]._replace(
+    archive.file(replaced).write_bytes(forged.compressed)
+    entries[replaced - 1] = entries[replaced - 1]._replace(
         type="erasure", key="", file=chain.digest(forged.compressed), content=forged.content_hash
     )
     for path in archive.root.glob("manifest/*"):
         path.unlink()
     chain.append(archive.root, entries)
-    assert "The chain was rewritten" in archive.problems("check", "repair")
+    problems = archive.problems("check", "repair")
+    assert "The chain was rewritten" in problems if evidence == "head" else problems
     assert archive.file(kept).exists()
     if has_second_copy:
         assert archive.file(kept, copy=True).exists()
-        assert archive.file(last, copy=True).read_bytes() == original
+        assert archive.file(replaced, copy=True).read_bytes() == original
 
 
 def test_periods():

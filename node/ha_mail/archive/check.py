@@ -56,7 +56,7 @@ class Check:
     def __init__(self, settings: Settings, shares: int = 1, share: int = 0, repair: bool = False) -> None:
         self.settings, self.root, self.result = settings, settings.root, Result()
         self.shares, self.share, self.repair = shares, share, repair
-        # Only a chain that agrees with its signed heads is evidence for deleting a file or overwriting the second copy.
+        # Only a chain that agrees with its signed heads and the second copy is evidence for deleting or overwriting.
         self.may_discard = False
         self.removed, self.intact_heads, self.unindexed = bytearray(), list[pathlib.Path](), 0
         self.intact, self.gone, self.damaged = array.array("q"), array.array("q"), array.array("q")
@@ -224,12 +224,11 @@ class Check:
             with result.noting(), second_copy.opened(self.settings) as mirror:
                 self._recover_heads(mirror)
         signed = self._signed()
-        before = result.problem_count
         with result.noting():
             with state.lock(self.settings, "chain"):
                 end = chain.end(self.root)
             self._walk(end, signed)
-        self.may_discard = self.repair and result.problem_count == before
+        self.may_discard = self.repair and not result.problem_count
         with result.noting():
             self._verify_records()
         if self.settings.second_copy:
