@@ -26,6 +26,12 @@ from .running import FAILED, NO_TIME, PASSED, SKIPPED, Plan, Result, Run, say
 
 # The budget of `make test BASE=commit`.
 LIMIT_SECONDS = 2400
+# Variables that change what a part tests, or where. Only named parts get them.
+TEST_OPTIONS = (
+    *("PYTEST_ADDOPTS", "SEED", "SEEDS", "RUNS", "NODE", "NODES", "ROLES", "TRIPS", "PAIR_BUDGET", "TORTURE_PLAYBOOKS"),
+    *("INVENTORY", "FAULTS", "ALLOWANCE", "HEAL", "LEDGER"),
+    *("ARCHIVE", "MONITORING", "SITES", "WITNESS", "LAB_SITE"),
+)
 
 
 def time_limit(default: float) -> float:
@@ -75,6 +81,8 @@ def save(choice: Choice, used: Suite, commit: str, result: Result) -> None:
     layout = used.labs[part.lab].environment.get("LAYOUT", "") if part.lab else ""
     if part.lab and layout != suite.labs[part.lab].environment.get("LAYOUT", ""):
         say(f"{part.name}: not recorded, because it ran on the layout {layout} and not on its own")
+    elif options := sorted(name for name in TEST_OPTIONS if os.environ.get(name)):
+        say(f"{part.name}: not recorded, because it ran with {', '.join(options)}")
     elif result.verdict == FAILED:
         record.update(part.name, failed=record.now())
     else:
@@ -96,6 +104,8 @@ def save(choice: Choice, used: Suite, commit: str, result: Result) -> None:
 
 def execute(choice: Choice, plan: Plan, asked: list[Part], limit: float, mode: str) -> int:
     """Run a plan and print the summary; returns the exit code."""
+    for name in () if asked else TEST_OPTIONS:
+        os.environ.pop(name, None)
     used = for_run(choice.suite, asked)
     commit = changes.git(ROOT, "rev-parse", "--short", "HEAD") or ""
     usual = {name: entry.seconds for name, entry in choice.entries.items() if entry.checksum}

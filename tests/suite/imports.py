@@ -34,7 +34,9 @@ class Imports:
 
     def used_by(self, command: str, patterns: Iterable[str]) -> tuple[str, ...]:
         """The files that a command names or that patterns match, with all that they import."""
-        pending = self._files.intersection(command.split())
+        modules = [name.replace(".", "/") for name in re.findall(r"-m (tests\.[\w.]+)", command)]
+        programs = [f"{module}{ending}" for module in modules for ending in (".py", "/__main__.py")]
+        pending = self._files.intersection([*command.split(), *programs])
         for pattern in patterns:
             if pattern.startswith("tests/"):
                 pending.update(fnmatch.filter(self._files, pattern))

@@ -11,8 +11,8 @@ from collections.abc import Callable
 from . import changes
 from .parts import ROOT, Part, Suite
 
-# One file for each complete lab, also written by lab/make-lab. Its time is that of the last converge, and its content
-# the name of the part that has altered the lab, if any.
+# One file for each complete lab, also written by lab/make-lab. Its time is the start of the last converge, and its
+# content the name of the part that has altered the lab, if any.
 MARKS = pathlib.Path("/run/ha-mail-labs")
 # The content of that file until the altering part has passed. No other part may use such a lab.
 UNFINISHED = "(unfinished)"
@@ -35,6 +35,7 @@ class Labs:
         self._used: set[str] = set()
         self._broken: set[str] = set()
         self._left_by_bare_part = ""
+        self._prepared_ns = 0
 
     def _name(self, lab: str) -> str:
         return self.suite.labs[lab].environment["LAB"]
@@ -45,6 +46,8 @@ class Labs:
     def _mark_converged(self, lab: str) -> None:
         MARKS.mkdir(parents=True, exist_ok=True)
         self._mark(lab).touch()
+        # A file that changed during the build may have been deployed before that.
+        os.utime(self._mark(lab), ns=(self._prepared_ns, self._prepared_ns))
 
     def _mark_altered(self, lab: str, content: str) -> None:
         converged = self._mark(lab).stat().st_mtime_ns
@@ -105,7 +108,7 @@ class Labs:
         :param build: runs a command in the environment of a lab, and returns whether it succeeded
         :param remove: removes a lab
         """
-        lab = part.lab
+        lab, self._prepared_ns = part.lab, time.time_ns()
         needs_whole_machine = not self.suite.labs[lab].small if lab else part.bare
         if needs_whole_machine:
             self.remove_others(lab, remove)

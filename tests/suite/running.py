@@ -33,6 +33,8 @@ NO_TIME, ALL_TESTS_SKIPPED, NO_LAB = "no time", "all its tests were skipped", "i
 SOME_TESTS_SKIPPED = "some of its tests were skipped; the core runs all of them on every machine"
 # pytest exits with 0 although it ran nothing.
 ONLY_SKIPS = re.compile(r"(=+ )?\d+ skipped(, \d+ (deselected|warnings?))* in \d")
+# pytest prints this also when it is interrupted.
+SOME_FAILED = re.compile(r"\d+ (failed|errors?)\b.* in \d")
 CAUSES = re.compile(r"^(FAILED(?! - RETRYING)|ERROR|E  )|fatal: |error: |^[^ ]+:[0-9]+: ")
 # The screen callback and the torture test print their findings below the line that reports the failure.
 MESSAGE_BELOW = re.compile(r"FAILED!(?:\n.+){1,4}|^FAILED (?!- RETRYING).+(?:\n {4}.+){1,4}", re.MULTILINE)
@@ -167,7 +169,7 @@ class Run:
         seconds = round(self.spent() - began)
         self.labs.finish(part, good)
         hung = seconds > max(HUNG_SECONDS, TIMEOUT_FACTOR * self._duration(part))
-        if not good and self.spent() >= deadline and not hung:
+        if not good and self.spent() >= deadline and not hung and not SOME_FAILED.search(tail(log, 5)):
             return Result(part, SKIPPED, seconds, NO_TIME)
         if good and ONLY_SKIPS.match(tail(log, 1)):
             return Result(part, SKIPPED, seconds, ALL_TESTS_SKIPPED)

@@ -98,6 +98,10 @@ def test_a_part_depends_on_the_test_files_that_it_imports(tmp_path):
         assert checkout.run("--all") == expected
 
 
+def test_a_part_depends_on_the_package_that_it_runs():
+    assert {"torture-lmtp", "torture-leader", "new-site-torture"} <= runs_after("tests/torture/schedule.py")
+
+
 def test_the_core_builds_one_lab():
     core = [part for part in SUITE.parts if part.core]
     assert {part.lab for part in core} == {"", "internet"} and next(part for part in core if part.lab).makes
@@ -381,6 +385,31 @@ def test_a_part_that_overruns_the_budget_is_stopped_and_skipped(tmp_path):
     assert checkout.run(LIMIT="8") == "core a"
     assert checkout.last_line == "1 passed, 0 failed, 1 skipped"
     assert "a" not in checkout.record()
+
+
+def test_a_failed_test_counts_although_its_part_is_stopped_later(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "trap 'echo 1 failed, 2 passed in 8.1s; exit 2' INT; sleep 60"})
+    checkout.write("src/a", "2")
+    assert checkout.run(LIMIT="8", code=1) == "core a"
+    assert checkout.record()["a"]["failed"]
+
+
+def test_options_of_tests_reach_only_named_parts_which_are_then_not_recorded(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": 'echo "${PYTEST_ADDOPTS:-none}" >>"$TRACE"'})
+    assert checkout.run("--all", PYTEST_ADDOPTS="--co") == "core a none"
+    recorded = checkout.record()
+    checkout.write("src/a", "2")
+    assert checkout.run("a", PYTEST_ADDOPTS="--co") == "a --co"
+    assert checkout.record() == recorded and "not recorded, because it ran with PYTEST_ADDOPTS" in checkout.output
+
+
+def test_a_file_that_changed_during_the_build_is_deployed_again(tmp_path):
+    checkout = Checkout(tmp_path, a=ON_LAB)
+    definition = checkout.root / "tests/parts.yml"
+    definition.write_text(definition.read_text().replace('test -z "${NO_LAB:-}"', 'sleep 0.1; touch "${EDITED:-x}"'))
+    assert checkout.run("a", LAB="mine", EDITED="src/a") == "+mine a"
+    assert checkout.run("a", LAB="mine") == "+mine a"
+    assert checkout.run("a", LAB="mine") == "a"
 
 
 def test_a_long_part_shows_progress(tmp_path, monkeypatch, capsys):
