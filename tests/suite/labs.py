@@ -60,11 +60,17 @@ class Labs:
         return self.suite.labs[lab].snapshots and is_recent
 
     def _is_altered_for(self, part: Part) -> bool:
-        """Whether the lab was altered by this part, by one that follows it in the suite, or by one that failed."""
+        """Whether the lab was altered by this part, by one that follows it in the suite, or by one that failed.
+
+        Any alteration counts if the lab has to be converged, which would undo half of it.
+        """
         if part.removes or self.suite.labs[part.lab].borrowed or not self._mark(part.lab).exists():
             return False
         later = self.suite.parts[self.suite.parts.index(part) :]
-        return self._mark(part.lab).read_text(encoding="utf-8") in {UNFINISHED, *(other.name for other in later)}
+        altered_by = self._mark(part.lab).read_text(encoding="utf-8")
+        if altered_by in {UNFINISHED, *(other.name for other in later)}:
+            return True
+        return bool(altered_by and self._newer_file(part))
 
     def _newer_file(self, part: Part) -> str:
         """A deployed file that has changed since the lab was converged, if any.

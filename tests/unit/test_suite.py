@@ -449,6 +449,11 @@ def test_an_altered_lab_is_rebuilt_for_earlier_parts_only(tmp_path):
     assert checkout.run("--all") == "core +cluster a upgrade b -cluster +other c -other"
 
 
+def test_an_altered_lab_is_rebuilt_instead_of_converged(tmp_path):
+    checkout = Checkout(tmp_path, a={**ON_LAB, "alters": True, "run": "sleep 0.1; touch src/b"}, b=ON_LAB)
+    assert checkout.run("--all") == "core +cluster a -cluster +cluster b -cluster"
+
+
 def test_a_lab_is_rebuilt_after_an_altering_part_has_failed(tmp_path):
     checkout = Checkout(tmp_path, upgrade={**ON_LAB, "alters": True, "run": "false"}, b=ON_LAB)
     assert checkout.run("--all", code=1) == "core +cluster upgrade -cluster +cluster b -cluster"
