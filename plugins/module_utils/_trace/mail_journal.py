@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import tempfile
 import time
@@ -60,7 +61,8 @@ class MailJournal:
                 try:
                     yield from process.stdout or ()
                 except GeneratorExit:  # whoever has read enough does not wait for the rest
-                    process.terminate()
+                    # timeout leads a process group. Right after its fork it would not pass a signal on.
+                    os.killpg(process.pid, signal.SIGTERM)
                     raise
             stderr.seek(0)
             said = stderr.read()
