@@ -147,7 +147,8 @@ areas:
   node_library: ['plugins/*node_programs*', node/ha_mail/moved.py]
   postfix: [node/ha_mail/socketmap.py,
             'node/bin/*postfix*', node/ha_mail/postfix/repeats.py, node/ha_mail/postfix/check.py,
-            node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py, node/ha_mail/postfix/queue_events.py]
+            node/bin/lmtp-tunnel, node/ha_mail/postfix/lmtp_tunnel.py, node/ha_mail/postfix/queue_events.py,
+            node/ha_mail/postfix/smtpd_restart.py]
   queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py',
                   node/ha_mail/postfix/queue_events.py]
   node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
@@ -734,6 +735,7 @@ parts:
     lab: pair
 
   # ---- three machines on a LAN ----
+  failed-lookups: {run: lab/enter pytest -q tests/e2e/test_failed_lookups.py, covers: [postfix], lab: three}
   three-drills:
     formerly: three-lose
     run: FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills

@@ -24,6 +24,7 @@ import sys
 import time
 
 from ha_mail import socketmap
+from ha_mail.postfix import smtpd_restart
 from ha_mail.postfix.queue_events import IN_DELETE, IN_MOVED_FROM, IN_MOVED_TO, IN_Q_OVERFLOW, QueueEvents
 
 QUEUE = "/var/spool/postfix"
@@ -133,7 +134,7 @@ async def main() -> None:
     history = History()
 
     async def lookup(key: str) -> str:
-        return reply(key, history=history)
+        return smtpd_restart.reply() if key == smtpd_restart.REQUEST_KEY else reply(key, history=history)
 
     async with await socketmap.start(socket.socket(fileno=3), lookup):
         while True:
