@@ -738,7 +738,7 @@ parts:
   failed-lookups: {run: lab/enter pytest -q tests/e2e/test_failed_lookups.py, covers: [postfix], lab: three}
   three-drills:
     formerly: three-lose
-    run: FAULTS=mailserver-power-off+loadbalancer-power-off+mailserver-cut lab/enter tests/drills
+    run: FAULTS="mailserver-power-off+mailserver-cut loadbalancer-power-off" lab/enter tests/drills
     covers: [keepalived, haproxy, replicator, queue_journal, 'tests/layouts/three/*']
     lab: three
   three-growth:
