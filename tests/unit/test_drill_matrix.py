@@ -110,12 +110,13 @@ def test_words_that_mean_nothing(drills, asked):
 
 
 @pytest.mark.parametrize("said", [True, False])
-def test_a_drill_is_carried_out_as_planned(drills, tmp_path, monkeypatch, said):
+def test_a_drill_is_carried_out_as_planned(drills, tmp_path, monkeypatch, capsys, said):
     """With and without a line of the history, which a drill that was refused does not write."""
     called = {}
 
     def run(**options):
         called.update(options)
+        options["event_handler"]({"event": "runner_on_failed", "event_data": {"res": {"msg": "the reason"}}})
         if said:
             with open(tmp_path / "history.jsonl", "a", encoding="utf-8") as out:
                 out.write(json.dumps(result("disk-full")) + "\n")
@@ -125,6 +126,7 @@ def test_a_drill_is_carried_out_as_planned(drills, tmp_path, monkeypatch, said):
     (tmp_path / "history.jsonl").write_text(json.dumps(result("clock-off")) + "\n", encoding="utf-8")
     found = drills.drill_one("disk-full", PLAN | {"heal": 25, "allowance": 2.5, "ledger": {"rate": 1}, "inventory": "inventories/mysite/hosts.yml"})
     assert found == (result("disk-full") if said else None)
+    assert capsys.readouterr().out == ("" if said else "the reason\n")
     asked = {name: value for name, value in called["extravars"].items() if name != "drill_runner_events"}
     assert asked == {"drill_fault": "disk-full", "drill_runs": 2, "drill_heal": 25, "drill_allowance": 2.5, "drill_ledger": {"rate": 1},
                      "drill_more_faults": []}
