@@ -86,9 +86,9 @@ class Watcher:
     async def poll(self):
         """Look when the other was told something, and every poll_interval anyway."""
         async def work(session, selected):
-            if not self._uid and not self._first:
-                self._uid = int(_NEXT.search(b"\n".join(selected))[1]) - 1
             if self._oldest is None:
+                if not self._first:
+                    self._uid = int(_NEXT.search(b"\n".join(selected))[1]) - 1
                 self._oldest = self._uid
             elif self._site["two_sites"]:
                 # A site that takes over may lack the newest messages, and gives their UIDs to others.
