@@ -5,10 +5,12 @@ __drill_nodes: "{{ drill_mailservers | length }}"
 # Long enough for more mail than is stored within the time for which clients are watched afterwards.
 __drill_least: 150
 __drill_ledger: {rate: 2}
-# Nobody may connect to Dovecot's socket, or to those of the seats; a reload makes Postfix reconnect.
+# Nobody may connect to Dovecot's socket, or to those of the seats. scache holds the open sessions; one that is in use
+# gets there a moment later. A reload would close them too, but also delays SMTP clients by a second.
 __drill_break: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
-  [ -S $socket ] && stat -c %a $socket >$here/mode && chmod 0 $socket /run/ha-mail-lmtp && systemctl reload postfix
+  [ -S $socket ] && stat -c %a $socket >$here/mode && chmod 0 $socket /run/ha-mail-lmtp &&
+      for _ in 1 2 3 4 5; do pkill -x scache || true; sleep 0.3; done
 __drill_mend: |
   socket=$(postconf -hx virtual_transport) socket=${socket#lmtp:unix:}
   [ -e $here/mode ] && chmod $(cat $here/mode) $socket && chmod 700 /run/ha-mail-lmtp && rm $here/mode && postqueue -f
