@@ -279,6 +279,7 @@ parts:
              'plugins/*/mail_journal.py', 'plugins/*/mail_story*', 'plugins/*/mail_trace*',
              'plugins/*/given_text.py', 'plugins/*/postfix_queue*', 'plugins/*/queues_text.py']
     lab: internet
+  failed-lookups: {run: lab/enter pytest -q tests/e2e/test_failed_lookups.py, covers: [postfix], lab: internet}
   torture-internet:
     run: >-
       lab/enter python -m tests.torture --seed 3 --minutes 1
@@ -735,7 +736,6 @@ parts:
     lab: pair
 
   # ---- three machines on a LAN ----
-  failed-lookups: {run: lab/enter pytest -q tests/e2e/test_failed_lookups.py, covers: [postfix], lab: three}
   three-drills:
     formerly: three-lose
     run: FAULTS="mailserver-power-off+mailserver-cut loadbalancer-power-off" lab/enter tests/drills

@@ -199,7 +199,7 @@ def test_all_that_is_wrong_is_said(program, monkeypatch, capsys, certificates):
             f"--certificate={certificates[0]}",
         ],
     )
-    checks = ["check_configuration", "check_queue_manager", "check_repeats"]
+    checks = ["check_configuration", "check_restart_table", "check_queue_manager", "check_repeats"]
     for name in checks:
         monkeypatch.setattr(program, name, lambda: None)
     asked = []
@@ -218,6 +218,14 @@ def test_all_that_is_wrong_is_said(program, monkeypatch, capsys, certificates):
     ]
     wrong = (1, 3)
     assert program.main() == 1 and capsys.readouterr().out == "port 1 is wrong\nport 3 is wrong\n"
+
+
+def test_a_missing_restart_table_is_a_fault(program, monkeypatch, tmp_path):
+    monkeypatch.setattr(program.smtpd_restart, "TABLE", str(tmp_path / "restart.lmdb"))
+    with pytest.raises(program.Problem, match="is missing"):
+        program.check_restart_table()
+    (tmp_path / "restart.lmdb").touch()
+    program.check_restart_table()
 
 
 RESOLVED = "postfix/postlog: warning: not owned by root: /var/spool/postfix/etc/resolv.conf\n"

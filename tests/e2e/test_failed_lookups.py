@@ -1,33 +1,78 @@
-"""Postfix accepts mail again as soon as the directory answers. Runs on the control host of a lab that is up."""
+"""Postfix defers mail only while the directory does not answer. Runs on the control host of a lab that is up."""
+
+import json
+
+import pytest
 
 from tests.support.lab.directory import sql
 from tests.support.lab.operations import wait_until_healthy
-from tests.support.nodes import on
+from tests.support.mail import new_mark
+from tests.support.nodes import on, shell
 from tests.support.waiting import wait_for
 
 SESSIONS = 5
-# The sessions are open at the same time, so that each has an smtpd process of its own.
-CLIENT = r"""
-import smtplib, sys
+PROXIED = r"""
+import json, smtplib, sys
 class Proxied(smtplib.SMTP):
+    def __init__(self):
+        super().__init__("127.0.0.1", 10025, "mx.foreign.test", timeout=60)
+        self.command_encoding = "latin-1"
+        self.ehlo()
     def _get_socket(self, *arguments):
         connection = super()._get_socket(*arguments)
         connection.sendall(b"PROXY TCP4 192.0.2.78 127.0.0.1 40000 25\r\n")
         return connection
-clients = [Proxied("127.0.0.1", 10025, "mx.foreign.test", timeout=60) for _ in range(int(sys.argv[2]))]
+"""
+# The sessions are open at the same time, so that each has an smtpd process of its own.
+ASK = """
+clients = [Proxied() for _ in range(int(sys.argv[2]))]
 for client in clients:
-    client.ehlo()
     code, text = client.mail(sys.argv[1])
     code, text = client.rcpt("anna@alpha.test") if code == 250 else (code, text)
     print(code, text.decode().rpartition(": ")[2])
 for client in clients:
     client.quit()
 """
+SEND = """
+sender, recipient = json.load(sys.stdin)
+with Proxied() as client:
+    code, _text = client.docmd(f"MAIL FROM:<{sender}>")
+    print(client.docmd(f"RCPT TO:<{recipient}>")[0] if code == 250 else code)
+"""
 ACCEPTED, DEFERRED = "250 2.1.5 Ok", "451 Temporary lookup failure"
 
 
 def replies(sender, sessions):
-    return on("mail1", "python3", "-c", CLIENT, sender, str(sessions)).splitlines()
+    return on("mail1", "python3", "-c", PROXIED + ASK, sender, str(sessions)).splitlines()
+
+
+@pytest.mark.parametrize("encoding", ["latin-1", "utf-8"])
+@pytest.mark.parametrize(
+    ("sender", "recipient", "code"),
+    [
+        ("someone@plain.test", "müller@beta.test", "553"),
+        ("someone@plain.test", "anna+müller@alpha.test", "553"),
+        ("someone@plain.test", "anna@müller.test", "501"),
+        ("müller@plain.test", "anna@alpha.test", "553"),
+        ("someone@müller.test", "anna@alpha.test", "501"),
+    ],
+)
+def test_an_8_bit_address_is_refused_and_defers_no_other_mail(sender, recipient, code, encoding):
+    envelope = [address.encode(encoding).decode("latin-1") for address in (sender, recipient)]
+    assert on("mail1", "python3", "-c", PROXIED + SEND, stdin=json.dumps(envelope), strip=True) == code
+    assert replies(f"{new_mark()}@plain.test", SESSIONS) == [ACCEPTED] * SESSIONS
+
+
+def test_every_table_takes_a_key_that_is_not_utf_8():
+    # smtpd resolves an address before it refuses it, and local mail does not pass smtpd.
+    script = r"""
+        for table in /etc/postfix/directory/*.cf; do
+            echo "$table"
+            postmap -q "$(printf 'm\374ller@alpha.test')" "pgsql:$table" 2>&1 >/dev/null | cat -v
+        done
+    """
+    output = shell("mail1", script, check=False).stdout
+    assert "recipients.cf" in output and "postmap:" not in output, output
 
 
 def test_no_smtpd_process_repeats_a_failure_after_the_directory_is_back():

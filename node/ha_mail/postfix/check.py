@@ -15,6 +15,7 @@ import sys
 from collections.abc import Callable
 
 from ha_mail import Problem, commands, sockets, tls
+from ha_mail.postfix import smtpd_restart
 
 # PROXY protocol version 2, command LOCAL: "this is the proxy itself" (specification in HAProxy's doc/proxy-protocol.txt).
 PROXY_LOCAL = b"\r\n\r\n\0\r\nQUIT\n\x20\x00\x00\x00"
@@ -90,6 +91,15 @@ def check_repeats() -> None:
         ) from error
     if b":OK " not in answer:
         raise Problem(f"{REPEATS} answers {answer!r}, expected OK; see: journalctl -u ha-mail-repeats")
+
+
+def check_restart_table() -> None:
+    """Mail flows without it, so this is no service check."""
+    if not os.path.exists(smtpd_restart.TABLE):
+        raise Problem(
+            f"{smtpd_restart.TABLE} is missing, so smtpd would go on deferring mail after an outage of the directory; "
+            "run: systemctl restart ha-mail-repeats && systemctl reload postfix"
+        )
 
 
 def check_tunnel() -> None:
@@ -192,7 +202,7 @@ def service_checks(command_line: list[str]) -> list[Callable[[], None]]:
 
 def main() -> int:
     """Say what is wrong; return the exit code."""
-    checks = [check_configuration, *service_checks(sys.argv[1:])]
+    checks = [check_configuration, check_restart_table, *service_checks(sys.argv[1:])]
     os.environ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin"
     socket.setdefaulttimeout(TIMEOUT)
     faults = []
