@@ -14,6 +14,8 @@ from . import probing, reconcile, resolving, sending, sink, watching
 
 # Longer delays of the prober's own loop are written down, so that they are not taken for the service's.
 STALL = 0.1
+# For a minute after a database has restarted, each of Dovecot's idle auth workers fails its next lookup.
+LOGIN_FAILURES, LOGIN_ATTEMPTS = ("535", "NO"), 3
 
 
 def make_clock():
@@ -36,7 +38,14 @@ async def warm_up(site, context):
     patient = site | {"probe_timeout": 15}
     meetings = [(protocol, vip, user) for vip in site["vips"] for user in sorted(site["accounts"]) for protocol in ("imap", "submission")]
     meetings += [("smtp", vip, None) for vip in site["vips"] for _time in range(12)]
-    kinds = await asyncio.gather(*(probing.probe(patient, context, *meeting) for meeting in meetings))
+
+    async def attempt(meeting):
+        for _attempt in range(LOGIN_ATTEMPTS):
+            if (kind := await probing.probe(patient, context, *meeting)) not in LOGIN_FAILURES:
+                break
+        return kind
+
+    kinds = await asyncio.gather(*map(attempt, meetings))
     failed = [f"{protocol} at {vip}{' as ' + user if user else ''}: {kind}" for (protocol, vip, user), kind in zip(meetings, kinds) if kind]
     if failed:
         raise ConnectionError("the service does not answer before the first message: " + "; ".join(dict.fromkeys(failed)))

@@ -1,5 +1,6 @@
 """Whether a ledger could be started: what a rehearsal makes of what systemd and the prober say. The prober itself is in tests/e2e/test_ledger.py."""
 
+import asyncio
 import importlib
 import json
 import subprocess
@@ -98,3 +99,25 @@ def test_a_unit_that_does_not_start(program, systemd, place):
         program.Refusal, match="Unit ha-mail-ledger does not start: Failed to start transient service unit: no bus"
     ):
         program.start(place, None)
+
+
+@pytest.mark.parametrize(
+    "answers, attempts, failure",
+    [(["535", "NO", ""], 3, None), (["535"] * 9, 3, "535"), (["timeout", ""], 1, "timeout")],
+)
+def test_only_a_refused_login_is_tried_again(program, monkeypatch, answers, attempts, failure):
+    prober, given = importlib.import_module("ledger.prober"), []
+
+    async def probe(_site, _context, protocol, _address, _user):
+        if protocol != "submission":
+            return ""
+        given.append(answers[len(given)])
+        return given[-1]
+
+    monkeypatch.setattr(prober.probing, "probe", probe)
+    if failure:
+        with pytest.raises(ConnectionError, match=f"submission at 192.0.2.1 as anna@example.org: {failure}$"):
+            asyncio.run(prober.warm_up(SITE, None))
+    else:
+        asyncio.run(prober.warm_up(SITE, None))
+    assert len(given) == attempts
