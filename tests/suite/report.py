@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from .choice import Choice
 from .parts import ROOT, Part
-from .running import FAILED, LOGS, PASSED, SKIPPED, Result, causes
+from .running import FAILED, LOGS, PASSED, SKIPPED, Result, causes, tail
 
 
 def listing(choice: Choice, touched: list[Part]) -> None:
@@ -31,12 +31,16 @@ def summary(results: list[Result], seconds: float) -> None:
     print()
     for result in results:
         print(f"{result.part.name:26} {result.verdict:8} {result.reason or f'{result.seconds} s'}")
-    for result in results:
-        if result.verdict == FAILED:
-            log = LOGS / f"{result.part.name}.log"
-            print(f"\nFAILED: {result.part.name} ({log.relative_to(ROOT)})", *causes(log), sep="\n")
     if left_out := [result.part.name for result in results if result.verdict == SKIPPED]:
         print(f"\nNot tested: {' '.join(left_out)}")
+    logs = {result.part.name: LOGS / f"{result.part.name}.log" for result in results if result.verdict == FAILED}
+    for name, log in logs.items():
+        print(f"\nFAILED: {name} ({log.relative_to(ROOT)})", *causes(log), sep="\n")
+    # The causes of the last failure may fill what is kept.
+    if len(logs) > 1:
+        print()
+        for name, log in logs.items():
+            print(f"FAILED {name}: {(causes(log) or [tail(log, 1)])[0]}")
     count = {verdict: sum(result.verdict == verdict for result in results) for verdict in (PASSED, FAILED, SKIPPED)}
     print(
         f"\nAfter {seconds / 60:.0f} minutes:\n{count[PASSED]} passed, {count[FAILED]} failed, {count[SKIPPED]} skipped",

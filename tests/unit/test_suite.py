@@ -561,6 +561,12 @@ def test_bad_arguments_and_damaged_files_are_refused(tmp_path):
     assert checkout.run(code=2) == "" and "tests/parts.yml:" in checkout.output
 
 
+def test_the_last_lines_have_a_cause_of_each_failure(tmp_path):
+    checkout = Checkout(tmp_path, a={"run": "echo broken; false"}, b={"run": "seq -f 'E  line %g' 30; false"})
+    checkout.run("--all", code=1)
+    assert checkout.output.splitlines()[-5:-3] == ["FAILED a: broken", "FAILED b: E  line 1"]
+
+
 @pytest.mark.parametrize(
     "command", ['ps -p "$speaker"\n' * 40, ["python3", "-c", 'print(["a"][0])\n' * 40]], ids=["shell", "argv"]
 )
