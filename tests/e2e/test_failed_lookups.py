@@ -6,26 +6,14 @@ import pytest
 
 from tests.support.lab.directory import sql
 from tests.support.lab.operations import wait_until_healthy
-from tests.support.mail import new_mark
+from tests.support.mail import PROXIED, new_mark
 from tests.support.nodes import on, shell
 from tests.support.waiting import wait_for
 
 SESSIONS = 5
-PROXIED = r"""
-import json, smtplib, sys
-class Proxied(smtplib.SMTP):
-    def __init__(self):
-        super().__init__("127.0.0.1", 10025, "mx.foreign.test", timeout=60)
-        self.command_encoding = "latin-1"
-        self.ehlo()
-    def _get_socket(self, *arguments):
-        connection = super()._get_socket(*arguments)
-        connection.sendall(b"PROXY TCP4 192.0.2.78 127.0.0.1 40000 25\r\n")
-        return connection
-"""
 # The sessions are open at the same time, so that each has an smtpd process of its own.
 ASK = """
-clients = [Proxied() for _ in range(int(sys.argv[2]))]
+clients = [Proxied("192.0.2.78") for _ in range(int(sys.argv[2]))]
 for client in clients:
     code, text = client.mail(sys.argv[1])
     code, text = client.rcpt("anna@alpha.test") if code == 250 else (code, text)
@@ -35,7 +23,8 @@ for client in clients:
 """
 SEND = """
 sender, recipient = json.load(sys.stdin)
-with Proxied() as client:
+with Proxied("192.0.2.78") as client:
+    client.command_encoding = "latin-1"
     code, _text = client.docmd(f"MAIL FROM:<{sender}>")
     print(client.docmd(f"RCPT TO:<{recipient}>")[0] if code == 250 else code)
 """

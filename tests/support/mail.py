@@ -17,16 +17,23 @@ from .waiting import wait_for
 EX_TEMPFAIL = 75
 # Of the accounts that tests create for `submit`.
 PASSWORD = uuid.uuid4().hex
-# On a mail server it does what a load balancer does, so that a test can choose the node.
-SUBMIT = r"""
+# For scripts on a mail server: connects to Postfix as a load balancer does, so that a test can choose the node.
+PROXIED = r"""
 import json, smtplib, sys
-direct, login, password, sender, recipients, message = json.load(sys.stdin)
-class Client(smtplib.SMTP):
+class Proxied(smtplib.SMTP):
+    def __init__(self, address, port=25, name="mx.foreign.test"):
+        self.header = f"PROXY TCP4 {address} 127.0.0.1 40000 {port}\r\n".encode()
+        super().__init__("127.0.0.1", 10000 + port, name, timeout=90)
+        self.ehlo()
     def _get_socket(self, *arguments):
         connection = super()._get_socket(*arguments)
-        connection.sendall(b"PROXY TCP4 192.0.2.1 127.0.0.1 40000 587\r\n" * direct)
+        connection.sendall(self.header)
         return connection
-with Client(*(("127.0.0.1", 10587) if direct else ("mail.ha.test", 587)), "client.test", timeout=90) as client:
+"""
+SUBMIT = """
+direct, login, password, sender, recipients, message = json.load(sys.stdin)
+client = Proxied("192.0.2.1", 587, "client.test") if direct else smtplib.SMTP("mail.ha.test", 587, "client.test", 90)
+with client:
     client.starttls()
     client.login(login, password)
     replies = [client.mail(sender, ["BODY=8BITMIME"]), *map(client.rcpt, recipients)]
@@ -51,7 +58,7 @@ def submit(message: bytes, login: str, *recipients: str, node: str = "outside", 
     """Send through the submission service. Returns the first refusal, or else the final reply."""
     envelope = [login if sender is None else sender, recipients]
     request = [node != "outside", login, PASSWORD, *envelope, message.decode("latin-1")]
-    return _on(node, "python3", "-c", SUBMIT, stdin=json.dumps(request)).strip()
+    return _on(node, "python3", "-c", PROXIED + SUBMIT, stdin=json.dumps(request)).strip()
 
 
 def sendmail(node: str, *arguments: str, message: str, timeout: float | None = 120) -> None:

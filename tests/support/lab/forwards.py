@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from ..mail import new_mark
+from ..mail import PROXIED, new_mark
 from ..nodes import on
 from ..waiting import wait_for
 from . import MAILSERVERS, internet
@@ -20,17 +20,9 @@ ALIAS, BOUNCING_ALIAS, TARGET = "forward-test@beta.test", "bounce-test@beta.test
 LENIENT_ALIAS = "spam-test@beta.test"
 ALIASES = {ALIAS: [TARGET, DAVE], BOUNCING_ALIAS: ["refused@strict.test"], LENIENT_ALIAS: ["target@plain.test"]}
 BODY = "Grüße\r\n.\r\n".encode() + b"a long line " * 250 + b"ends here\r\n"
-# Does what a load balancer does, but for one chosen node.
-CLIENT = r"""
-import json, smtplib, sys
+CLIENT = """
 address, sender, recipient, message = json.load(sys.stdin)
-class Proxied(smtplib.SMTP):
-    def _get_socket(self, *arguments):
-        connection = super()._get_socket(*arguments)
-        connection.sendall(f"PROXY TCP4 {address} 127.0.0.1 40000 25\r\n".encode())
-        return connection
-with Proxied("127.0.0.1", 10025, "mx.foreign.test", timeout=90) as client:
-    client.ehlo()
+with Proxied(address) as client:
     reply = client.docmd(f"MAIL FROM:<{sender}> BODY=8BITMIME")
     reply = client.rcpt(recipient) if reply[0] == 250 else reply
     reply = client.data(message.encode("latin-1")) if reply[0] == 250 else reply
@@ -53,7 +45,7 @@ class Mail:
         (address,) = internet.published("mx.foreign.test", "A")
         sender = self.author if sender is None else sender
         request = json.dumps([address, sender, recipient, self.content.decode("latin-1")])
-        reply = on(node, "python3", "-c", CLIENT, timeout=600, stdin=request)
+        reply = on(node, "python3", "-c", PROXIED + CLIENT, timeout=600, stdin=request)
         assert reply.startswith(expected), reply
         return self
 
