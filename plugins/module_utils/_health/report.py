@@ -23,6 +23,8 @@ from typing import Any
 
 PACKAGE = 'ansible_collections.mail.ha.plugins.module_utils'
 AT_ONCE = 2  # checks: most start programs, and a small node has few CPUs to spare
+# These wait for half a second, for other holders of an address and for silent TLS servers. Each has its own thread.
+MOSTLY_WAITING = ('vrrp', 'certificates')
 # Tells the report from what a login shell prints.
 MARKER = 'ha-mail-report: '
 
@@ -40,19 +42,20 @@ def run_check(check: Callable[[], Result]) -> Result:
 
 def run_checks(checks: Mapping[str, Callable[[], Result]], deadline: float) -> dict[str, Result]:
     """The results of all checks, which together get ``deadline`` seconds."""
-    waiting: queue.SimpleQueue[str] = queue.SimpleQueue()
+    shared: queue.SimpleQueue[str] = queue.SimpleQueue()
+    own = {name: queue.SimpleQueue[str]() for name in MOSTLY_WAITING if name in checks}
     results: dict[str, Result] = {}
     for name in checks:
-        waiting.put(name)
+        own.get(name, shared).put(name)
 
-    def work() -> None:
+    def work(waiting: queue.SimpleQueue[str]) -> None:
         with contextlib.suppress(queue.Empty):
             while True:
                 name = waiting.get_nowait()
                 results[name] = run_check(checks[name])
 
     # Daemon threads, so that a check that hangs does not hold back the report.
-    threads = [threading.Thread(target=work, daemon=True) for _number in range(AT_ONCE)]
+    threads = [threading.Thread(target=work, args=[one], daemon=True) for one in (*own.values(), *[shared] * AT_ONCE)]
     end = time.monotonic() + deadline
     for thread in threads:
         thread.start()

@@ -75,6 +75,14 @@ def test_they_are_asked_side_by_side():
     assert node_report_info.ask_all({'a': {}, 'b': {}}, 15, {'a': meet, 'b': meet}) == {'a': {'place': True}, 'b': {'place': True}}
 
 
+def test_checks_that_mostly_wait_do_not_delay_the_others():
+    names = ['a', 'b', 'vrrp', 'certificates']
+    together = threading.Barrier(len(names), timeout=10)
+    meet = check(lambda parameters: {'place': together.wait() >= 0})
+    found = node_report_info.ask_all(dict.fromkeys(names, {}), 15, dict.fromkeys(names, meet))
+    assert found == dict.fromkeys(names, {'place': True})
+
+
 @pytest.mark.parametrize('deadline, timeout', [(6, 15), (45, 30)])
 def test_the_timeout_of_the_commands_grows_with_the_deadline(capsys, monkeypatch, deadline, timeout):
     monkeypatch.setattr(node_report_info.node, 'answer', lambda options: options)
