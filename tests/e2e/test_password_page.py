@@ -96,6 +96,7 @@ def test_the_inventory_wins_only_when_it_changes():
 
 
 def test_a_repeated_import_and_a_restore_keep_the_users_password(tmp_path):
+    play("backup")  # A new lab has none before the next full hour.
     (tmp_path / "list.csv").write_text(f"address,password\n{IMPORTED},{HASHES['MD5-CRYPT']}\n")
     given = {**INVENTORY, "mail_accounts": [], "file": str(tmp_path / "list.csv")}
     play("import_accounts", **given)
