@@ -1,6 +1,7 @@
 """Postfix defers mail only while the directory does not answer. Runs on the control host of a lab that is up."""
 
 import json
+import re
 
 import pytest
 
@@ -28,6 +29,14 @@ with Proxied("192.0.2.78") as client:
     code, _text = client.docmd(f"MAIL FROM:<{sender}>")
     print(client.docmd(f"RCPT TO:<{recipient}>")[0] if code == 250 else code)
 """
+SECOND_PASS = """
+import smtplib, sys
+with smtplib.SMTP("127.0.0.1", int(sys.argv[1]), "mx.foreign.test", timeout=60) as client:
+    client.command_encoding = "utf-8"
+    client.ehlo()
+    client.mail("someone@plain.test")
+    print(client.docmd("RCPT TO:<target+m\\xfcller@plain.test>")[0])
+"""
 ACCEPTED, DEFERRED = "250 2.1.5 Ok", "451 Temporary lookup failure"
 
 
@@ -50,6 +59,12 @@ def test_an_8_bit_address_is_refused_and_defers_no_other_mail(sender, recipient,
     envelope = [address.encode(encoding).decode("latin-1") for address in (sender, recipient)]
     assert on("mail1", "python3", "-c", PROXIED + SEND, stdin=json.dumps(envelope), strip=True) == code
     assert replies(f"{new_mark()}@plain.test", SESSIONS) == [ACCEPTED] * SESSIONS
+
+
+def test_the_second_pass_of_a_forward_takes_an_8_bit_recipient():
+    # Such mail is already acknowledged: it came through sendmail, or was queued by an earlier release.
+    [port] = re.findall(r"^127.0.0.1:(\d+) .*syslog_name=postfix/forward", on("mail1", "postconf", "-M"), re.MULTILINE)
+    assert on("mail1", "python3", "-c", SECOND_PASS, port, strip=True) == "250"
 
 
 def test_every_table_takes_a_key_that_is_not_utf_8():
