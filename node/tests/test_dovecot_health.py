@@ -143,10 +143,11 @@ def test_half_of_it_is_not_enough(program, capfd, change, reason):
     assert f"<4>Dovecot is of no use here: {reason}\n" in capfd.readouterr().err
 
 
-def test_a_reload_ends_a_question_and_is_no_failure(program, capfd):
+@pytest.mark.parametrize("lost", [1, 2])
+def test_a_reload_ends_a_question_and_is_no_failure(program, capfd, lost):
     async def scene(dovecot, ask):
-        dovecot.words, dovecot.closes = [b"", b"PONG"], 1
-        assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (2, 2)
+        dovecot.words, dovecot.closes = [b""] * lost + [b"PONG"], lost
+        assert await ask() == b"PONG\n" and (dovecot.started, dovecot.lookups) == (lost + 1, lost + 1)
 
     run(program, scene)
     assert capfd.readouterr().err == ""
@@ -365,7 +366,7 @@ def test_the_service_without_a_second_fork_is_used_once_dovecot_has_it(program):
             assert b"without a word" in await ask()
             current.word = b"PONG"
             assert await ask() == b"PONG\n"
-        assert (former.started, current.started) == (0, 3)
+        assert former.started == 0 and current.started >= 3
 
     run(program, scene)
 

@@ -18,6 +18,7 @@ import math
 import socket
 import sys
 import time
+from collections.abc import Awaitable, Callable
 
 from ha_mail import directory_id
 
@@ -37,6 +38,7 @@ OVERLOADED = 15  # for so long the last success counts on a machine that is over
 RELOAD = (
     0.25  # for as long nobody listens while Dovecot reads its configuration anew: 20 to 60 ms, more on a busy machine
 )
+RETRY_SECONDS = 0.02
 
 PRESSURE = "/proc/pressure/cpu"
 WAITING = 0.8  # share of the time in which a process waits for a processor, above which the machine is overloaded
@@ -57,29 +59,35 @@ def moment() -> tuple[float, float]:
     return time.monotonic(), waited
 
 
-async def connected(path: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
-    """A connection to a service of Dovecot."""
-    until = time.monotonic() + RELOAD
+async def across_reload(ask: Callable[[], Awaitable[str | None]]) -> str | None:
+    """Repeat a request that fails or gets no answer (None), for as long as a reload can be the cause.
+
+    A reload ends Dovecot's processes and recreates its sockets one by one, so several requests in a row can be lost.
+    """
+    until = math.inf
     while True:
+        is_last = time.monotonic() > until
         try:
-            return await asyncio.open_unix_connection(path)
-        except (ConnectionRefusedError, FileNotFoundError):
-            if time.monotonic() > until:
+            if (answer := await ask()) is not None or is_last:
+                return answer
+        except OSError:
+            if is_last:
                 raise
-            await asyncio.sleep(0.01)
+        until = min(until, time.monotonic() + RELOAD)
+        await asyncio.sleep(RETRY_SECONDS)
 
 
-async def word() -> bytes:
-    """What a process says that Dovecot starts for this; nothing where it ended before."""
+async def word() -> str | None:
+    """What a process says that Dovecot starts for this; None where it ended before."""
     try:
         reader, writer = await asyncio.open_unix_connection(START)
         writer.write(START_REQUEST)
     except (ConnectionRefusedError, FileNotFoundError):
-        reader, writer = await connected(CHECK)
+        reader, writer = await asyncio.open_unix_connection(CHECK)
     try:
-        return (await reader.read(100)).strip()
+        return (await reader.read(100)).decode(errors="replace").strip() or None
     except (ConnectionResetError, BrokenPipeError):
-        return b""
+        return None
     finally:
         writer.close()
 
@@ -88,13 +96,12 @@ async def start(deadline: float) -> str:
     """Have Dovecot start a process; return what is wrong."""
     try:
         async with asyncio.timeout(deadline):
-            # When Dovecot reads its configuration anew, it ends its processes with whatever they had to do. The next one answers.
-            answer = await word() or await word()
+            answer = await across_reload(word)
     except TimeoutError:
         return Late(f"no process started within {deadline:g} s")
     except OSError as error:
         return f"no process can be started ({error.strerror or error})"
-    return "" if answer == b"PONG" else "a process that was started ended without a word"
+    return "" if answer == "PONG" else "a process that was started ended without a word"
 
 
 async def denied() -> str | None:
@@ -103,7 +110,7 @@ async def denied() -> str | None:
     A lookup over a connection whose database has just gone fails once, and each worker has such a connection.
     """
     question = f"USER\t1\t{directory_id.probe_address()}\tprotocol=health\n".encode()
-    reader, writer = await connected(AUTH)
+    reader, writer = await asyncio.open_unix_connection(AUTH)
     try:
         writer.write(b"VERSION\t1\t0\n" + question)
         failures = 0
@@ -128,9 +135,7 @@ async def lookup() -> str:
     """Have an account looked up, however long it takes; return what is wrong."""
     try:
         async with asyncio.timeout(PATIENCE):
-            found = await denied()
-            if found is None:
-                found = await denied()
+            found = await across_reload(denied)
     except TimeoutError:
         return f"no answer from the auth service within {PATIENCE} s"
     except (OSError, ValueError) as error:
