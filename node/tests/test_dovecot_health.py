@@ -168,6 +168,17 @@ def test_while_dovecot_reads_its_configuration_nobody_listens_for_a_moment(progr
     assert capfd.readouterr().err == ""
 
 
+def test_a_new_socket_belongs_to_root_for_a_moment(program):
+    errors = [PermissionError(), PermissionError()]
+
+    async def ask():
+        if errors:
+            raise errors.pop()
+        return "PONG"
+
+    assert asyncio.run(program.across_reload(ask)) == "PONG"
+
+
 def test_no_dovecot(program):
     async def scene(_dovecot, ask):
         pathlib.Path(program.CHECK).unlink()
