@@ -11,6 +11,7 @@ from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import Authority, observe
 from ha_mail.store.replicator.replica import Replica
 from ha_mail.store.replicator.sync import Host, Sync
+from ha_mail.store.replicator.uid_blocks import Promotion
 
 NAME = "example.org/anna"
 
@@ -46,10 +47,11 @@ class Copy:
         self.mailbox.close()
         self.mailbox = Mailbox(self.root, NAME)
 
-    def open(self, floor=None):
+    def open(self, floor=None, promotions=0):
         self.floor = floor or self.floor
+        promotion = Promotion("s1", self.floor, promotions, block=ord(self.node[0]) % 4)
         with self.mailbox.locked():
-            opening.open_mailbox(self.mailbox, self.floor, lambda _folder: None)
+            opening.open_mailbox(self.mailbox, promotion, lambda _folder: None)
         return self
 
     def observe(self):

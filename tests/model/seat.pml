@@ -17,7 +17,7 @@
 /* Changes to the environment and to the properties. */
 #define NO_MISTAKES      512   /* no unnoticed freeze, and no forced promotion */
 #define BAD_MAILBOX      1024  /* one more fault: the mailbox cannot be synced (Link.bad) */
-#define LONG_PAUSES      2048  /* the time between two jumps is worth as many UIDs as UID_GAP */
+#define HOLD_DOWN        2048  /* a holder that has lost the seat is held down, for any length of time */
 #define STRICT_MOVE      4096  /* demand S1 even if the new file of a moved message is lost before a sync */
 #define STRICT_RANK      8192  /* demand S4 even for a holder whose keepalived is stopped */
 #define NO_RELAY         16384 /* no third mail server relays reports while the link is cut */
@@ -25,6 +25,9 @@
 #define STAY_INTACT      32768  /* a node that names a successor stays intact */
 #define ANY_PROCESS      65536  /* the successor is a node, not a process */
 #define RAISE_NO_GAP     131072 /* the primary raises UIDNEXT to exactly that of another copy */
+#define SHARED_BLOCKS    262144 /* both holders take the same block of a row */
+#define NO_COUNT         524288 /* each jump goes one row up, however many promotions there were */
+#define HELD_REFUSES     1048576 /* a holder that is held down does not take over */
 
 /* CHECK is a sum of these. */
 #define S1        1    /* a message that was not deleted exists, unless faults took it from every disk that held it */
@@ -49,10 +52,12 @@ byte M, N;    /* messages, 1 to 3; copies, 2 or 3 */
 #define ANY(f)        (f(0) | f(1) | f(N - 1))
 #define EVERY(f)      (f(0) && f(1) && f(N - 1))
 
-/* Time advances by one tick per jump. A tick is worth more UIDs than all messages of a run can use. */
+/* uid_blocks.py. The gap is worth more UIDs than all messages of a run can use. */
 #define UIDS          CHECKED(S6 + ASCENDING)
-#define UIDS_PER_TICK 10
-#define UID_GAP       (ON(LONG_PAUSES) -> UIDS_PER_TICK : 1000)
+#define UID_GAP       10
+#define BLOCK         (2 * UID_GAP)
+#define ROW           (2 * BLOCK)
+#define block(x, uid, rows) ((((uid) + UID_GAP) / ROW + (rows)) * ROW + (ON(SHARED_BLOCKS) -> 0 : (x) * BLOCK))
 
 /* PROMOTING and STARTING are inside the step "promotes". */
 mtype = { REPLICA, PRIMARY, SUSPECT, CLOSING };
@@ -63,7 +68,8 @@ mtype = { REPLICA, PRIMARY, SUSPECT, CLOSING };
 typedef Disk {
   byte box, kept, tomb;      /* the mailbox, the quarantine, the tombstones */
   byte epoch, floor;         /* of the seat. A floor is named by the epoch that began it */
-  byte jumped, jumped_at;    /* the mailbox's register FLOOR: the floor of its last jump, and the time */
+  byte promotions;           /* of the seat: how many were unplanned */
+  byte jumped, jumped_at;    /* the mailbox's registers: the floor of its last jump, and the promotions until then */
   short uidnext;
   byte logged;               /* observer: deletions that this disk was told of, purged or not */
   bit own, filled;
@@ -77,19 +83,20 @@ typedef Node {
   mtype role = REPLICA;
   byte held;                 /* observer: undeleted messages that this disk held, and that no fault took from it */
   bit down, isolated, ineligible, intact, opened;
+  bit held_down;             /* vrrp-checker keeps it from preempting a primary */
   bit draining;              /* the gate is closed, but a session may still write */
   bit handed_over            /* State.successor names the other holder */
 };
 Disk disk[3], snapshot;
 Request request[3];
 Node node[3];
-byte clock = 1, ticks, snapshot_of, k;
+byte clock = 1, snapshot_of, k;
 bit cut, bad;
 byte acked, deleted, purged;  /* observers from here on */
 byte current = 1, last = 1;   /* node + 1 that has the clients; that was promoted last */
 bit misled;
 bit moved;                    /* m1 is m0 in another folder, so either of them satisfies S1 for m1 */
-short given[UIDS_PER_TICK];   /* 4 * UID + message, for each UID that was given out */
+short given[UID_GAP];         /* 4 * UID + message, for each UID that was given out */
 byte given_count;
 
 #define other(x)     ((x) == 0 -> 1 : 0)
@@ -108,7 +115,8 @@ byte given_count;
                         && !node[x].handed_over && !node[y].handed_over && !ON(NO_RANK))
 #define successor(x) (node[other(x)].handed_over && disk[other(x)].epoch == disk[x].epoch && disk[other(x)].floor)
 #define uninterrupted(x) (disk[x].own && node[x].intact)
-#define candidate(x) (node[x].role == REPLICA && up(x) && eligible(x) && informed(x) && !claimed(x))
+#define candidate(x) (node[x].role == REPLICA && up(x) && eligible(x) && informed(x) && !claimed(x) \
+                      && !(node[x].held_down && ON(HELD_REFUSES)))
 #define paired(p, r) (sends(p) && node[r].role == REPLICA && linked(p, r) && disk[p].epoch == disk[r].epoch)
 #define syncing(p, r) (paired(p, r) && node[p].opened && !node[r].draining && !request[r].stage && !bad)
 #define files(x)     (disk[x].box | disk[x].kept)
@@ -149,21 +157,26 @@ inline lose_history(x) { WHEN(last == x + 1, last = 0) }
 inline take_clients(x) { WHEN(CHECKED(S4) && !misled && online(x), current = x + 1; last = x + 1) }
 inline mislead() { misled = 1; current = 0; last = 0 }
 inline close_gate(x) { WHEN(serves(x) && node[x].opened, node[x].draining = 1); lose_clients(x) }
-inline demote(x) { close_gate(x); node[x].role = REPLICA; node[x].opened = 0 }
+inline demote(x) {
+  WHEN(ON(HOLD_DOWN) && x == 0 && node[x].role != REPLICA, node[x].held_down = 1);
+  close_gate(x); node[x].role = REPLICA; node[x].opened = 0
+}
 inline lose_address(x) { WHEN(serves(x), close_gate(x); node[x].role = CLOSING) }
 inline end_process(x) {
   node[x].handed_over = 0; end_sync(x); WHEN(!ON(ANY_PROCESS) && x < 2, node[other(x)].handed_over = 0)
 }
 inline crash(x) { demote(x); end_process(x); node[x].down = 1; node[x].draining = 0; node[x].intact = 0 }
+inline count_promotions(d, s) { WHEN(s.promotions > d.promotions, d.promotions = s.promotions) }
 inline wipe(d) {
   d.box = 0; d.kept = 0; d.tomb = 0; d.floor = 0; d.jumped = 0; d.jumped_at = 0; d.uidnext = 0; d.logged = 0;
   d.own = 0; d.filled = 0; d.blank = 0
 }
-/* SeatStore.load: the system disk keeps the epoch, so it never goes back. */
+/* SeatStore.load: the system disk keeps the epoch and the count of promotions, so they never go back. */
 inline copy_disk(d, s) {
   d.box = s.box; d.kept = s.kept; d.tomb = s.tomb; d.floor = s.floor; d.jumped = s.jumped; d.jumped_at = s.jumped_at;
   d.uidnext = s.uidnext; d.logged = s.logged; d.filled = s.filled; d.blank = s.blank;
-  d.own = s.own && s.epoch >= d.epoch; WHEN(s.epoch > d.epoch, d.epoch = s.epoch)
+  d.own = s.own && s.epoch >= d.epoch; WHEN(s.epoch > d.epoch, d.epoch = s.epoch);
+  count_promotions(d, s)
 }
 inline replace_disk(x) {
   crash(x); wipe(disk[x]); disk[x].blank = 1; disk[x].filled = (ON(ALWAYS_FILLED) != 0); held(x) = 0; lose_history(x)
@@ -177,8 +190,9 @@ inline promote(x) {  /* election._promote */
                 && (current == k + 1 || (last == k + 1 && linked(x, k) && (eligible(k) || ON(STRICT_RANK))))));
   if
   :: disk[x].floor && hears(x, k) && (successor(x) || uninterrupted(x))
-  :: else -> disk[x].floor = clock + 1
+  :: else -> disk[x].floor = clock + 1; WHEN(UIDS, disk[x].promotions++)
   fi;
+  node[x].held_down = 0;
   new_epoch(x); node[x].role = PRIMARY; node[x].intact = 1; node[x].handed_over = 0; node[x].draining = 0;
   take_clients(x)
 }
@@ -187,9 +201,8 @@ inline open(x) {  /* opening.open_mailbox */
   if
   :: disk[x].jumped != disk[x].floor ->
     disk[x].jumped = disk[x].floor;
-    WHEN(UIDS && !ON(NO_JUMP), ticks++;
-         disk[x].uidnext = disk[x].uidnext + UID_GAP + UIDS_PER_TICK * (ticks - disk[x].jumped_at);
-         disk[x].jumped_at = ticks);
+    k = (disk[x].promotions > disk[x].jumped_at && !ON(NO_COUNT) -> disk[x].promotions - disk[x].jumped_at : 1);
+    WHEN(UIDS && !ON(NO_JUMP), disk[x].uidnext = block(x, disk[x].uidnext, k); disk[x].jumped_at = disk[x].promotions);
     WHEN(returnable(x) & 1, append(x, 0)); WHEN(returnable(x) & 2, append(x, 1)); WHEN(returnable(x) & 4, append(x, 2))
   :: else
   fi;
@@ -244,7 +257,7 @@ proctype Pair(byte p; byte r) {
   :: STEP(newer(p, r), ("%c follows the epoch of %c\n", 'A' + r, 'A' + p),  /* election._follow_epoch */
           REQUIRE(S4, !(current == r + 1 && p < 2 && displaces(p, r))); demote(r);
           disk[r].epoch = disk[p].epoch; disk[r].floor = disk[p].floor; disk[r].own = 0;
-          node[r].handed_over = 0; node[r].intact = 0)
+          count_promotions(disk[r], disk[p]); node[r].handed_over = 0; node[r].intact = 0)
   /* election._close. Link.is_in_sync and Link.is_idle leave a bad mailbox out, and the floor is then given up. */
   :: STEP(node[p].role == CLOSING && r < 2 && paired(p, r) && !node[p].draining
           && (bad || (equal(p, r) && !request[r].stage && !disk[r].kept && !node[r].draining)),
@@ -257,7 +270,7 @@ proctype Pair(byte p; byte r) {
   :: STEP(!SUBSET(extra, disk[r].kept) && syncing(p, r), ("%c links what %c lacks\n", 'A' + r, 'A' + p),
           disk[r].kept = disk[r].kept | extra)
   :: STEP(disk[p].uidnext < disk[r].uidnext && syncing(p, r), ("%c raises UIDNEXT to that of %c\n", 'A' + p, 'A' + r),
-          disk[p].uidnext = disk[r].uidnext + (ON(RAISE_NO_GAP) -> 0 : UID_GAP))
+          disk[p].uidnext = (ON(RAISE_NO_GAP) -> disk[r].uidnext : block(p, disk[r].uidnext, 1)))
   :: SALVAGE(0) :: SALVAGE(1) :: SALVAGE(2)
   :: STEP(!SUBSET(disk[r].tomb, disk[p].tomb) && compared && !ON(ONE_WAY) && (!wanted || ON(TOMBSTONES_FIRST)),
           ("tombstones go from %c to %c\n", 'A' + r, 'A' + p), bury(p, disk[r].tomb))
@@ -322,17 +335,21 @@ proctype Machine(byte i) {
   :: FAULT(serves(i), ("%c loses the address\n", 'A' + i), lose_address(i))
   :: FAULT(eligible(i), ("keepalived stops on %c\n", 'A' + i), node[i].ineligible = 1; lose_address(i))
   :: FAULT(true, ("%c gets an empty mail disk\n", 'A' + i), replace_disk(i))
-  :: FAULT(true, ("%c is reinstalled\n", 'A' + i), replace_disk(i); disk[i].epoch = 0)
+  :: FAULT(true, ("%c is reinstalled\n", 'A' + i), replace_disk(i); disk[i].epoch = 0; disk[i].promotions = 0)
   :: FAULT(!snapshot_of, ("snapshot of %c\n", 'A' + i), snapshot_of = i + 1; copy_disk(snapshot, disk[i]))
   :: STEP(snapshot_of == i + 1, ("%c is rolled back\n", 'A' + i),
           WHEN(snapshot.epoch > disk[i].epoch, mislead());  /* a reinstalled node has denied this epoch */
-          crash(i); copy_disk(disk[i], snapshot); wipe(snapshot); snapshot.epoch = 0; snapshot_of = 0;
+          crash(i); copy_disk(disk[i], snapshot); wipe(snapshot); snapshot.epoch = 0; snapshot.promotions = 0;
+          snapshot_of = 0;
           held(i) = content(files(i)) & ~deleted; lose_history(i))
   /* S4 is not promised after these two. An empty mailbox gets a new UIDVALIDITY, so runs with UIDs leave it out. */
   :: FAULT(!ON(NO_MISTAKES) && online(i) && sends(i), ("%c is frozen and will not notice\n", 'A' + i),
            node[i].isolated = 1; mislead())
   :: FAULT(!ON(NO_MISTAKES) && candidate(i) && (disk[i].filled || !UIDS), ("%c is promoted by force\n", 'A' + i),
            mislead(); disk[i].filled = 1; disk[i].blank = 0; promote(i))
+  /* A failback is no fault, but ends the hold-down, so each one needs a fault before it. */
+  :: STEP(i == 0 && node[0].held_down && paired(1, 0) && equal(1, 0) && eligible(0), ("the hold-down of A ends\n"),
+          node[0].held_down = 0; lose_address(1))
   :: STEP(node[i].down, ("%c boots\n", 'A' + i), node[i].down = 0)
   :: STEP(node[i].isolated, ("%c is back\n", 'A' + i), node[i].isolated = 0)
   :: STEP(node[i].ineligible, ("keepalived starts on %c\n", 'A' + i), node[i].ineligible = 0)

@@ -32,6 +32,7 @@ class Run(NamedTuple):
 IMPLEMENTATION = [
     Run("all-1-2", "", f"{ALL} S6", 1, 2, holds=True, cycles=True),
     Run("all-2-1", "", ALL, 2, 1, holds=True, cycles=True),
+    Run("hold-down-1-2", "HOLD_DOWN", f"{ALL} S6", 1, 2, holds=True),
     Run("third-copy-1-1", "", ALL, 1, 1, holds=True, copies=3),
 ]
 LIMITS = [
@@ -39,7 +40,6 @@ LIMITS = [
     Run("ineligible-newer-copy", "STRICT_RANK NO_MISTAKES", "S4", 1, 1),
     Run("no-relay", "NO_RELAY NO_MISTAKES", "S4", 1, 1),
     Run("bad-mailbox-filled", "BAD_MAILBOX NO_MISTAKES", "S5", 3, 1),
-    Run("jumps-coincide", "LONG_PAUSES NO_MISTAKES", "S6", 3, 2),
     Run("uids-descend", "NO_MISTAKES", "ASCENDING", 2, 2),
 ]
 MUTATIONS = [
@@ -50,6 +50,9 @@ MUTATIONS = [
     Run("no-rank", "NO_RANK NO_MISTAKES", "S4", 1, 1),
     Run("always-filled", "ALWAYS_FILLED NO_MISTAKES", "S5", 2, 1),
     Run("no-jump", "NO_JUMP NO_MISTAKES", "S6", 1, 2),
+    Run("shared-blocks", "SHARED_BLOCKS NO_MISTAKES", "S6", 2, 2),
+    Run("no-count", "NO_COUNT NO_MISTAKES", "S6", 2, 2),
+    Run("held-down-refuses", "HOLD_DOWN HELD_REFUSES NO_MISTAKES", "L", 1, 1),
     Run("raise-without-gap", "RAISE_NO_GAP NO_MISTAKES", "S6", 2, 2),
     Run("successor-reinstalled", "STAY_INTACT NO_MISTAKES", "S6", 2, 2),
     Run("successor-rolled-back", "ANY_PROCESS NO_MISTAKES", "S6", 2, 2),
@@ -60,6 +63,8 @@ DEEP = [
     Run("all-2-2", "", ALL, 2, 2, holds=True, cycles=True),
     Run("all-3-1", "", ALL, 3, 1, holds=True),
     Run("all-1-3", "", ALL, 1, 3, holds=True),
+    Run("hold-down-2-1", "HOLD_DOWN", ALL, 2, 1, holds=True),
+    Run("uids-3-2", "NO_MISTAKES", "S6", 3, 2, holds=True),
     Run("uids-2-2", "BAD_MAILBOX", "S6", 2, 2, holds=True),
     Run("no-relay-uids-2-2", "NO_RELAY NO_MISTAKES", "S6", 2, 2, holds=True),
     Run("third-copy-uids-1-2", "", "S6", 1, 2, holds=True, copies=3),

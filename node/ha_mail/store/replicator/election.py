@@ -68,6 +68,7 @@ class State:
     filled: bool = False  # this disk has had every mailbox of the seat
     complete_until: float = 0  # it has every change from before this time
     floor: str = ""  # names the last unplanned promotion
+    promotions: int = 0  # how many were unplanned, as far as any node has heard
     term: str = ""  # changes whenever this node begins to serve
     successor: str = ""  # the holder that has everything that this node had when it closed
     eligible: bool = True  # it could take the address; so it is taken to until it has looked
@@ -163,6 +164,9 @@ def _enter(state: State, role: Role, inputs: Inputs) -> State:
 
 def _follow_epoch(state: State, inputs: Inputs) -> State:
     highest = max((view.state for view in inputs.views.values()), key=lambda other: other.epoch, default=state)
+    promotions = max((view.state.promotions for view in inputs.views.values()), default=0)
+    if promotions > state.promotions:
+        state = replace(state, promotions=promotions)
     if highest.epoch <= state.epoch:
         return state
     state = replace(state, epoch=highest.epoch, floor=highest.floor, own=False, successor="", intact=False)
@@ -249,7 +253,8 @@ def _promote(state: State, inputs: Inputs) -> State:
     state = _new_epoch(state, inputs)
     name = f"{state.epoch[0]}.{inputs.node}"
     floor = state.floor if state.floor and (handed_over or uninterrupted) else name
-    return _enter(replace(state, floor=floor, term=name, refused=""), Role.STARTING, inputs)
+    promotions = state.promotions + (floor == name)
+    return _enter(replace(state, floor=floor, promotions=promotions, term=name, refused=""), Role.STARTING, inputs)
 
 
 def _serve(state: State, inputs: Inputs, had_address_since: float) -> State:

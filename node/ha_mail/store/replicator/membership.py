@@ -18,7 +18,11 @@ HEARTBEAT_SECONDS, HEARTBEAT_TIMEOUT_SECONDS = 0.3, 2.0
 # Shorter than VRRP's takeover: when the address arrives, it is already known whether the other holder is silent.
 SILENCE_SECONDS = 1.0
 WITNESS_PAUSE_SECONDS, WITNESS_TIMEOUT_SECONDS = 0.15, 0.3
-SHARED_FIELDS = ("role", "epoch", "own", "filled", "complete_until", "floor", "successor", "eligible", "master_since")
+# A new field goes last, because nodes of an earlier release read the values by their position.
+SHARED_FIELDS = (
+    *("role", "epoch", "own", "filled", "complete_until", "floor", "successor", "eligible", "master_since"),
+    "promotions",
+)
 NEVER = float("-inf")
 _BLANK, _shared = State(), operator.attrgetter(*SHARED_FIELDS)
 

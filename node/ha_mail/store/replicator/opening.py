@@ -8,20 +8,17 @@ from collections.abc import Callable, Container
 from typing import Any
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, index_writer, quarantine
+from ha_mail.store.replicator import disk, index, index_writer, quarantine, uid_blocks
 from ha_mail.store.replicator.catalog import ARRIVING, Register
 from ha_mail.store.replicator.home import MOVING_PREFIX
-from ha_mail.store.replicator.mailbox import Mailbox
+from ha_mail.store.replicator.mailbox import Mailbox, sync_token
 from ha_mail.store.replicator.observe import FOLDER, UIDVALIDITY, Authority, authority_of, observe
-from ha_mail.store.replicator.salvage import UID_GAP, Editor, set_uidvalidity_counter
+from ha_mail.store.replicator.salvage import Editor, set_uidvalidity_counter
+from ha_mail.store.replicator.uid_blocks import OWN_BLOCK, Promotion
 
-FLOOR = "floor"
-# After an unplanned promotion UIDNEXT rises by UID_GAP, which covers a burst that was not replicated, and by the
-# time since the last such rise, so that two nodes that start from the same state do not land on the same UID.
-UIDS_PER_SECOND = 4
+# Registers: the promotion after which the UIDs last jumped, by its name and by its number.
+FLOOR, PROMOTIONS = "floor", "promotions"
 UIDVALIDITY_GAP = 1000
-# Some clients treat UIDs as signed. Past this value the folder gets a new UIDVALIDITY instead of a gap.
-HIGHEST_FLOOR = 2**31 - 50_000_000
 
 # Returns {"uidvalidity", "next_uid", "messages": {UID: [flags, keywords]}} of a folder from another copy, or None.
 AskReplica = Callable[[str], dict[str, Any] | None]
@@ -69,7 +66,8 @@ def _rebuild(mailbox: Mailbox, name: str, guid: str, ask_replica: AskReplica) ->
         f"{'with the flags of the replica' if theirs else 'without flags'}"
     )
     messages = [(uid, *theirs.get("messages", {}).get(str(uid), (0, []))) for uid in uids]
-    next_uid = max(theirs.get("next_uid", 0), max(uids, default=0)) + UID_GAP
+    highest = max(theirs.get("next_uid", 0), max(uids, default=0))
+    next_uid = min(uid_blocks.jump(highest, mailbox.catalog.get(OWN_BLOCK, 0)), 2**32 - 1)
     uidvalidity = theirs.get("uidvalidity") or set_uidvalidity_counter(mailbox)
     records = index_writer.append(messages) + index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
     content = index_writer.new_log(guid or os.urandom(16).hex(), uidvalidity, records)
@@ -94,18 +92,21 @@ def repair(editor: Editor, ask_replica: AskReplica) -> None:
     editor.apply_tombstones()
 
 
-def _raise_floor(mailbox: Mailbox, elapsed_seconds: int) -> None:
-    highest = mailbox.catalog.registers().get(UIDVALIDITY, Register(0, 0)).value
+def _raise_floor(mailbox: Mailbox, promotion: Promotion) -> None:
+    registers = mailbox.catalog.registers()
+    elapsed_seconds = max(0, int(time.time() - registers[FLOOR].at)) if FLOOR in registers else 0
+    rows = uid_blocks.rows_since(promotion, registers.get(PROMOTIONS, Register(None, 0)).value)
+    highest = registers.get(UIDVALIDITY, Register(0, 0)).value
     set_uidvalidity_counter(mailbox, max(int(time.time()), highest + elapsed_seconds) + UIDVALIDITY_GAP)
     for folder in mailbox.catalog.folders().values():
         if folder.name in mailbox.unreadable:
             continue
         directory = mailbox.home.folder(folder.name)
         with index_writer.locked(directory) as locked:
-            next_uid = locked.index.next_uid + UID_GAP + UIDS_PER_SECOND * elapsed_seconds
+            next_uid = uid_blocks.jump(locked.index.next_uid, promotion.block, rows)
             records = (
                 index_writer.set_next_uid(next_uid)
-                if next_uid < HIGHEST_FLOOR
+                if next_uid < uid_blocks.HIGHEST_JUMP
                 else index_writer.set_uidvalidity(set_uidvalidity_counter(mailbox))
             )
             undelete = index_writer.undelete() if locked.index.marked_deleted else b""
@@ -122,23 +123,30 @@ def _finish_renames(mailbox: Mailbox) -> None:
             mailbox.home.rename_folder(folder.name, name)
 
 
-def open_mailbox(mailbox: Mailbox, floor: str, ask_replica: AskReplica) -> None:
-    """Needs the lock, and that the mailbox has no session.
+def _is_as_synced(mailbox: Mailbox) -> bool:
+    """Whether this copy is as the last sync left it, so that a delta describes what the promotion changes."""
+    marks = [name for name in disk.names(mailbox.home.state) if name.startswith("synced.")]
+    return bool(marks) and all(sync_token(mailbox.home, name.removeprefix("synced.")) for name in marks)
 
-    :param floor: names the last unplanned promotion. After a handover it is unchanged, and little has to be done
-    """
-    catalog = mailbox.catalog
+
+def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica) -> None:
+    """Needs the lock, and that the mailbox has no session. After a handover, little has to be done."""
+    catalog, floor = mailbox.catalog, f"{promotion.seat} {promotion.floor}"
+    if catalog.get(OWN_BLOCK, 0) != promotion.block:
+        catalog.set(OWN_BLOCK, promotion.block)
     previous = catalog.registers().get(FLOOR)
     if previous and previous.value == floor and mailbox.served:
         return
     authority = authority_of(mailbox)
     unplanned = not previous or previous.value != floor
+    is_intact = not unplanned or _is_as_synced(mailbox)
     observe(mailbox, authority, full=unplanned)
     if unplanned:
         mailbox.home.drop_list_index()
         remove_unfinished_folders(mailbox)
         set_strays_aside(mailbox, authority)
-        _raise_floor(mailbox, max(0, int(time.time() - previous.at)) if previous else 0)
+        is_intact = is_intact and not (mailbox.unreadable or disk.names(f"{mailbox.home.state}/kept"))
+        _raise_floor(mailbox, promotion)
         _finish_renames(mailbox)
         # A folder that an interrupted sync was creating has no index yet. Its messages are salvaged like any others.
         set_unknown_folders_aside(mailbox, mailbox.catalog.get(ARRIVING, {}).get("folders", {}))
@@ -149,7 +157,9 @@ def open_mailbox(mailbox: Mailbox, floor: str, ask_replica: AskReplica) -> None:
     with catalog.transaction():
         catalog.set(ARRIVING, {})
         if unplanned:
-            catalog.set_registers({FLOOR: Register(floor, time.time())})
+            now, count = time.time(), [promotion.seat, promotion.number]
+            catalog.set_registers({FLOOR: Register(floor, now), PROMOTIONS: Register(count, now)})
+        if not is_intact:
             mailbox.forget_peers()
     catalog.flush()
     mailbox.set_served(True)

@@ -12,6 +12,7 @@ from typing import Any
 from ha_mail.store.replicator import (
     opening,
     stores,
+    uid_blocks,
     wire,
 )
 from ha_mail.store.replicator.directory import Placement
@@ -107,7 +108,9 @@ class Primary:
                         return self.call(link, copy.name, seat, ("flags", {"folder": folder}, []))[0]
             return None
 
-        opening.open_mailbox(copy, f"{seat} {state.floor}", ask_replica)
+        settings = self.settings
+        block = uid_blocks.block_of(settings.node, settings.seats[seat], settings.members, settings.far)
+        opening.open_mailbox(copy, uid_blocks.Promotion(seat, state.floor, state.promotions, block), ask_replica)
         self.sessions.set_opened(copy.name, seat, state.term)
 
     def call(self, link: Link, mailbox: str, seat: str, request: tuple[str, dict[str, Any], list[bytes]]) -> Reply:

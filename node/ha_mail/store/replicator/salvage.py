@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterable
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, index_writer, message, quarantine
+from ha_mail.store.replicator import disk, index, index_writer, message, quarantine, uid_blocks
 from ha_mail.store.replicator.catalog import Register, Row
 from ha_mail.store.replicator.home import SUBSCRIPTIONS, SUBSCRIPTIONS_HEADER
 from ha_mail.store.replicator.mailbox import Mailbox
@@ -19,8 +19,6 @@ from ha_mail.store.replicator.quarantine import Kept
 
 # Dovecot's sessions wait for the lock of a folder while this many messages are added.
 APPEND_BATCH = 500
-# Between the UIDs of two histories: room for what the other one gave out and did not replicate.
-UID_GAP = 10_000
 LOST_AT = "lost at"
 
 
@@ -182,7 +180,8 @@ class Editor:
         """Stay above the UIDs that another copy gave out. If clients may have been misled, make them start over."""
         if not collision and next_uid <= self.mailbox.next_uids.get(folder, 0):
             return
-        records = index_writer.set_next_uid(min(next_uid + UID_GAP, 2**32 - 1))
+        block = self.catalog.get(uid_blocks.OWN_BLOCK, 0)
+        records = index_writer.set_next_uid(min(uid_blocks.jump(next_uid, block), 2**32 - 1))
         name = self.names()[folder]
         if collision:
             log.warning(

@@ -16,6 +16,12 @@ from ha_mail.store.replicator.election import NO_EPOCH, State
 from ha_mail.store.replicator.settings import Settings
 
 FORMAT = 1
+# Beside the seats, not in them, because an earlier release refuses fields that it does not know. No seat has this name.
+PROMOTIONS = "unplanned promotions"
+
+
+def _promotions(states: dict[str, State]) -> dict[str, dict[str, int]]:
+    return {PROMOTIONS: {seat: state.promotions for seat, state in states.items()}}
 
 
 class SeatStore:
@@ -44,7 +50,8 @@ class SeatStore:
             values = seats.get(seat, {"filled": seat in filled})
             epoch, known = tuple(values.get("epoch", NO_EPOCH)), tuple(epochs.get(seat, NO_EPOCH))
             own = values.get("own", False) and epoch >= known
-            states[seat] = State(**{**values, "epoch": max(epoch, known), "own": own})
+            promotions = max(source.get(PROMOTIONS, {}).get(seat, 0) for source in (stored or {}, epochs))
+            states[seat] = State(**{**values, "epoch": max(epoch, known), "own": own, "promotions": promotions})
         return states
 
     def save(self, states: dict[str, State]) -> None:
@@ -54,12 +61,12 @@ class SeatStore:
             for seat, state in states.items()
         }
         disk.make_directory(f"{self.settings.root}/.replication")
-        content = json.dumps({"format": FORMAT, "mark": self.mark, "seats": seats})
+        content = json.dumps({"format": FORMAT, "mark": self.mark, "seats": seats, **_promotions(states)})
         files.replace(self._path, content, durable=True, mode=0o600)
 
     def save_epochs(self, states: dict[str, State]) -> None:
         """Write the copy on the system disk, after :meth:`save`."""
-        content = json.dumps({seat: state.epoch for seat, state in states.items()})
+        content = json.dumps({**{seat: state.epoch for seat, state in states.items()}, **_promotions(states)})
         files.replace(self._epochs_path, content, durable=True, mode=0o600)
         for suffix in ("", "-wal", "-shm"):
             disk.remove(self._legacy_path + suffix)

@@ -227,7 +227,7 @@ class Seats:
             and seat not in self.awaiting_restore
         ):
             self._replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
-        if (new.epoch, new.filled) != (old.epoch, old.filled):
+        if (new.epoch, new.filled, new.promotions) != (old.epoch, old.filled, old.promotions):
             self._save_now.set()
         tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
         if tracked and (new.weight != old.weight or not self._report_number % 5):
