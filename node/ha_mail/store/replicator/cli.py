@@ -3,7 +3,7 @@
 replicator status                  the seats of this node, and how far their other copies are
 replicator status ADDRESS          where a user's mailbox is, and when it was last synced
 replicator status --json           the state for programs
-replicator wait SECONDS            until this node is fully redundant; fails after so long without progress
+replicator wait SECONDS            until this node is fully redundant and owes no replay; fails after so long without progress
 replicator scrub [ADDRESS]         read and repair the mailboxes that this node serves, on all copies, now
 replicator promote SEAT [--force]  show what users would miss if this node served a seat; --force makes it serve
 replicator give-back SEAT          on the node of an additional copy: promote a holder, and refill it from here
@@ -21,6 +21,8 @@ import urllib.request
 from typing import Any
 
 from ha_mail import Problem, files
+from ha_mail.postfix.journal import owed_replays
+from ha_mail.postfix.journal import settings as journal_settings
 from ha_mail.store.replicator import directory, disk, settings, status, wire
 from ha_mail.store.replicator.election import BEHIND, FAULT
 from ha_mail.store.replicator.settings import Settings
@@ -50,14 +52,29 @@ def stopped(config: Settings) -> None:
             files.replace(path, f"{BEHIND}\n")
 
 
+def open_replays() -> status.Status:
+    """``{open: {request: deliveries so far}, problems}`` of this node's queue journal; empty without a journal."""
+    if not os.path.exists(journal_settings.CONFIGURATION):
+        return {"open": {}, "problems": []}
+    try:
+        journal = journal_settings.read(journal_settings.CONFIGURATION)
+        owed = owed_replays.read(journal)
+    except (Problem, OSError) as error:
+        return {"open": {}, "problems": [f"It is not known whether a replay is open: {error}"]}
+    return {
+        "open": {request.id: progress.deliveries for request, progress in owed.items()},
+        "problems": owed_replays.problems(journal, owed),
+    }
+
+
 def ask_status(config: Settings) -> status.Status:
-    """The state of the service."""
+    """The state of the service, and then the replays, so that a request that it has just published is seen."""
     try:
         with urllib.request.urlopen(f"http://127.0.0.1:{config.port}/", timeout=5) as response:
             state: status.Status = json.load(response)
-            return state
     except (OSError, ValueError) as error:
         raise Problem(f"the service does not answer ({error}). {JOURNAL}") from None
+    return state | {"replays": open_replays()}
 
 
 def call(config: Settings, operation: str, node: str = "", **arguments: Any) -> Any:

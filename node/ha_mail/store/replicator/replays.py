@@ -25,9 +25,9 @@ class Replays:
 
     def __init__(self, durable_path: str, published_path: str) -> None:
         self._durable_path, self._published_path = durable_path, published_path
-        self._lock = threading.Lock()
+        self._lock, self._save_lock = threading.Lock(), threading.Lock()
         self.requests: list[dict[str, Any]] = []
-        self.digest, self._saved = 0, -1
+        self.digest, self._published, self._saved = 0, -1, -1
         self.merge(disk.read_json(durable_path) or [])
 
     def add(self, name: str, seat: str, since: float, mailbox: str = "") -> None:
@@ -52,11 +52,18 @@ class Replays:
             self.requests = sorted(by_id.values(), key=lambda one: (one["until"], one["id"]))[-MAX_REQUESTS:]
             self.digest = zlib.crc32(" ".join(request["id"] for request in self.requests).encode())
 
+    def is_published(self) -> bool:
+        """Whether the journal of this node can read every request."""
+        return self._published == self.digest
+
     def save(self) -> None:
-        """Write the list if it has changed."""
-        with self._lock:
-            requests, digest = self.requests, self.digest
-        if digest != self._saved:
-            files.replace(self._published_path, json.dumps(requests))
-            files.replace(self._durable_path, json.dumps(requests), durable=True, mode=0o600)
-            self._saved = digest
+        """Write the list if it has changed. For any thread."""
+        with self._save_lock:
+            with self._lock:
+                requests, digest = self.requests, self.digest
+            if digest != self._published:
+                files.replace(self._published_path, json.dumps(requests))
+                self._published = digest
+            if digest != self._saved:
+                files.replace(self._durable_path, json.dumps(requests), durable=True, mode=0o600)
+                self._saved = digest

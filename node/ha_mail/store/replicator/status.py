@@ -71,6 +71,15 @@ def _far(primary: Primary, name: str) -> Status:
     }
 
 
+def _is_spreading_replays(primary: Primary) -> bool:
+    """Whether the journal of this node, or of a neighbour that answers, has yet to learn of a replay request."""
+    return not primary.replays.is_published() or any(
+        member.report["replays"] != primary.replays.digest
+        for member in primary.membership.members.values()
+        if not member.far and member.states and member.is_direct(time.monotonic())
+    )
+
+
 def collect(primary: Primary, seats: Seats) -> Status:
     """All of it."""
     settings, states = primary.settings, primary.table.states
@@ -100,6 +109,7 @@ def collect(primary: Primary, seats: Seats) -> Status:
         "far": {name: _far(primary, name) for name in settings.far},
         "flushed": [seat for seat in states if settings.far and seats.is_flushed(seat)],
         "seats": {seat: _seat(primary, seat) for seat in own},
+        "spreading_replays": _is_spreading_replays(primary),
         "counters": {key: primary.counters[key] for key in ("salvaged", "repaired", "lost", "catch_up_requests")},
     }
 
@@ -168,6 +178,12 @@ def _seat_text(seat: Status) -> str:
     return f"{seat['role']}, {copy}; {primary}"
 
 
+def _replay_lines(status: Status) -> list[str]:
+    """The command line adds "replays", because the service may not read the journal's files."""
+    spreading = ["A replay request has not reached all mail servers yet."] if status.get("spreading_replays") else []
+    return [*spreading, *status.get("replays", {}).get("problems", ())]
+
+
 def text(status: Status) -> str:
     """For people."""
     lines = ["no other node answers: this one is isolated"] if status["cut_off"] else []
@@ -178,7 +194,7 @@ def text(status: Status) -> str:
         lines += [f"{mailbox} cannot be replicated to {name}: {reason}" for mailbox, reason in peer["bad"].items()]
     lines += [f"{name}: {_seat_text(seat)}" for name, seat in status["seats"].items()]
     lines += [f"{name} cannot be replicated {'; '.join(reasons)}" for name, reasons in status["different"].items()]
-    return "\n".join(lines)
+    return "\n".join(lines + _replay_lines(status))
 
 
 def outstanding(status: Status) -> list[str]:
@@ -189,6 +205,7 @@ def outstanding(status: Status) -> list[str]:
             lines.append(f"{name} does not answer.")
         elif peer["oldest"] > SETTLED_SECONDS:
             lines.append(f"{peer['waiting']} mailboxes wait for their sync to {name}.")
+    lines += _replay_lines(status)
     mode = status.get("site", "")
     return lines + [
         f"{name}: {_seat_text(seat)}."
@@ -206,16 +223,21 @@ def wait(
     clock: Callable[[], float] = time.monotonic,
     sleep: Callable[[float], None] = time.sleep,
 ) -> None:
-    """Wait until the node is fully redundant, for as long as the catch-up makes progress.
+    """Wait until the node is fully redundant, for as long as the catch-up or a replay makes progress.
 
     :param timeout_seconds: without progress; 0 looks once
     :raises Problem: it makes none; the text says what is outstanding
     """
-    progress, progress_at, reported_at = (0, 0), clock(), clock()
+    progress: object = None
+    progress_at = reported_at = clock()
     while True:
         try:
             lines = outstanding(status := ask())
-            now = (status["counters"]["catch_up_requests"], sum(seat["done"] for seat in status["seats"].values()))
+            now: object = (
+                status["counters"]["catch_up_requests"],
+                sum(seat["done"] for seat in status["seats"].values()),
+                status.get("replays", {}).get("open"),
+            )
         except Problem as problem:  # the service may be restarting
             lines, now = [str(problem)], progress
         if not lines:
