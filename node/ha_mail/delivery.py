@@ -5,9 +5,10 @@ delivery. Within those headers a sender chooses the EHLO name and the addresses,
 """
 
 import datetime
+import io
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import NamedTuple
+from typing import BinaryIO, NamedTuple
 
 FIELD = re.compile(r"([!-9;-~]+):[ \t]*(.*\n(?:[ \t].*\n)*)")
 BY_DOVECOT = re.compile(r"^[ \t]*by \S+ with LMTP", re.MULTILINE)
@@ -17,6 +18,11 @@ DATE = re.compile(r";\s+\w{3}, +(\d+ \w{3} \d{4} \d\d:\d\d:\d\d [+-]\d{4})[^;]*\
 MAX_DELIVERY_SECONDS = 300
 # For "doveadm fetch", whose results of_fetched() reads.
 FETCH_FIELDS = "hdr.received hdr.delivered-to guid"
+# By how much the clocks of two nodes may differ, and more.
+CLOCK_SLACK_SECONDS = 60
+HEAD_BYTES = 1 << 16
+# In the replicator's catalog, between "d:QUEUE-ID:" and "d:QUEUE-ID;".
+TOMBSTONES = "SELECT id FROM tombstones WHERE id > ? AND id < ?"
 
 
 class Delivery(NamedTuple):
@@ -26,6 +32,17 @@ class Delivery(NamedTuple):
     recipient: str
     received: str  # Postfix's header
     headers: Mapping[str, str]  # the first of each name above it, by the name in lower case
+
+    @property
+    def identity(self) -> tuple[str, str, str]:
+        """Node, queue id and subaddress: the same for every attempt to store it in one mailbox."""
+        node = BY_POSTFIX.search(self.received)
+        return node[1].lower() if node else "", self.queue_id, subaddress(self.recipient)
+
+    @property
+    def replayed_for(self) -> str:
+        """The only mailbox that may store it, if the queue journal sends it."""
+        return self.headers.get("x-ha-mail-repeated-for", "")
 
 
 def time_of(received: str) -> int | None:
@@ -42,12 +59,17 @@ def subaddress(address: str) -> str:
     return address.lower().rpartition("@")[0].partition("+")[2]
 
 
+def stored_at(guid: str) -> int:
+    """When Dovecot stored a message first, in seconds since 1970: bytes 4 to 7 of its GUID."""
+    return int.from_bytes(bytes.fromhex(guid[8:16]), "little")
+
+
 def _was_uploaded(guid: str, dovecot_received: str) -> bool:
-    """A client may APPEND a changed copy with all our headers. Bytes 4 to 7 of a GUID tell when it was stored."""
+    """A client may APPEND a changed copy with all our headers."""
     delivered_at = time_of(dovecot_received) if re.fullmatch("[0-9a-f]{32}", guid) else None
     if delivered_at is None:
         return False
-    return int.from_bytes(bytes.fromhex(guid[8:16]), "little") > delivered_at + MAX_DELIVERY_SECONDS
+    return stored_at(guid) > delivered_at + MAX_DELIVERY_SECONDS
 
 
 def _of_fields(fields: Iterable[tuple[str, str]], guid: str) -> Delivery | None:
@@ -72,6 +94,20 @@ def _fields(head: bytes) -> Iterator[tuple[str, str]]:
 def of_message(head: bytes, guid: str = "") -> Delivery | None:
     """The delivery that the beginning of a message names, if any. ``guid`` is that of a stored message."""
     return _of_fields(_fields(head), guid)
+
+
+def of_repeated(head: bytes) -> Delivery | None:
+    """The delivery if it may have been stored before. Only a mark on its own pass through Postfix counts."""
+    found = of_message(head)
+    return found if found and found.headers.get("x-ha-mail-repeated") == found.queue_id else None
+
+
+def read_head(stream: BinaryIO | io.BufferedIOBase) -> bytes:
+    """The beginning of a message from Sieve. Dovecot takes input that is left unread for a failure."""
+    head = stream.read(HEAD_BYTES)
+    while stream.read(HEAD_BYTES):
+        pass
+    return head
 
 
 def redirect_chain(head: bytes, sieve_uid: int) -> list[Delivery]:

@@ -43,7 +43,7 @@ def test_whoever_is_reached_by_two_addresses_of_a_message_gets_one_copy(repeats,
 def fixture_already(load, monkeypatch, tmp_path):
     module = load("node/bin/delivered-already")
     monkeypatch.setattr(module, "PLACES", str(tmp_path / "place"))
-    monkeypatch.setattr(module, "RESERVATIONS", str(tmp_path / "reserved"))
+    monkeypatch.setattr(module.reservations, "DIRECTORY", str(tmp_path / "reserved"))
     return module
 
 
@@ -171,7 +171,7 @@ def test_one_attempt_at_a_time_may_store_a_delivery(already, mailbox, monkeypatc
         return already.answer("a@b.test", "a@b.test", received())
 
     assert [ask(script) for script in ("exit 75", NOTHING, NOTHING, FOUND, NOTHING)] == ["", "no", "", "yes", ""]
-    later = time.monotonic() + already.RESERVED_SECONDS + 1
+    later = time.monotonic() + already.reservations.RESERVED_SECONDS + 1
     monkeypatch.setattr(time, "monotonic", lambda: later)
     assert ask(NOTHING) == "no", "the first attempt has failed"
 

@@ -1,44 +1,38 @@
 """delivered-already USER < MESSAGE: say "yes" if this delivery is or was stored, and "no" if it may be stored now.
 The once.sieve of earlier releases passes the headers as arguments instead: USER RECIPIENT RECEIVED [MAILBOX].
 
-Called by once.sieve for messages that may have been delivered before. Without an answer the message is deferred, and
-Postfix or the journal tries again. There is none if the mailbox cannot be searched, if another attempt at the same
-delivery is under way, or if the user's mailbox is not the one that a replay names.
+Called by once.sieve for messages that may have been delivered before, unless the replicator knows (delivery_api.py).
+Without an answer the message is deferred, and Postfix or the journal tries again. There is none if the mailbox cannot
+be searched, if another attempt at the same delivery is under way, or if the user's mailbox is not the one that a replay
+names.
 The answer is a word, because an exit code would be an error in Dovecot's log.
 """
 
 import contextlib
 import fcntl
-import hashlib
 import json
 import os
 import re
 import sqlite3
 import subprocess
 import sys
-import syslog
 import time
 import urllib.parse
 from collections.abc import Iterator
 
 from ha_mail import Problem, delivery, doveadm, duplicates
 from ha_mail.delivery import subaddress
+from ha_mail.dovecot import reservations
 
-# Seconds by which the clocks of two nodes may differ, and more.
-SLACK = 60
 # Seconds for all of it; Dovecot waits for this program longer (sieve_execute_exec_timeout), on a busy machine its start takes some.
 DEADLINE = 15
 # After an outage all that was put off comes at once. Where all of it is searched for at once, most searches do not end in time and are begun
 # again later, by as many; so half as many run as there are processors, and who has no place within WAIT seconds is put off unasked.
 PLACES = "/run/lock/ha-mail-delivered-already"
 WAIT = 10
-# A search cannot see a delivery that is still running. So "no" reserves the delivery, for as long as the LMTP proxy waits.
-RESERVATIONS = "/run/lock/ha-mail-delivered-already.reserved"
-RESERVED_SECONDS = 30
 # In the home directory; written by role replicator.
 CATALOG = ".replication/catalog.sqlite"
 ANY_MAILBOX = "-"
-HEAD_BYTES = 1 << 16
 
 
 def parsed(received: str) -> tuple[str, str, int]:
@@ -82,21 +76,6 @@ def place(end: float) -> Iterator[None]:
         yield
 
 
-@contextlib.contextmanager
-def reservations() -> Iterator[dict[str, float]]:
-    """``{delivery: when its reservation ends}``, to be read and changed by one process at a time."""
-    with open(os.open(RESERVATIONS, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600), "r+", encoding="ascii") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        try:
-            current = {key: end for key, end in json.load(file).items() if end > time.monotonic()}
-        except ValueError:
-            current = {}
-        yield current
-        file.seek(0)
-        json.dump(current, file)
-        file.truncate()
-
-
 def question(user: str, node: str, queue_id: str, arrived: int) -> list[str]:
     """The command that asks Dovecot."""
     # The index knows all of this (mail_always_cache_fields), so only matches are opened. Without its port doveadm asks nobody else whose mailbox it is.
@@ -104,7 +83,7 @@ def question(user: str, node: str, queue_id: str, arrived: int) -> list[str]:
         "fetch",
         f"{delivery.FETCH_FIELDS} mailbox uid",
         "savedsince",
-        str(arrived - SLACK),
+        str(arrived - delivery.CLOCK_SLACK_SECONDS),
         "header",
         "received",
         f"by {node} (Postfix",
@@ -154,9 +133,7 @@ def deleted_for(home: str, queue_id: str) -> dict[str, str]:
         with contextlib.closing(
             sqlite3.connect(f"file:{urllib.parse.quote(path)}?mode=ro", uri=True, timeout=3)
         ) as catalog:
-            rows = catalog.execute(
-                "SELECT id FROM tombstones WHERE id > ? AND id < ?", (f"d:{queue_id}:", f"d:{queue_id};")
-            )
+            rows = catalog.execute(delivery.TOMBSTONES, (f"d:{queue_id}:", f"d:{queue_id};"))
             return {subaddress(name.split(":", 2)[2]): f"it was deleted, tombstone {name}" for (name,) in rows}
     finally:
         os.seteuid(user)
@@ -178,26 +155,16 @@ def was_delivered(user: str, recipient: str, received: str, mailbox: str) -> boo
         ).strip()
         if not home or (mailbox != ANY_MAILBOX and not home.endswith(f"/{mailbox}")):
             raise ValueError(f"found the home directory {home!r}, expected that of the mailbox {mailbox}")
-        key = hashlib.sha256(repr((home, queue_id, subaddress(recipient))).encode()).hexdigest()[:32]
-        # Before the search: a delivery that ends between a search and its reservation would be missed.
-        with reservations() as current:
-            is_ours = key not in current
-            current.setdefault(key, time.monotonic() + RESERVED_SECONDS)
-        may_store = False
-        try:
+        wanted = subaddress(recipient)
+
+        def search() -> str:
             # In this order, because a message may be deleted in between.
             earlier = stored_for(output(question(user, node, queue_id, arrived), begun + DEADLINE), queue_id)
-            if evidence := earlier.get(subaddress(recipient)) or deleted_for(home, queue_id).get(subaddress(recipient)):
-                duplicates.report(duplicates.DELIVERY, user, queue_id, evidence)
-                return True
-            if not is_ours:
-                raise TimeoutError("another attempt at this delivery may still be running")
-            may_store = True
-            return False
-        finally:
-            if is_ours:
-                with reservations() as current:
-                    current[key] = time.monotonic() + RESERVED_SECONDS if may_store else 0
+            return earlier.get(wanted) or deleted_for(home, queue_id).get(wanted, "")
+
+        if evidence := reservations.find_or_reserve(home, queue_id, wanted, search):
+            duplicates.report(duplicates.DELIVERY, user, queue_id, evidence)
+        return bool(evidence)
 
 
 def answer(user: str, recipient: str, received: str, mailbox: str = ANY_MAILBOX) -> str:
@@ -205,28 +172,18 @@ def answer(user: str, recipient: str, received: str, mailbox: str = ANY_MAILBOX)
     try:
         return "yes" if was_delivered(user, recipient, received, mailbox) else "no"
     except (OSError, subprocess.SubprocessError, sqlite3.Error, ValueError, KeyError, Problem) as error:
-        syslog.syslog(
-            syslog.LOG_WARNING, f"{user}: deferred, as it is not known whether it was delivered before: {str(error)!a}"
-        )
+        duplicates.report_deferral(user, error)
         return ""
 
 
 def answer_for_message(user: str, head: bytes) -> str:
-    """The same from the beginning of the message. Only a mark on its own pass through Postfix counts."""
-    found = delivery.of_message(head)
-    if not found or found.headers.get("x-ha-mail-repeated") != found.queue_id:
-        return "no"
-    return answer(user, found.recipient, found.received, found.headers.get("x-ha-mail-repeated-for") or ANY_MAILBOX)
-
-
-def read_head() -> bytes:
-    """The beginning of standard input. Dovecot takes input that is left unread for a failure."""
-    head = sys.stdin.buffer.read(HEAD_BYTES)
-    while sys.stdin.buffer.read(HEAD_BYTES):
-        pass
-    return head
+    """The same from the beginning of the message."""
+    found = delivery.of_repeated(head)
+    return answer(user, found.recipient, found.received, found.replayed_for or ANY_MAILBOX) if found else "no"
 
 
 def main() -> None:
     """The program."""
-    print(answer(*sys.argv[1:]) if sys.argv[2:] else answer_for_message(sys.argv[1], read_head()))
+    print(
+        answer(*sys.argv[1:]) if sys.argv[2:] else answer_for_message(sys.argv[1], delivery.read_head(sys.stdin.buffer))
+    )

@@ -1,3 +1,14 @@
+- name: Declare the runtime files of the duplicate check
+  mail.ha.deploy:
+    files:
+      - {path: /etc/tmpfiles.d/, src: ha-mail-deliveries.conf}
+    probes:
+      - test -L /run/dovecot/sieve-execute/replicator && test "$(stat --format=%U /run/ha-mail-deliveries)" = vmail
+
+- name: Create them
+  ansible.builtin.command: systemd-tmpfiles --create ha-mail-deliveries.conf
+  changed_when: false
+
 - name: Deploy Dovecot
   mail.ha.deploy:
     packages: "{{ dovecot_packages }}"

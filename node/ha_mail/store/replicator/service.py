@@ -11,6 +11,7 @@ from collections.abc import Callable
 from ha_mail import Problem, daemon, directory_id, files
 from ha_mail.store.replicator import (
     backup_api,
+    delivery_api,
     disk,
     hook_api,
     peer_api,
@@ -98,6 +99,7 @@ class Service:
         servers = [
             hook_api.server(self.primary, self.seats, self.secret),
             sieve_barrier.server(self.primary),
+            delivery_api.server(self.primary),
             peer_api.server(self.primary, self.seats),
             backup_api.server(self.primary),
         ]
