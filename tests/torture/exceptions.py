@@ -6,6 +6,7 @@ from typing import Any
 
 from .schedule import (
     ARCHIVE_KINDS,
+    BALANCER_KINDS,
     CHECKER_KINDS,
     IMPORT_KINDS,
     INTERNET_KINDS,
@@ -40,6 +41,7 @@ WITHOUT_WINDOW = frozenset(
         *LINE_KINDS,
         *CHECKER_KINDS,
         *LMTP_KINDS,
+        *BALANCER_KINDS,
         "witness-lost",
     }
 )
@@ -59,6 +61,11 @@ UNRELATED = frozenset(
     }
 )
 DISK_DESTROYED = frozenset({"empty-disk", "rollback"})
+
+
+def opens_window(kind: str) -> bool:
+    """Whether a kind of fault can excuse anything."""
+    return kind not in WITHOUT_WINDOW
 
 
 @dataclasses.dataclass

@@ -19,6 +19,10 @@ UNITS = {
 DAEMON_KINDS = tuple(f"{daemon}-{how}" for daemon in UNITS for how in ("killed", "frozen"))
 # While one of these lasts, the node runs no command.
 NODE_DOWN = ("node-frozen", "power-cut", "power-cut-all", "empty-disk", "rollback")
+# Grey failures. A stall hits a mail server, and no two of a round hit the same one.
+STALL_KINDS = ("node-paused", "node-paused-repeatedly", "cpu-short", "slow-fsync", "packet-loss", "node-flapping")
+BALANCER_KINDS = ("lb-paused", "lb-paused-repeatedly")
+FLIP_KINDS = ("message-flipped", "index-flipped", "log-flipped")
 # A round has at most one of each of these two groups: two destructive faults could destroy every copy of old mail.
 DESTRUCTIVE = ("empty-disk", "rollback", "files-removed")
 PLAYBOOKS = ("maintenance", "account-moved", "account-renamed", "new-owner")
