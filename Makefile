@@ -48,7 +48,7 @@ health:         ## is the cluster fully redundant? make health SITE=inventories/
 	@tools/run ansible-playbook $(if $(SITE),-i $(SITE)) playbooks/check-health.yml $(ARGS)
 bench:          ## CPU time of the running lab against one plain node: make bench [WORKLOADS="delivery login"] [ROUNDS=3]
 	@lab/bootstrap && lab/enter python -m tests.bench.cost --rounds $(or $(ROUNDS),3) $(WORKLOADS)
-scale:          ## failover, overload and the playbooks on a large site: make scale [ACCOUNTS=10000] [STEPS="fill failover"]
+scale:          ## failover, overload, pauses and the playbooks on a large site: make scale [ACCOUNTS=10000] [STEPS="fill failover"]
 	@lab/bootstrap && lab/enter python -m tests.bench.scale --accounts $(or $(ACCOUNTS),10000) $(STEPS)
 drill:          ## inject one fault and check the recovery: make drill FAULT=mailserver-cut [TARGET=mail2] [RUNS=5]
 	@lab/bootstrap && lab/enter ansible-playbook playbooks/drill.yml -e drill_fault=$(FAULT) $(if $(TARGET),-e drill_target=$(TARGET)) -e drill_runs=$(or $(RUNS),1) $(ARGS)

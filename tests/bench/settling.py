@@ -1,5 +1,6 @@
 """Waits for the mail store to recover."""
 
+from tests.torture import seats
 from tests.torture.lab import REPLICATOR, wait_until
 
 WAIT_SECONDS = 3600
@@ -15,13 +16,7 @@ def wait_until_redundant(lab):
 
 
 def wait_until_settled(lab):
-    """Fully redundant, and each seat on its preferred holder."""
-
-    def is_at_home(node):
-        states = (node.status(node.replicator_settings()["port"]) or {}).get("seats", {})
-        preferred = [seat for seat, holders in lab.seats.items() if holders[0] == node.name]
-        return all(states.get(seat, {}).get("role") == "primary" for seat in preferred)
-
+    """Fully redundant, and each seat on its preferred holder, without waiting for a hold-down."""
     wait_until_redundant(lab)
-    wait_until(lambda: all(map(is_at_home, lab.mailservers)), 600, "each seat is on its preferred holder")
+    seats.fail_back(lab, 600)
     wait_until_redundant(lab)

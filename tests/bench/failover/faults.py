@@ -32,7 +32,7 @@ def _firewall(lab, vip):
 
 
 @contextlib.contextmanager
-def _power_off(_lab, node):
+def power_off(_lab, node):
     """The node is frozen, and killed only afterwards: real survivors lose no CPU time to the end of its processes."""
     commands = "".join(f"link set {link} down\n" for link in [*node.links(), "eth0"])
     try:
@@ -64,10 +64,10 @@ def _of_torture(injector_class, kind):
 
 # For each fault: what finds the node, and what breaks it.
 FAULTS = {
-    "mailserver-power-off": (_leader, _power_off),
+    "mailserver-power-off": (_leader, power_off),
     "mailserver-cut": (_leader, _of_torture(faults.Isolated, "node-isolated")),
     "dovecot-killed": (_leader, _of_torture(faults.Daemon, "dovecot-killed")),
-    "loadbalancer-power-off": (_load_balancer, _power_off),
+    "loadbalancer-power-off": (_load_balancer, power_off),
     "haproxy-frozen": (_load_balancer, _of_torture(faults.Daemon, "haproxy-frozen")),
-    "firewall-power-off": (_firewall, _power_off),
+    "firewall-power-off": (_firewall, power_off),
 }

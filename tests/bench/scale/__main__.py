@@ -8,7 +8,7 @@ import time
 
 from tests.torture.lab import ROOT, Lab, LabError
 
-from . import filling, operations, traffic
+from . import filling, operations, pauses, traffic
 from .site import MAX_ACCOUNTS, MIN_ACCOUNTS, Site
 
 OUTPUT = ROOT / ".cache/scale"
@@ -17,6 +17,9 @@ STEPS = {
     "append": traffic.append,
     "alias": traffic.alias,
     "overload": traffic.overload,
+    "overload-failover": traffic.overload_failover,
+    "pause": pauses.once,
+    "pauses": pauses.repeatedly,
     "login-storm": traffic.login_storm,
     "failover": operations.failover,
     "restart": operations.restart,

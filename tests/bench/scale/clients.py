@@ -1,6 +1,6 @@
 """The clients, on `outside`. Arguments: NAME ARGUMENT...; the first line of standard input is the site, as JSON.
 
-Each prints its result as a line of JSON. `idle` and `watch` print one for each further line that they read.
+Each prints its result as a line of JSON. `idle`, `poll` and `watch` print one for each further line that they read.
 """
 
 import asyncio
@@ -21,6 +21,7 @@ TIMEOUT_SECONDS = 60
 # Assumption: a client that has lost its session tries again at a random time within this. A failure doubles it.
 RECONNECT_SECONDS, MAX_RECONNECT_SECONDS = 30, 120
 FIRST_LOGINS_AT_ONCE = 4
+POLL_SECONDS = 1
 WATCH_INTERVAL_SECONDS, WATCH_TIMEOUT_SECONDS, WATCH_AT_ONCE = 0.2, 3, 15
 FAILURES = (OSError, EOFError, TimeoutError)
 
@@ -171,6 +172,44 @@ async def idle(first, count):
 
     clients = [asyncio.create_task(stay(int(first) + number)) for number in range(int(count))]
     await answer_questions(lambda: counts)
+    for client in clients:
+        client.cancel()
+
+
+async def poll(first, count):
+    """Clients that send a NOOP a second, and reconnect when they are cut off. A wait includes the reconnect."""
+    answered, cuts, longest = {}, collections.Counter(), [0]
+    starting = asyncio.Semaphore(FIRST_LOGINS_AT_ONCE)
+
+    async def stay(number):
+        turn = starting
+        while True:
+            with contextlib.suppress(*FAILURES):
+                async with contextlib.AsyncExitStack() as stack:
+                    async with turn, asyncio.timeout(TIMEOUT_SECONDS):
+                        session = await stack.enter_async_context(connected(number, 993))
+                        await open_inbox(session, number)
+                    turn = contextlib.nullcontext()
+                    stack.callback(cuts.update, [number])
+                    while True:
+                        async with asyncio.timeout(TIMEOUT_SECONDS):
+                            await session.imap("a NOOP")
+                        longest[0], answered[number] = max(longest[0], waited(number)), time.monotonic()
+                        await asyncio.sleep(POLL_SECONDS)
+            await asyncio.sleep(POLL_SECONDS)
+
+    def waited(number):
+        return time.monotonic() - answered[number] - POLL_SECONDS if number in answered else 0
+
+    def since_last_question():
+        result = {"clients": len(answered), "clients_cut_off": len(cuts), "sessions_cut_off": cuts.total()}
+        result["longest_wait_seconds"] = round(max([longest[0], *map(waited, answered)]), 1)
+        longest[0] = 0
+        cuts.clear()
+        return result
+
+    clients = [asyncio.create_task(stay(int(first) + number)) for number in range(int(count))]
+    await answer_questions(since_last_question)
     for client in clients:
         client.cancel()
 

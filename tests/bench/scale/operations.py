@@ -1,11 +1,13 @@
 """Steps that lose a node or run a playbook."""
 
+import collections
 import contextlib
 import pathlib
 import re
 import time
 
 from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
+from tests.torture import seats
 from tests.torture.lab import ROOT, LabError, run, wait_until
 
 from . import traffic
@@ -99,6 +101,17 @@ def restart(site):
     return results
 
 
+def _failback_closures(promotions):
+    """From the end of a seat's sessions until it is served again; a handover that was given up counts too."""
+    if not promotions:
+        raise LabError("found no promotion in the logs since the boot, expected the failback")
+    closed = collections.defaultdict(list)
+    for one in sorted(promotions, key=lambda one: one["seat"]):
+        # None: the log of the former primary does not say when it closed the seat.
+        closed[one["seat"]].append(round(one["time"] - one["closed"], 1) if one["closed"] < one["time"] else None)
+    return {"failback_closed_seconds": dict(closed)}
+
+
 def failover(site):
     """A mail server loses power under clients in IDLE, misses some mail, and boots again."""
     wait_until_settled(site.lab)
@@ -111,10 +124,12 @@ def failover(site):
                 time.sleep(max(0, lost + KEEPALIVE_SECONDS - time.time()))
                 _wait_for_clients(site, clients)
                 results |= {"sessions_lost": ask(clients)["lost"], "reconnected_seconds": round(time.time() - lost)}
+            log = seats.SeatLog(site.lab)
             results |= _return_after_mail(site, node)
         finally:
             node.start()
         wait_until_settled(site.lab)
+        results |= _failback_closures(log.new_promotions())
     site.require_equal_copies()
     return results
 

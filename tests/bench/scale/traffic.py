@@ -1,20 +1,23 @@
 """Steps that send mail. Each one fails unless every accepted message is on both holders, once."""
 
 import collections
+import contextlib
 import pathlib
 import re
 import secrets
 import statistics
 import time
 
+from tests.bench.failover.faults import power_off
 from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
 from tests.torture.lab import LabError
 
-from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS
+from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS, ask
 
 APPENDS = 20
 USERS, STEADY_MESSAGES = 30, 300
 OVERLOAD_FACTOR, OVERLOAD_SECONDS = 3, 60
+LONG_OVERLOAD_SECONDS, POWER_OFF_AFTER_SECONDS = 120, 40
 POLL_SECONDS = 3
 MIN_ACCEPTED_SHARE = 0.1
 STORM_PER_SECOND, STORM_SECONDS = 20, 30
@@ -69,11 +72,14 @@ def alias(site):
     return {"accepted_seconds": round(accepted - began, 1), "delivered_seconds": round(last - began)}
 
 
-def send(site, program, *arguments, recover=lambda: None):
-    """:returns: the outcomes, when the last sender ended, and when each accepted message was delivered"""
+def send(site, program, *arguments, fault=contextlib.nullcontext, recover=lambda: None):
+    """:param fault: a context manager that is entered when the senders have started, and left when they have ended
+    :returns: the outcomes, when the last sender ended, and when each accepted message was delivered
+    """
     token, began = secrets.token_hex(6), time.time()
-    outcomes = site.run_client(program, token, ORDINARY, USERS, *arguments)
-    ended = time.time()
+    with site.client(program, token, ORDINARY, USERS, *arguments) as senders, fault():
+        outcomes = ask(senders)
+        ended = time.time()
     recover()
     wait_for_queues(site)
     wait_until_redundant(site.lab)
@@ -83,7 +89,7 @@ def send(site, program, *arguments, recover=lambda: None):
     counts = collections.Counter(outcomes.values())
     if counts["5xx"] or len(accepted) < MIN_ACCEPTED_SHARE * len(outcomes):
         raise LabError(f"found {dict(counts)}, expected no permanent refusal, and {MIN_ACCEPTED_SHARE:.0%} accepted")
-    return counts, ended, sorted(times[0] for times in copies[0].values())
+    return counts, ended, sorted(min(times + copies[1].get(key, [])) for key, times in copies[0].items())
 
 
 def _seat_states(site):
@@ -108,19 +114,54 @@ def login_storm(site):
     return outcomes
 
 
-def overload(site):
-    """Three times the rate that the service delivers, with the spam filter."""
+def _capacity(site):
+    """The messages a second that the service delivers, with the spam filter."""
     wait_until_settled(site.lab)
     # postscreen delays the first contact of each address with each mail server.
     send(site, "steady", 2 * len(SOURCE_HOSTS) * len(site.lab.mailservers) * 2)
     _outcomes, _ended, delivered = send(site, "steady", STEADY_MESSAGES)
-    capacity, before = len(delivered) / (delivered[-1] - delivered[0]), _seat_states(site)
+    return len(delivered) / (delivered[-1] - delivered[0])
+
+
+def _drain(delivered, since):
+    backlog = [written for written in delivered if written > since]
+    rate = round(len(backlog) / (backlog[-1] - since), 1) if backlog else None
+    return {"backlog": len(backlog), "drained_per_second": rate}
+
+
+def overload(site):
+    """Three times the capacity."""
+    capacity = _capacity(site)
+    before = _seat_states(site)
     outcomes, ended, delivered = send(site, "flood", OVERLOAD_FACTOR * capacity, OVERLOAD_SECONDS)
     _require_same_seats(site, before)
-    backlog = [written for written in delivered if written > ended]
+    return {"capacity_per_second": round(capacity, 1), **outcomes, **_drain(delivered, ended)}
+
+
+def overload_failover(site):
+    """The same for two minutes. A mail server loses power meanwhile, and boots when the last sender has ended."""
+    capacity, node, times = _capacity(site), site.holders(ORDINARY)[0], {}
+
+    @contextlib.contextmanager
+    def lose_node():
+        time.sleep(POWER_OFF_AFTER_SECONDS)
+        with power_off(site.lab, node):
+            yield
+
+    def recover():
+        times["back"] = time.time()
+        wait_until_redundant(site.lab)
+        times["redundant"] = time.time()
+        site.lab.wait_for_replays(WAIT_SECONDS)
+
+    rate = OVERLOAD_FACTOR * capacity
+    outcomes, _ended, delivered = send(site, "flood", rate, LONG_OVERLOAD_SECONDS, fault=lose_node, recover=recover)
+    drain = _drain(delivered, times["back"])
+    wait_until_settled(site.lab)
     return {
         "capacity_per_second": round(capacity, 1),
         **outcomes,
-        "backlog": len(backlog),
-        "drained_per_second": round(len(backlog) / (backlog[-1] - ended), 1) if backlog else None,
+        "redundant_seconds": round(times["redundant"] - times["back"]),
+        **drain,
+        "drained_percent": round(100 * drain["drained_per_second"] / capacity) if drain["backlog"] else None,
     }
