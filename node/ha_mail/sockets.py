@@ -1,6 +1,7 @@
 """Asking daemons."""
 
 import contextlib
+import selectors
 import socket
 import time
 
@@ -37,3 +38,27 @@ def answers(address: tuple[str, int], seconds: float) -> bool:
     with contextlib.suppress(OSError), socket.create_connection(address, seconds):
         return True
     return False
+
+
+def ask_all(addresses: list[tuple[str, int]], question: bytes, seconds: float) -> dict[tuple[str, int], bytes]:
+    """Ask at numeric addresses, all at once: the start of the answer, or nothing, of each that took the connection."""
+    deadline, found = time.monotonic() + seconds, {}
+    with contextlib.ExitStack() as stack:
+        selector = stack.enter_context(selectors.DefaultSelector())
+        for address in addresses:
+            peer = stack.enter_context(socket.socket(socket.AF_INET6 if ":" in address[0] else socket.AF_INET))
+            peer.setblocking(False)
+            peer.connect_ex(address)
+            selector.register(peer, selectors.EVENT_WRITE, (peer, address))
+        while selector.get_map() and (events := selector.select(deadline - time.monotonic())):
+            for key, _mask in events:
+                peer, address = key.data
+                selector.unregister(peer)
+                with contextlib.suppress(OSError):
+                    if address in found:
+                        found[address] = peer.recv(4096)
+                    else:
+                        peer.send(question)
+                        found[address] = b""
+                        selector.register(peer, selectors.EVENT_READ, key.data)
+    return found

@@ -2,6 +2,7 @@
 
 # ruff: noqa: F811  (the fixtures are imported)
 
+import itertools
 import json
 import os
 import random
@@ -15,6 +16,10 @@ from replicator_fixtures import M1, M2, pair, quick  # noqa: F401 - fixtures
 from ha_mail.store.replicator import index, index_writer, uid_blocks
 from ha_mail.store.replicator.election import State
 from ha_mail.store.replicator.seat_store import SeatStore
+
+
+def offset(promotions, block):
+    return uid_blocks.Promotion("s1", "floor", promotions, block).offset
 
 
 def operations(copy):
@@ -46,20 +51,20 @@ def test_no_order_of_promotions_and_syncs_reuses_a_uid(seed):
     chance, next_uids, given = random.Random(seed), [1] * 4, []
     for _promotion in range(200):
         holder = chance.randrange(4)
-        start = uid_blocks.jump(next_uids[holder], holder, chance.randint(1, 3))
-        assert start > next_uids[holder] + uid_blocks.GAP
+        start = uid_blocks.jump(next_uids[holder], offset(chance.randrange(100), holder))
+        assert start >= next_uids[holder] + uid_blocks.GAP
         next_uids[holder] = start + chance.randrange(uid_blocks.GAP)
         given.append((start, next_uids[holder]))
         other = chance.randrange(4)
         next_uids[other] = max(next_uids[other], next_uids[holder])
     given.sort()
-    assert all(end <= following for (_, end), (following, _) in zip(given, given[1:], strict=False))
+    assert all(end <= following for (_, end), (following, _) in itertools.pairwise(given))
 
 
 def test_a_promotion_every_day_takes_seventy_years_to_use_up_the_uids():
     next_uid = 1
     for day in range(70 * 365):
-        next_uid = uid_blocks.jump(next_uid, day % 4) + 1000
+        next_uid = uid_blocks.jump(next_uid, offset(day, day % 4)) + 1000
     assert next_uid < uid_blocks.HIGHEST_JUMP
 
 
@@ -80,11 +85,6 @@ def test_the_four_holders_of_two_sites_have_four_blocks():
         for node in own[:2]
     }
     assert blocks == {0, 1, 2, 3}
-
-
-def test_the_count_of_another_seat_is_not_compared():
-    promotion = uid_blocks.Promotion("s1", "floor", 500, 0)
-    assert [uid_blocks.rows_since(promotion, last) for last in (["s1", 497], ["s2", 3], ["s1", 900])] == [3, 1, 1]
 
 
 def test_the_count_survives_the_loss_of_the_mail_disk_and_the_previous_release_reads_the_files(tmp_path):

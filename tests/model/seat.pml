@@ -21,12 +21,13 @@
 #define STRICT_MOVE      4096  /* demand S1 even if the new file of a moved message is lost before a sync */
 #define STRICT_RANK      8192  /* demand S4 even for a holder whose keepalived is stopped */
 #define NO_RELAY         16384 /* no third mail server relays reports while the link is cut */
+#define WITNESS_COUNTS   2097152 /* a third mail server tells a reinstalled node the count of promotions */
 /* Mutations that make UIDs collide. */
 #define STAY_INTACT      32768  /* a node that names a successor stays intact */
 #define ANY_PROCESS      65536  /* the successor is a node, not a process */
 #define RAISE_NO_GAP     131072 /* the primary raises UIDNEXT to exactly that of another copy */
 #define SHARED_BLOCKS    262144 /* both holders take the same block of a row */
-#define NO_COUNT         524288 /* each jump goes one row up, however many promotions there were */
+#define NO_COUNT         524288 /* the row does not depend on the count of promotions */
 #define HELD_REFUSES     1048576 /* a holder that is held down does not take over */
 
 /* CHECK is a sum of these. */
@@ -57,7 +58,9 @@ byte M, N;    /* messages, 1 to 3; copies, 2 or 3 */
 #define UID_GAP       10
 #define BLOCK         (2 * UID_GAP)
 #define ROW           (2 * BLOCK)
-#define block(x, uid, rows) ((((uid) + UID_GAP) / ROW + (rows)) * ROW + (ON(SHARED_BLOCKS) -> 0 : (x) * BLOCK))
+#define CYCLE         (8 * ROW)
+#define offset(x)     ((ON(NO_COUNT) -> 0 : disk[x].promotions % 8 * ROW) + (ON(SHARED_BLOCKS) -> 0 : (x) * BLOCK))
+#define jump(x, uid)  ((uid) + UID_GAP + (offset(x) + 100 * CYCLE - (uid) - UID_GAP) % CYCLE)
 
 /* PROMOTING and STARTING are inside the step "promotes". */
 mtype = { REPLICA, PRIMARY, SUSPECT, CLOSING };
@@ -69,14 +72,14 @@ typedef Disk {
   byte box, kept, tomb;      /* the mailbox, the quarantine, the tombstones */
   byte epoch, floor;         /* of the seat. A floor is named by the epoch that began it */
   byte promotions;           /* of the seat: how many were unplanned */
-  byte jumped, jumped_at;    /* the mailbox's registers: the floor of its last jump, and the promotions until then */
+  byte jumped;               /* the mailbox's register FLOOR: the floor of its last jump */
   short uidnext;
   byte logged;               /* observer: deletions that this disk was told of, purged or not */
   bit own, filled;
   bit blank                  /* observer: replaced, and no sync has completed */
 };
 typedef Request {            /* an apply that holds the lock of the mailbox */
-  byte stage, box, tomb, jumped, jumped_at;
+  byte stage, box, tomb, jumped;
   short uidnext
 };
 typedef Node {
@@ -123,7 +126,7 @@ byte given_count;
 #define returnable(x) (disk[x].kept & ~disk[x].box & ~disk[x].tomb)
 #define releasable(x) (disk[x].kept & (disk[x].box | disk[x].tomb))
 #define equal(p, r)  (disk[p].box == disk[r].box && disk[p].tomb == disk[r].tomb && disk[p].jumped == disk[r].jumped \
-                      && disk[p].uidnext == disk[r].uidnext && disk[p].jumped_at == disk[r].jumped_at)
+                      && disk[p].uidnext == disk[r].uidnext)
 #define held(x)      node[x].held
 #define content(set) ((set) | (moved && ((set) & 1) -> 2 : 0))
 #define logged(x)    disk[x].logged
@@ -149,7 +152,7 @@ inline bury(x, set) { disk[x].tomb = disk[x].tomb | set; logged(x) = logged(x) |
 inline release(x) { disk[x].kept = disk[x].kept & ~releasable(x) }
 
 inline end_sync(x) {
-  request[x].stage = 0; request[x].box = 0; request[x].tomb = 0; request[x].jumped = 0; request[x].jumped_at = 0;
+  request[x].stage = 0; request[x].box = 0; request[x].tomb = 0; request[x].jumped = 0;
   request[x].uidnext = 0
 }
 inline lose_clients(x) { WHEN(current == x + 1, current = 0) }
@@ -168,12 +171,12 @@ inline end_process(x) {
 inline crash(x) { demote(x); end_process(x); node[x].down = 1; node[x].draining = 0; node[x].intact = 0 }
 inline count_promotions(d, s) { WHEN(s.promotions > d.promotions, d.promotions = s.promotions) }
 inline wipe(d) {
-  d.box = 0; d.kept = 0; d.tomb = 0; d.floor = 0; d.jumped = 0; d.jumped_at = 0; d.uidnext = 0; d.logged = 0;
+  d.box = 0; d.kept = 0; d.tomb = 0; d.floor = 0; d.jumped = 0; d.uidnext = 0; d.logged = 0;
   d.own = 0; d.filled = 0; d.blank = 0
 }
 /* SeatStore.load: the system disk keeps the epoch and the count of promotions, so they never go back. */
 inline copy_disk(d, s) {
-  d.box = s.box; d.kept = s.kept; d.tomb = s.tomb; d.floor = s.floor; d.jumped = s.jumped; d.jumped_at = s.jumped_at;
+  d.box = s.box; d.kept = s.kept; d.tomb = s.tomb; d.floor = s.floor; d.jumped = s.jumped;
   d.uidnext = s.uidnext; d.logged = s.logged; d.filled = s.filled; d.blank = s.blank;
   d.own = s.own && s.epoch >= d.epoch; WHEN(s.epoch > d.epoch, d.epoch = s.epoch);
   count_promotions(d, s)
@@ -201,8 +204,7 @@ inline open(x) {  /* opening.open_mailbox */
   if
   :: disk[x].jumped != disk[x].floor ->
     disk[x].jumped = disk[x].floor;
-    k = (disk[x].promotions > disk[x].jumped_at && !ON(NO_COUNT) -> disk[x].promotions - disk[x].jumped_at : 1);
-    WHEN(UIDS && !ON(NO_JUMP), disk[x].uidnext = block(x, disk[x].uidnext, k); disk[x].jumped_at = disk[x].promotions);
+    WHEN(UIDS && !ON(NO_JUMP), disk[x].uidnext = jump(x, disk[x].uidnext));
     WHEN(returnable(x) & 1, append(x, 0)); WHEN(returnable(x) & 2, append(x, 1)); WHEN(returnable(x) & 4, append(x, 2))
   :: else
   fi;
@@ -238,7 +240,7 @@ proctype Copy(byte i) {
           disk[i].kept = disk[i].kept | (disk[i].box & request[i].tomb); disk[i].box = request[i].box;
           disk[i].uidnext = request[i].uidnext; request[i].stage = INDEXED)
   :: STEP(request[i].stage == INDEXED, ("sync writes the catalog on %c\n", 'A' + i),
-          bury(i, request[i].tomb); disk[i].jumped = request[i].jumped; disk[i].jumped_at = request[i].jumped_at;
+          bury(i, request[i].tomb); disk[i].jumped = request[i].jumped;
           end_sync(i); request[i].stage = LOGGED)
   :: STEP(request[i].stage == LOGGED, ("sync to %c ends\n", 'A' + i),
           release(i); end_sync(i); disk[i].filled = 1; disk[i].blank = 0)
@@ -270,7 +272,7 @@ proctype Pair(byte p; byte r) {
   :: STEP(!SUBSET(extra, disk[r].kept) && syncing(p, r), ("%c links what %c lacks\n", 'A' + r, 'A' + p),
           disk[r].kept = disk[r].kept | extra)
   :: STEP(disk[p].uidnext < disk[r].uidnext && syncing(p, r), ("%c raises UIDNEXT to that of %c\n", 'A' + p, 'A' + r),
-          disk[p].uidnext = (ON(RAISE_NO_GAP) -> disk[r].uidnext : block(p, disk[r].uidnext, 1)))
+          disk[p].uidnext = (ON(RAISE_NO_GAP) -> disk[r].uidnext : jump(p, disk[r].uidnext)))
   :: SALVAGE(0) :: SALVAGE(1) :: SALVAGE(2)
   :: STEP(!SUBSET(disk[r].tomb, disk[p].tomb) && compared && !ON(ONE_WAY) && (!wanted || ON(TOMBSTONES_FIRST)),
           ("tombstones go from %c to %c\n", 'A' + r, 'A' + p), bury(p, disk[r].tomb))
@@ -278,13 +280,12 @@ proctype Pair(byte p; byte r) {
   /* Sync._send and Replica._quarantine. It need not follow the salvage: the primary may lose a file after that. */
   :: STEP(compared && (ON(ONE_WAY) || SUBSET(disk[r].tomb, disk[p].tomb))
           && (disk[p].box != disk[r].box || !SUBSET(disk[p].tomb, disk[r].tomb) || disk[p].uidnext != disk[r].uidnext
-              || disk[p].jumped != disk[r].jumped || disk[p].jumped_at != disk[r].jumped_at
+              || disk[p].jumped != disk[r].jumped
               || !disk[r].filled || disk[r].blank || releasable(r) || (ON(ENDLESS_RETRY) && disk[r].kept)),
           ("sync from %c to %c begins\n", 'A' + p, 'A' + r),
           WHEN(!ON(NO_QUARANTINE), disk[r].kept = disk[r].kept | extra);
           request[r].stage = LINKING; request[r].box = disk[p].box; request[r].tomb = disk[p].tomb;
-          request[r].uidnext = disk[p].uidnext; request[r].jumped = disk[p].jumped;
-          request[r].jumped_at = disk[p].jumped_at)
+          request[r].uidnext = disk[p].uidnext; request[r].jumped = disk[p].jumped)
   :: STEP(releasable(p) && syncing(p, r) && equal(p, r), ("%c releases its quarantine\n", 'A' + p), release(p))
   od
 }
@@ -335,7 +336,8 @@ proctype Machine(byte i) {
   :: FAULT(serves(i), ("%c loses the address\n", 'A' + i), lose_address(i))
   :: FAULT(eligible(i), ("keepalived stops on %c\n", 'A' + i), node[i].ineligible = 1; lose_address(i))
   :: FAULT(true, ("%c gets an empty mail disk\n", 'A' + i), replace_disk(i))
-  :: FAULT(true, ("%c is reinstalled\n", 'A' + i), replace_disk(i); disk[i].epoch = 0; disk[i].promotions = 0)
+  :: FAULT(true, ("%c is reinstalled\n", 'A' + i), replace_disk(i); disk[i].epoch = 0;
+           WHEN(!ON(WITNESS_COUNTS), disk[i].promotions = 0))
   :: FAULT(!snapshot_of, ("snapshot of %c\n", 'A' + i), snapshot_of = i + 1; copy_disk(snapshot, disk[i]))
   :: STEP(snapshot_of == i + 1, ("%c is rolled back\n", 'A' + i),
           WHEN(snapshot.epoch > disk[i].epoch, mislead());  /* a reinstalled node has denied this epoch */

@@ -78,7 +78,7 @@ def test_others_wait_for_as_many_adverts_as_the_objectives_allow():
 def test_priorities_follow_the_order_of_the_holders():
     text = rendered()
     found = re.findall(r"vrrp_instance (\S+) \{.*?priority (\d+)", text, re.S)
-    assert found == [("vip1", "254"), ("vip2", "154")]  # first of two, last of three, and no part in vip3
+    assert found == [("vip1", "252"), ("vip2", "154")]  # first of two, last of three, and no part in vip3
 
 
 def test_peers_are_the_other_holders_only():
@@ -119,6 +119,9 @@ def test_a_load_balancer_without_backends_ranks_below_every_working_one(count):
     )
     first, last = map(int, re.findall(r"^    priority (\d+)", text, re.M))
     stopped, without_backends = map(int, re.findall(r"^ +weight -(\d+)", text, re.M))
+    preferred_claim, last_claim = map(int, re.findall(r"claim\.\w+\"\n +weight (\d+)", text))
+    assert (first, last + last_claim, first + preferred_claim) == (252, 253, 254)
+    first += preferred_claim
     assert first - stopped < first - without_backends < last
     unchecked = int(re.findall(r"checker weight -(\d+)", text)[0])
     assert first - stopped < first - unchecked < last
@@ -132,5 +135,5 @@ def test_each_check_is_run_by_the_checker_or_by_keepalived(probe, scripts):
     assert written + scripts == ["haproxy", "haproxy_servers", "dovecot", "mail_store", "mail_store_settled"]
     assert re.findall(r'file "/run/ha-mail-checks/(\w+)"', text) == written
     assert re.findall(r"vrrp_script (\w+)", text) == [*scripts, "checker"]
-    assert re.findall(r"track_file \{(.*?)\}", text, re.S)[0].split() == ["maintenance", *written]
+    assert re.findall(r"track_file \{(.*?)\}", text, re.S)[0].split() == ["maintenance", "claim_vip1", *written]
     assert re.findall(r"track_script \{(.*?)\}", text, re.S)[0].split()[3:] == scripts

@@ -155,6 +155,9 @@ class Run:
         if not self.labs.prepare(part, build, self._remove):
             late = self.spent() >= deadline
             return Result(part, SKIPPED if late else FAILED, reason=NO_TIME if late else NO_LAB)
+        if part.lab and not (part.bare or part.makes):
+            # If that fails the lab is unhealthy, which the part itself reports.
+            build("lab/failback", part.lab)
         say(f"{part.name} ..." + (f" usually {self.usual[part.name]} s" if part.name in self.usual else ""))
         began = self.spent()
         timeout = max(

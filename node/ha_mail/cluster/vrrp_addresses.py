@@ -3,19 +3,24 @@
 vrrp-addresses status    print it as JSON; exit code 1 if something is not as it should be: an instance neither MASTER
                          nor BACKUP, or an address that is on an interface without being MASTER, or the reverse. FAULT is
                          right for as long as this node's copy of the mailboxes is being filled. `failed_checks`, where
-                         present, has the reasons of the node's failed checks
+                         present, has the reasons of the node's failed checks, and `hold_down` the seconds until a failback
+vrrp-addresses failback  end the hold-down, and wait until this node has the addresses for which it is preferred
 vrrp-addresses release   take every address away that a keepalived which is gone has left behind
 """
 
+import contextlib
 import ipaddress
 import json
 import re
+import time
 
-from ha_mail import commands, files, keepalived
-from ha_mail.cluster import vrrp_results
+from ha_mail import Problem, commands, files, keepalived
+from ha_mail.cluster import vrrp_failback, vrrp_results
 
 # What role replicator says of a copy that never held the mailboxes.
 NEW = "-254"
+# For the next address. A failed check has to pass for keepalived_settle seconds.
+FAILBACK_TIMEOUT_SECONDS = 90
 
 
 def last_transition(name: str) -> list[str]:
@@ -51,6 +56,7 @@ def status() -> int:
     present = {address for _interface, address, _length, _ours in addresses()}
     configuration = keepalived.configuration()
     failed = failed_checks(configuration)
+    held = vrrp_failback.remaining_seconds()
     result = []
     for name, (first, *_others) in sorted(keepalived.instances(configuration).items()):
         address = str(ipaddress.ip_address(first))
@@ -72,9 +78,39 @@ def status() -> int:
                 "good": good,
             }
             | ({"failed_checks": failed} if failed else {})
+            | ({"hold_down": held[name]} if name in held else {})
         )
     print(json.dumps(result))
     return 0 if all(entry["good"] for entry in result) else 1
+
+
+def failback() -> int:
+    """See above."""
+    settings = vrrp_failback.read_settings()
+    if vrrp_failback.is_in_maintenance():
+        raise Problem('this node is in maintenance, expected it in service. Run "maintenance exit" instead.')
+    away = [one for one in settings.instances if one.is_preferred] if settings else []
+    deadline, has_moved = time.monotonic() + FAILBACK_TIMEOUT_SECONDS, False
+    while True:
+        # Each time, because a loss that the checker notices only now would begin another hold-down.
+        with contextlib.suppress(FileNotFoundError):  # the node is still booting
+            open(f"{vrrp_results.DIRECTORY}/{vrrp_failback.REQUEST}", "wb").close()
+        for instance in [one for one in away if last_transition(one.name)[0] == "MASTER"]:
+            away.remove(instance)
+            deadline = time.monotonic() + FAILBACK_TIMEOUT_SECONDS
+            if has_moved:
+                print(f"{instance.name} has failed back", flush=True)
+        is_overdue = time.monotonic() > deadline
+        if away and is_overdue:
+            unknown = 'another node has a higher priority; see "journalctl -u ha-mail-vrrp-checker -u keepalived"'
+            reasons = [f"{one.name}: {vrrp_failback.obstacle(one) or unknown}" for one in away]
+            raise Problem(f"no failback within {FAILBACK_TIMEOUT_SECONDS} s. {'. '.join(reasons)}.")
+        if not away and not has_moved:
+            return 0
+        has_moved = True
+        time.sleep(vrrp_failback.ARRIVAL_SECONDS)
+        if not away and (is_overdue or not vrrp_failback.is_electing()):
+            return 0
 
 
 def release() -> int:

@@ -5,7 +5,8 @@
     vrrp-checker reset   check once and forget earlier failures; runs before keepalived starts
 
 The result files are the only state. A restart therefore changes no priority and does not shorten a recovery.
-The service uses only /run and sockets, so it keeps working while a disk hangs.
+The checks use only /run and sockets, so they keep working while a disk hangs.
+It also decides when addresses fail back (vrrp_failback.py).
 """
 
 import dataclasses
@@ -14,9 +15,9 @@ import time
 from typing import Any
 
 from ha_mail import Problem, configuration, daemon, log, sockets
-from ha_mail.cluster import vrrp_results
+from ha_mail.cluster import vrrp_failback, vrrp_results
+from ha_mail.cluster.vrrp_failback import CONFIGURATION, Failback
 
-CONFIGURATION = "/etc/ha-mail/vrrp-checker.json"
 HEARTBEAT_SECONDS = 1
 
 
@@ -80,7 +81,7 @@ class Check:
         return time.monotonic() - self.finished_at > self.interval + self.timeout + vrrp_results.STALE_SECONDS
 
 
-def build(checks: list[dict[str, Any]]) -> list[Check]:
+def build(checks: list[dict[str, Any]], **_others: object) -> list[Check]:
     """The checks of the configuration file."""
     return [Check(**check | {"tracks": [Track(**track) for track in check["tracks"]]}) for check in checks]
 
@@ -108,7 +109,16 @@ def main(arguments: list[str]) -> None:
     if arguments not in (["serve"], ["once"], ["reset"]):
         raise Problem(f"found '{' '.join(arguments)}', expected serve, once or reset.")
     checks = configuration.load(CONFIGURATION, build, "keepalived")
+    failback = vrrp_failback.read_settings()
     if arguments == ["serve"]:
+        if failback:
+            daemon.spawn(Failback(failback).repeat)
         serve(checks)
-    else:
-        run_once(checks, reset=arguments == ["reset"])
+        return
+    run_once(checks, reset=arguments == ["reset"])
+    if failback and arguments == ["once"]:
+        Failback(failback).tick()
+    elif failback:
+        # A keepalived that was killed has left those of its last term.
+        for instance in failback.instances:
+            vrrp_failback.set_claim(instance.name, False)

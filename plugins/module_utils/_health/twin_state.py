@@ -148,7 +148,8 @@ def dovecot(text):
 
 def keepalived(text):
     """keepalived.conf -> settings. The daemon has no interface that could be asked without side effects."""
-    return blocks(text, _KEEPALIVED_OWN)
+    # The weight of a claim follows from the priority.
+    return blocks(re.sub(r'(?m)^(track_file claim_.*\n.*\n) +weight \d+\n', r'\1', text), _KEEPALIVED_OWN)
 
 
 def haproxy(info, stat):

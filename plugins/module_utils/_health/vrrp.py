@@ -5,7 +5,8 @@
 Shapes::
 
     instance   {name, address, state: 'MASTER' | 'BACKUP' | 'FAULT' | 'STOP' | 'UNKNOWN', priority: int, since: float,
-                address_present: bool, good: bool}, perhaps with failed_checks: {name: reason} of the whole node
+                address_present: bool, good: bool}, perhaps with failed_checks: {name: reason} of the whole node,
+                and with hold_down: seconds until the failback to this node, which is ready
     neighbour  {name, address, macs: [str]}     who else answers for the address; the asking node never hears itself
     report     {instances: [instance], neighbours: [neighbour], macs: {mac: interface}}     of one node, by vrrp_info
     expected   {name, address, holders: [host]}, perhaps with address6     as mail.ha.vip_holders and mail.ha.seat_holders return
@@ -61,6 +62,14 @@ def problems(instances):
         sentences.append('ha-mail-vrrp-checker.service is stopped or frozen, so failover is several seconds slower. '
                          'See journalctl -u ha-mail-vrrp-checker, and restart it.')
     return sentences
+
+
+def held_down(reports):
+    """``{name: (host, seconds)}`` of the addresses whose preferred host is ready, and only waits for its hold-down."""
+    return {
+        entry['name']: (host, entry['hold_down'])
+        for host, report in reports.items() for entry in report.get('instances', []) if 'hold_down' in entry
+    }
 
 
 def rivals(seen, held):

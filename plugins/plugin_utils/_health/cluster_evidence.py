@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import textwrap
 
+from ansible_collections.mail.ha.plugins.module_utils._health import vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import known
 from ansible_collections.mail.ha.plugins.module_utils._health.model import Cluster, Strength, Verdict
 
@@ -19,6 +20,13 @@ HEADLINES: dict[Strength, str] = {
 }
 
 
+def _hold_downs(cluster: Cluster) -> str:
+    seconds_by_host: dict[str, int] = {}
+    for host, seconds in vrrp.held_down(cluster.results_of('vrrp')).values():
+        seconds_by_host[host] = max(seconds, seconds_by_host.get(host, 0))
+    return ''.join(f'; {host} is held down, failback in {seconds} s' for host, seconds in seconds_by_host.items())
+
+
 def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
     """A line for each check that some node must answer, by the name of the check."""
     lines = {}
@@ -28,7 +36,7 @@ def evidence(cluster: Cluster, verdict: Verdict) -> dict[str, str]:
             continue
         results = cluster.results_of(name)
         if name == 'vrrp':
-            summary = check.line(verdict['holders'])
+            summary = check.line(verdict['holders']) + _hold_downs(cluster)
         elif results:
             summary = check.line(results)
         else:

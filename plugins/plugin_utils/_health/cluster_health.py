@@ -81,9 +81,10 @@ def _without_waiting_mail(cluster: Cluster) -> Cluster:
 
 def _moved_addresses(cluster: Cluster, holders: Holders) -> Iterator[str]:
     moved: dict[tuple[str, str], list[str]] = {}
+    held_down = vrrp.held_down(cluster.results_of('vrrp'))
     for address in cluster.addresses:
         holder = holders[address['name']]
-        if holder and holder != address['holders'][0]:
+        if holder and holder != address['holders'][0] and address['name'] not in held_down:
             moved.setdefault((holder, address['holders'][0]), []).append(address['name'])
     for (holder, preferred), names in moved.items():
         yield (

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterator
 
+from ansible_collections.mail.ha.plugins.module_utils._health import vrrp
 from ansible_collections.mail.ha.plugins.module_utils._health.model import CheckResult, Cluster, Holders, MessagesByHost
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_copies
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import pair as firewall_pair
@@ -88,9 +89,9 @@ def _own_problems(cluster: Cluster, host: str) -> Iterator[str]:
 def _missing_share(cluster: Cluster, holders: Holders, host: str) -> Iterator[str]:
     if cluster.maintenance_states().get(host, 'ready') != 'ready':
         return
-    elsewhere = [
-        address['name'] for address in cluster.addresses if address['holders'][0] == host != holders[address['name']]
-    ]
+    held_down = vrrp.held_down(cluster.results_of('vrrp'))
+    preferred = [address['name'] for address in cluster.addresses if address['holders'][0] == host]
+    elsewhere = [name for name in preferred if holders[name] != host and not (holders[name] and name in held_down)]
     if elsewhere:
         yield f"{host} does not hold {', '.join(elsewhere)}."
     for balancer, result in cluster.results_of('haproxy').items():

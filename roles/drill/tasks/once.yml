@@ -44,9 +44,12 @@
           ansible.builtin.include_tasks: "{{ __drill_means }}/mend.yml"
 
     # What clients see while addresses move back counts too.
+    - name: Fail back without the hold-down
+      ansible.builtin.include_tasks: failback.yml
+
     - name: Watch clients after the repair
       ansible.builtin.wait_for:
-        timeout: "{{ __drill_heal | int }}"
+        timeout: "{{ [__drill_watched_until | float - now().timestamp(), [__drill_heal | int, 5] | min] | max | round | int }}"
 
     - name: Save the times of the run
       ansible.builtin.set_fact:

@@ -9,6 +9,9 @@ keepalived_garp_delay: 1
 keepalived_garp_refresh: 5
 keepalived_recovery: 10
 keepalived_settle: 30
+keepalived_hold_down: 60
+keepalived_witnesses: []
+keepalived_witness_port: 0
 keepalived_copied: []
 keepalived_haproxy_port: 8404
 keepalived_dovecot_port: 10100

@@ -148,6 +148,23 @@ argument_specs:
         description: >-
           Seconds, 1 or more, for which the mail store must work after a fault until this host takes its addresses back from others. Healing takes about
           that long, and a move during it interrupts deliveries, which may then arrive twice.
+      keepalived_hold_down:
+        type: int
+        default: 60
+        description: >-
+          Seconds for which a host that has lost its addresses unplanned must be healthy, and its mailboxes in sync,
+          until they fail back. Each relapse within 30 minutes doubles it, up to 16 times as long. 0 is no hold-down.
+      keepalived_witnesses:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Addresses of all other nodes that answer at keepalived_witness_port. A host that reaches none of them is
+          partitioned, and does not keep the addresses that it has taken.
+      keepalived_witness_port:
+        type: int
+        default: 0
+        description: TCP port of their agents. With 0 no node is asked.
       keepalived_haproxy_port:
         type: int
         default: 8404

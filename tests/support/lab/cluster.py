@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 
-from .. import playbooks
+from .. import commands, playbooks
 from ..commands import Result, one_line
 from ..nodes import on
 from ..waiting import wait_for_value
@@ -26,15 +26,22 @@ def is_healthy(*arguments: str, timeout: float | None = 900) -> bool:
     return check_health(*arguments, timeout=timeout).returncode == 0
 
 
+def fail_back() -> None:
+    """End every hold-down, whose failback would otherwise fall into a later test."""
+    commands.run("lab/failback", timeout=600)
+
+
 def wait_for_health(seconds: float, *arguments: str, timeout: float | None = 300, interval: float = 0) -> Result:
-    """The first run of check-health.yml that passes; `timeout` is for each run."""
-    return wait_for_value(
+    """The first run of check-health.yml that passes; `timeout` is for each run. Addresses then fail back."""
+    result = wait_for_value(
         lambda: check_health(*arguments, timeout=timeout),
         lambda result: result.returncode == 0,
         seconds,
         Result.describe,
         interval,
     )
+    fail_back()
+    return result
 
 
 def playbook_output(name: str, code: int = 0, **variables: object) -> str:

@@ -13,6 +13,7 @@ from . import MAILSERVERS
 
 REPLICATOR = "/usr/local/lib/ha-mail/replicator"
 SERVICE, TUNNEL = "ha-mail-replicator", "ha-mail-replicator-tunnel"
+FAILBACK_REQUEST = "/run/ha-mail-checks/failback"
 # A node that has just booted may wait 60 s for a silent peer before it serves.
 TAKEOVER_SECONDS = 90
 # doveadm on the node's own copy, whichever node serves the mailbox.
@@ -53,11 +54,17 @@ def seat_state(node: str, seat: str) -> dict[str, Any]:
 
 
 def settled() -> bool:
-    """Whether each seat is on its preferred primary, so that none is about to move, and all copies are in sync."""
+    """Whether each seat is on its preferred primary, so that none is about to move, and all copies are in sync.
+
+    It ends the hold-down of a node whose seats are elsewhere, as an administrator can.
+    """
     primaries = {
         name: state["node"] for state in states() for name, seat in state["seats"].items() if seat["role"] == "primary"
     }
-    return primaries == {name: pair[0] for name, pair in seats().items()} and all_same()
+    waiting = {pair[0] for name, pair in seats().items() if primaries.get(name) != pair[0]}
+    for node in waiting:
+        on(node, "touch", FAILBACK_REQUEST, check=False)
+    return not waiting and all_same()
 
 
 def seat_of(user: str) -> str:

@@ -78,6 +78,7 @@ class State:
     refused: str = ""
     # On the node's own monotonic clock.
     role_since: float = 0
+    suspect_since: float = 0  # role_since advances for as long as the node is isolated
     blocked_since: float = 0
     fault_until: float = 0
     confirmed_at: float = 0
@@ -116,6 +117,8 @@ class Inputs:
     healthy: bool = True  # keepalived runs and is not in FAULT, or the node is still booting
     connected: bool = True  # some other node answers, and this one has not just been frozen
     witnessed_at: float = 0  # when this node asked the latest question that another one answered
+    informed_at: float = math.inf  # the same on the wall clock, for a node that would know of a promotion
+    delay_seconds: float = 0  # by which this node was late itself, recently
     booting: bool = False
     keeper: bool = True  # a holder, or the node of an additional copy
     stored_epoch: Epoch = NO_EPOCH
@@ -266,9 +269,11 @@ def _serve(state: State, inputs: Inputs, had_address_since: float) -> State:
     if inputs.master_since != had_address_since or not inputs.master_since or claimed:
         return _enter(state, Role.CLOSING, inputs)
     if not inputs.connected:
-        return _enter(state, Role.SUSPECT, inputs)
+        since = state.suspect_since if state.role is Role.SUSPECT else inputs.now
+        return _enter(replace(state, suspect_since=since), Role.SUSPECT, inputs)
     if state.role is Role.PRIMARY:
-        return replace(state, complete_until=inputs.wall)
+        # Not the present time: a paused virtual machine does not notice that another holder has served meanwhile.
+        return replace(state, complete_until=min(inputs.wall, inputs.informed_at))
     if not _have_answers(state, inputs) or any(view.state.role is Role.PROMOTING for view in inputs.views.values()):
         return state
     # A silent holder may have served meanwhile. Our UIDs are below its floor, so the sessions can go on.
@@ -285,8 +290,9 @@ def _is_handover_overdue(state: State, inputs: Inputs, reachable: list[str]) -> 
         and not inputs.master_since
         and any(inputs.views[name].state.master_since for name in reachable)
     )
-    is_progressing = inputs.now - inputs.synced_at < HANDOVER_SECONDS
-    return elapsed >= (MAX_HANDOVER_SECONDS if is_awaited and is_progressing else HANDOVER_SECONDS)
+    timeout_seconds = HANDOVER_SECONDS + inputs.delay_seconds
+    is_progressing = inputs.now - inputs.synced_at < timeout_seconds
+    return elapsed >= (MAX_HANDOVER_SECONDS if is_awaited and is_progressing else timeout_seconds)
 
 
 def _close(state: State, inputs: Inputs) -> State:
@@ -320,7 +326,7 @@ def _weight(state: State, inputs: Inputs) -> int:  # noqa: PLR0911 - one line fo
         retiring = state.role is not Role.REPLICA and not inputs.in_sync & set(inputs.holders)
         return READY if retiring else BEHIND
     isolated = state.role is Role.SUSPECT and not _have_answers(state, inputs)
-    if isolated and inputs.wall - state.complete_until > SUSPECT_WEIGHT_SECONDS:
+    if isolated and inputs.now - state.suspect_since > SUSPECT_WEIGHT_SECONDS + inputs.delay_seconds:
         return BEHIND  # when the partition ends, the address has to stay with the node that took over
     if state.role not in RECEIVING or inputs.forced:
         return READY

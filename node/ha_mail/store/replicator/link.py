@@ -17,7 +17,7 @@ from ha_mail.store.replicator import wire
 from ha_mail.store.replicator.directory import Placement
 from ha_mail.store.replicator.election import SENDING, SERVING, Role
 from ha_mail.store.replicator.home import Home, Named
-from ha_mail.store.replicator.mailbox import sync_token
+from ha_mail.store.replicator.mailbox import last_token, sync_token
 from ha_mail.store.replicator.membership import NEVER, Member, Membership
 from ha_mail.store.replicator.observe import Busy
 from ha_mail.store.replicator.seat_table import SeatTable
@@ -26,6 +26,8 @@ from ha_mail.store.replicator.sync_queue import Job, SyncQueue
 # A copy with an older change outstanding is not in sync, and gets no planned handover.
 MAX_LAG_SECONDS = 5.0
 DOWN_SECONDS = 2.0
+# The queue has every change, so a catch-up stays valid while syncs pause. After this long the node may be another.
+PAUSE_SECONDS = 10.0
 # A sync to the other site mostly waits for the line, and no write waits for it.
 FAR_DOWN_SECONDS, FAR_WORKERS_FACTOR = 5.0, 2
 SWEEP_BATCH = 100
@@ -53,6 +55,7 @@ class CatchUp:
     checked: int = 0
     backlog: set[str] = dataclasses.field(default_factory=set)
     finished_at: float = 0
+    ready_at: float = NEVER  # when the node last accepted syncs, on the monotonic clock
     next_sweep: float = NEVER
     synced_at: float = NEVER  # the last sync after it had finished, on the monotonic clock
 
@@ -86,8 +89,9 @@ class Link:
 
     def is_up(self, now: float) -> bool:
         """Whether the node answers."""
+        delay_seconds = self._membership.delay_seconds(now)
         seconds = FAR_DOWN_SECONDS if self.member.far else DOWN_SECONDS
-        return self.member.is_direct(now, max(seconds, self.settings.sync_timeout_seconds))
+        return self.member.is_direct(now, max(seconds, self.settings.sync_timeout_seconds) + delay_seconds)
 
     def update(self, now: float) -> None:
         """Follow the election and the heartbeats. Called by the loop of the seats."""
@@ -108,16 +112,10 @@ class Link:
         if left := {job.seat for job in jobs} - owed - starting:
             self.queue.discard(left)
             jobs = self.queue.jobs()
-        # While this node is a suspect it may have missed changes, so that forces a new catch-up too.
-        keys = {seat: (states[seat].epoch, self.member.report["instance"]) for seat in ready}
-        if keys != {seat: catch_up.key for seat, catch_up in self.catch_ups.items()}:
-            self.catch_ups = {
-                seat: known if (known := self.catch_ups.get(seat)) and known.key == key else CatchUp(key)
-                for seat, key in keys.items()
-            }
-            self._sweep_now.set()
+        self._update_catch_ups(now, owed, ready)
         more, self.ready, self._owed = ready - self.ready, ready, owed
         if more:
+            self._sweep_now.set()
             self.queue.wake()
         oldest, bad_count, queued = dict[str, float](), collections.Counter[str](), set()
         for job in jobs if ready or self.bad else ():
@@ -130,12 +128,28 @@ class Link:
         for mailbox in self.bad.copy().keys() - queued:
             self.bad.pop(mailbox, None)
 
+    def _update_catch_ups(self, now: float, owed: set[str], ready: set[str]) -> None:
+        catch_ups, instance = {}, self.member.report.get("instance")
+        for seat in owed:
+            key, known = (self._table.states[seat].epoch, instance, self._table.report_gaps), self.catch_ups.get(seat)
+            if known and known.key == key and now - known.ready_at < PAUSE_SECONDS:
+                catch_ups[seat] = known
+            elif seat in ready:
+                catch_ups[seat] = CatchUp(key)
+            if seat in ready:
+                catch_ups[seat].ready_at = now
+        has_new = any(catch_up is not self.catch_ups.get(seat) for seat, catch_up in catch_ups.items())
+        self.catch_ups = catch_ups
+        if has_new:
+            self._sweep_now.set()
+
     def is_in_sync(self, seat: str) -> bool:
         """Whether the node has every mailbox of a seat, but for the very last changes and a rare bad mailbox."""
         catch_up = self.catch_ups.get(seat)
         return bool(
             catch_up
             and catch_up.finished_at
+            and seat in self.ready
             and time.time() - self._oldest.get(seat, time.time()) < MAX_LAG_SECONDS
             and self._bad_count[seat] <= max(1, catch_up.total // 100)
         )
@@ -208,7 +222,7 @@ class Link:
             self._failed(job, error)
             return
         self.copied += 1
-        for bound in self.within if not job.compare else ():
+        for bound in self.within if not (job.compare or job.swept) else ():
             self.within[bound] += time.time() - job.since <= bound
         self.bad.pop(job.mailbox, None)
         self._slow.discard(job.mailbox)
@@ -225,7 +239,7 @@ class Link:
         for seat, catch_up in self.catch_ups.items():
             # An account that gets another seat takes its job along, and must not hold back the former seat.
             has_left = self._placement.seats.get(job.mailbox) != seat
-            if job.compare if seat == job.seat else has_left:
+            if job.compare or job.swept if seat == job.seat else has_left:
                 catch_up.backlog.discard(job.mailbox)
             self._finish(seat, catch_up)
         if self._table.states[job.seat].role is Role.CLOSING:
@@ -268,7 +282,7 @@ class Link:
             self._sweep_now.wait(1)
             self._sweep_now.clear()
             for seat, catch_up in self.catch_ups.items():
-                if time.monotonic() >= catch_up.next_sweep:
+                if time.monotonic() >= catch_up.next_sweep and seat in self.ready:
                     try:
                         self._sweep_seat(seat, catch_up)
                     except (wire.Unavailable, wire.Failed, OSError) as error:
@@ -287,14 +301,19 @@ class Link:
                 return
             jobs = self.queue.jobs() if catch_up.listed else []
             busy, scanning = {job.mailbox for job in jobs}, {job.mailbox for job in jobs if not job.named}
-            ours = [sync_token(Home(f"{self.settings.root}/{name}"), self.name) for name in batch]
+            homes = {name: Home(f"{self.settings.root}/{name}") for name in batch}
+            ours = [sync_token(home, self.name) for home in homes.values()]
             theirs = self.member.client.call("tokens", {"mailboxes": batch, "seat": seat})[0]
             for name, our_token, their_token in zip(batch, ours, theirs, strict=True):
                 if (not our_token or our_token != their_token) and name not in scanning:
-                    if not catch_up.listed:
-                        catch_up.backlog.add(name)
-                    # A change that is on its way explains a difference, so a scan is enough.
-                    self.queue.add(name, seat, compare=name not in busy)
+                    if catch_up.listed:
+                        # A change that is on its way explains a difference, so a scan is enough.
+                        self.queue.add(name, seat, compare=name not in busy)
+                        continue
+                    catch_up.backlog.add(name)
+                    # If only this copy has changed since their last sync, the other one takes a delta.
+                    is_base = their_token is not None and their_token == last_token(homes[name], self.name)
+                    self.queue.add(name, seat, compare=not is_base, swept=True)
             catch_up.checked += 0 if catch_up.listed else len(batch)
         catch_up.listed = True
         pause = (time.monotonic() - started) * len(self.catch_ups) / RESWEEP_SHARE

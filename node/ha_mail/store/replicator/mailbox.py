@@ -115,6 +115,14 @@ def sync_token(home: Home, peer: str) -> str | None:
     return str(mark[0]) if unchanged else None
 
 
+def last_token(home: Home, peer: str) -> str | None:
+    """The token of the last sync with a peer, whatever has changed since."""
+    with contextlib.suppress(OSError):
+        if mark := disk.read_json(f"{home.state}/synced.{peer}"):
+            return str(mark[0])
+    return None
+
+
 class Store:
     """Gives all threads the same object for a mailbox, and keeps the most recently used ones open."""
 

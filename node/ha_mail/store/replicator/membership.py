@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import operator
 import threading
 import time
@@ -18,6 +19,10 @@ HEARTBEAT_SECONDS, HEARTBEAT_TIMEOUT_SECONDS = 0.3, 2.0
 # Shorter than VRRP's takeover: when the address arrives, it is already known whether the other holder is silent.
 SILENCE_SECONDS = 1.0
 WITNESS_PAUSE_SECONDS, WITNESS_TIMEOUT_SECONDS = 0.15, 0.3
+# A node whose own loop was late adds that delay to its timeouts for a while, as in Lifeguard (Dadgar et al., 2018).
+MIN_DELAY_SECONDS, MAX_DELAY_SECONDS, DELAY_MEMORY_SECONDS = 0.25, 3.0, 30
+# Agents know no epochs. A mail server that is running answers within this time, also after a long pause of this node.
+RECONNECT_SECONDS = 10
 # A new field goes last, because nodes of an earlier release read the values by their position.
 SHARED_FIELDS = (
     *("role", "epoch", "own", "filled", "complete_until", "floor", "successor", "eligible", "master_since"),
@@ -81,6 +86,20 @@ class Membership:
         self._witnessed_at = NEVER
         self._disconnected_at: float | None = None
         self._reconnecting_until = NEVER
+        self._delay_seconds, self._delayed_at = 0.0, NEVER
+        # The wall clock when the last answered question was sent. A promotion before that time would be known here.
+        self.informed_at = math.inf
+
+    def note_delay(self, now: float, seconds: float) -> None:
+        """The loop of the seats has not run for so long."""
+        if seconds > SILENCE_SECONDS:
+            self.awake_since = now
+        if seconds > MIN_DELAY_SECONDS and min(seconds, MAX_DELAY_SECONDS) >= self.delay_seconds(now):
+            self._delay_seconds, self._delayed_at = min(seconds, MAX_DELAY_SECONDS), now
+
+    def delay_seconds(self, now: float) -> float:
+        """How much longer than usual this node waits for others."""
+        return self._delay_seconds * max(0.0, 1 - (now - self._delayed_at) / DELAY_MEMORY_SECONDS)
 
     def keepers(self, seat: str) -> list[str]:
         """The nodes of both sites that keep a seat. A far node counts until it has said otherwise."""
@@ -126,7 +145,7 @@ class Membership:
         client = wire.Client(member.client.path, self.settings.node)
         while not stopping.is_set():
             member.wake.clear()
-            asked_at = time.monotonic()
+            asked_at, wall = time.monotonic(), time.time()
             relay = [
                 other.name
                 for other in ([] if member.far else self._near)
@@ -137,13 +156,16 @@ class Membership:
                     "heartbeat", {"report": self.report, "relay": relay}, timeout=HEARTBEAT_TIMEOUT_SECONDS
                 )[0]
             except (wire.Unavailable, wire.Failed):
-                if not member.is_direct(time.monotonic(), 2 * HEARTBEAT_TIMEOUT_SECONDS):
+                now = time.monotonic()
+                if not member.is_direct(now, 2 * HEARTBEAT_TIMEOUT_SECONDS + self.delay_seconds(now)):
                     member.client.abort()
             else:
                 member.answered_at = time.monotonic()
                 self._record(member, answer["report"], member.answered_at, asked_at)
                 for name, (report, age) in answer["relayed"].items():
                     self._record(self.members[name], report, asked_at - age, asked_at - age)
+                if not member.far:
+                    self.informed_at = wall
                 self._on_report(member)
             member.wake.wait(HEARTBEAT_SECONDS)
 
@@ -158,6 +180,8 @@ class Membership:
             pause_seconds = WITNESS_PAUSE_SECONDS
             if sockets.answers(witnesses[0], WITNESS_TIMEOUT_SECONDS):
                 self._witnessed_at = asked_at
+                if asked_at - max(answered_at, self.awake_since) > RECONNECT_SECONDS:
+                    self.informed_at = time.time()
             else:
                 witnesses.append(witnesses.pop(0))
 
@@ -169,7 +193,8 @@ class Membership:
         """Whether any other node has answered lately, and since this process last was frozen."""
         last = self.witnessed_at()
         alone = not self.settings.witnesses and not self._near
-        connected = alone or (last >= self.awake_since and now - last < SILENCE_SECONDS + HEARTBEAT_SECONDS)
+        timeout_seconds = SILENCE_SECONDS + HEARTBEAT_SECONDS + self.delay_seconds(now)
+        connected = alone or (last >= self.awake_since and now - last < timeout_seconds)
         if not connected and self._disconnected_at is None:
             self._disconnected_at = now
         elif connected and self._disconnected_at is not None:
@@ -181,9 +206,10 @@ class Membership:
             self._disconnected_at = None
         return connected
 
-    def heard(self, now: float) -> dict[str, Member]:
+    def heard(self, now: float, delay_seconds: float = 0) -> dict[str, Member]:
         """The nodes of which there is a recent report."""
-        return {name: member for name, member in self.members.items() if now - member.heard_at < SILENCE_SECONDS}
+        since = now - SILENCE_SECONDS - delay_seconds
+        return {name: member for name, member in self.members.items() if member.heard_at > since}
 
     def silent(self, now: float) -> frozenset[str]:
         """The nodes of which nothing was heard, although this one was listening."""

@@ -14,10 +14,10 @@ from ha_mail.store.replicator.home import MOVING_PREFIX
 from ha_mail.store.replicator.mailbox import Mailbox, sync_token
 from ha_mail.store.replicator.observe import FOLDER, UIDVALIDITY, Authority, authority_of, observe
 from ha_mail.store.replicator.salvage import Editor, set_uidvalidity_counter
-from ha_mail.store.replicator.uid_blocks import OWN_BLOCK, Promotion
+from ha_mail.store.replicator.uid_blocks import Promotion
 
-# Registers: the promotion after which the UIDs last jumped, by its name and by its number.
-FLOOR, PROMOTIONS = "floor", "promotions"
+# The register that names the promotion after which the UIDs last jumped.
+FLOOR = "floor"
 UIDVALIDITY_GAP = 1000
 
 # Returns {"uidvalidity", "next_uid", "messages": {UID: [flags, keywords]}} of a folder from another copy, or None.
@@ -67,7 +67,7 @@ def _rebuild(mailbox: Mailbox, name: str, guid: str, ask_replica: AskReplica) ->
     )
     messages = [(uid, *theirs.get("messages", {}).get(str(uid), (0, []))) for uid in uids]
     highest = max(theirs.get("next_uid", 0), max(uids, default=0))
-    next_uid = min(uid_blocks.jump(highest, mailbox.catalog.get(OWN_BLOCK, 0)), 2**32 - 1)
+    next_uid = uid_blocks.jump(highest, mailbox.catalog.get(uid_blocks.OFFSET, 0))
     uidvalidity = theirs.get("uidvalidity") or set_uidvalidity_counter(mailbox)
     records = index_writer.append(messages) + index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
     content = index_writer.new_log(guid or os.urandom(16).hex(), uidvalidity, records)
@@ -95,7 +95,6 @@ def repair(editor: Editor, ask_replica: AskReplica) -> None:
 def _raise_floor(mailbox: Mailbox, promotion: Promotion) -> None:
     registers = mailbox.catalog.registers()
     elapsed_seconds = max(0, int(time.time() - registers[FLOOR].at)) if FLOOR in registers else 0
-    rows = uid_blocks.rows_since(promotion, registers.get(PROMOTIONS, Register(None, 0)).value)
     highest = registers.get(UIDVALIDITY, Register(0, 0)).value
     set_uidvalidity_counter(mailbox, max(int(time.time()), highest + elapsed_seconds) + UIDVALIDITY_GAP)
     for folder in mailbox.catalog.folders().values():
@@ -103,7 +102,7 @@ def _raise_floor(mailbox: Mailbox, promotion: Promotion) -> None:
             continue
         directory = mailbox.home.folder(folder.name)
         with index_writer.locked(directory) as locked:
-            next_uid = uid_blocks.jump(locked.index.next_uid, promotion.block, rows)
+            next_uid = uid_blocks.jump(locked.index.next_uid, promotion.offset)
             records = (
                 index_writer.set_next_uid(next_uid)
                 if next_uid < uid_blocks.HIGHEST_JUMP
@@ -132,8 +131,8 @@ def _is_as_synced(mailbox: Mailbox) -> bool:
 def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica) -> None:
     """Needs the lock, and that the mailbox has no session. After a handover, little has to be done."""
     catalog, floor = mailbox.catalog, f"{promotion.seat} {promotion.floor}"
-    if catalog.get(OWN_BLOCK, 0) != promotion.block:
-        catalog.set(OWN_BLOCK, promotion.block)
+    if catalog.get(uid_blocks.OFFSET, 0) != promotion.offset:
+        catalog.set(uid_blocks.OFFSET, promotion.offset)
     previous = catalog.registers().get(FLOOR)
     if previous and previous.value == floor and mailbox.served:
         return
@@ -157,8 +156,7 @@ def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica
     with catalog.transaction():
         catalog.set(ARRIVING, {})
         if unplanned:
-            now, count = time.time(), [promotion.seat, promotion.number]
-            catalog.set_registers({FLOOR: Register(floor, now), PROMOTIONS: Register(count, now)})
+            catalog.set_registers({FLOOR: Register(floor, time.time())})
         if not is_intact:
             mailbox.forget_peers()
     catalog.flush()

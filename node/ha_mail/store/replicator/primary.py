@@ -135,7 +135,9 @@ class Primary:
     def syncing(self, mailbox: str, seat: str, peer: str) -> Iterator[Sync]:
         """A sync that is ready to run."""
         with self.store.use(mailbox) as copy:
-            host = Host(lambda: self._prepare(copy, seat, SENDING), lambda: self.sessions.end_mailbox(mailbox))
+            # A suspect sends nothing, but has to record what the peer has confirmed, or the next sync is a comparison.
+            roles = (*SENDING, Role.SUSPECT)
+            host = Host(lambda: self._prepare(copy, seat, roles), lambda: self.sessions.end_mailbox(mailbox))
             sync = Sync(copy, peer, lambda *request: self.call(self.links[peer], mailbox, seat, request), host)
             try:
                 yield sync

@@ -180,8 +180,7 @@ class Editor:
         """Stay above the UIDs that another copy gave out. If clients may have been misled, make them start over."""
         if not collision and next_uid <= self.mailbox.next_uids.get(folder, 0):
             return
-        block = self.catalog.get(uid_blocks.OWN_BLOCK, 0)
-        records = index_writer.set_next_uid(min(uid_blocks.jump(next_uid, block), 2**32 - 1))
+        records = index_writer.set_next_uid(uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0)))
         name = self.names()[folder]
         if collision:
             log.warning(

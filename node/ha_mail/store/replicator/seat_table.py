@@ -15,5 +15,7 @@ class SeatTable:
     states: dict[str, State] = dataclasses.field(default_factory=dict)
     # Seats that may still have sessions although their gate is closed.
     draining: set[str] = dataclasses.field(default_factory=set)
+    # How often the hook may have taken this service for stopped, and so left changes unreported.
+    report_gaps: int = 0
     # Asks the loop for a tick.
     wake: threading.Event = dataclasses.field(default_factory=threading.Event)

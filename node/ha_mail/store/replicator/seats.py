@@ -7,23 +7,37 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import math
 import os
 import threading
 import time
+from typing import NamedTuple
 
 from ha_mail import daemon, files, log
 from ha_mail.store.replicator import election, membership, sessions
-from ha_mail.store.replicator.election import NO_EPOCH, SENDING, SERVING, Inputs, Role, Standing, State, View
+from ha_mail.store.replicator.election import NO_EPOCH, RECEIVING, SENDING, SERVING, Inputs, Role, Standing, State, View
 from ha_mail.store.replicator.membership import Member
 from ha_mail.store.replicator.primary import Primary
 from ha_mail.store.replicator.seat_store import SeatStore
 
-TICK_SECONDS, IDLE_TICK_SECONDS, SAVE_SECONDS = 0.05, 0.3, 30
+TICK_SECONDS, IDLE_TICK_SECONDS, ANNOUNCE_SECONDS, SAVE_SECONDS = 0.05, 0.3, 1, 30
 # keepalived and its checks need time after a boot, during which the node must not count as unhealthy.
 STARTUP_SECONDS = 30
 FORCE_SECONDS = 30
 # While this file of role mail_store exists deliveries are deferred, so a replica with space should take over.
 DISK_FULL, DISK_FULL_WEIGHT = "/run/ha-mail-disk-full", -100
+# Beside the weights. While it says 1, vrrp-checker fails no other seat back.
+ELECTING = ".electing"
+
+
+class Contact(NamedTuple):
+    """What the membership says in one tick, for all seats."""
+
+    informed_at: float  # read first, so that the reports are at least as new
+    delay_seconds: float
+    heard: dict[str, Member]
+    silent: frozenset[str]
+    witnessed_at: float
 
 
 def read_vrrp(directory: str, seat: str) -> tuple[str, float]:
@@ -55,7 +69,7 @@ class Seats:
         """:param secret: what the hook has to present"""
         self.settings, self.table, self.membership = primary.settings, primary.table, primary.membership
         self.site, self.links = primary.site, primary.links
-        self._sessions, self._replays, self._enqueue = primary.sessions, primary.replays, primary.enqueue
+        self._sessions, self._replays, self._session_ended = primary.sessions, primary.replays, primary.session_ended
         self._secret, self._instance = secret, os.urandom(6).hex()
         self.store = SeatStore(self.settings, mark)
         self.table.states = {seat: self._resume(seat, state) for seat, state in self.store.load().items()}
@@ -68,8 +82,7 @@ class Seats:
         self._stored: dict[str, State] = {}
         self._report_number, self._shape = 0, object()
         self._vrrp: dict[str, tuple[str, float]] = {}
-        # The nodes that were heard, those that are silent, and the last answer of a witness; the same for all seats.
-        self._contact: tuple[dict[str, Member], frozenset[str], float] = {}, frozenset(), membership.NEVER
+        self._contact = Contact(math.inf, 0, {}, frozenset(), membership.NEVER)
         self._booted_at = membership.NEVER
         with contextlib.suppress(FileNotFoundError):
             self._booted_at = time.monotonic() - (time.time() - os.stat(f"{self.settings.run}/booted").st_mtime)
@@ -91,6 +104,7 @@ class Seats:
                 master_since=gate[1],
                 intact=True,
                 role_since=time.monotonic(),
+                suspect_since=time.monotonic(),
                 complete_until=time.time(),
             )
         return state
@@ -99,12 +113,16 @@ class Seats:
         """What this node knows about a seat."""
         settings, links = self.settings, self.links
         holders, (vrrp, master_since) = tuple(settings.seats[seat]), self._vrrp.get(seat, ("", 0.0))
-        heard, silent, witnessed_at = self._contact
-        views, site = {}, self.site
-        for name, member in heard.items():
+        contact, views, site = self._contact, {}, self.site
+        # A replica keeps its timeouts, or it would be slower to take over from a primary that has died.
+        delay_seconds = 0 if self.table.states[seat].role in RECEIVING else contact.delay_seconds
+        timeout_seconds = membership.SILENCE_SECONDS + delay_seconds
+        for name, member in contact.heard.items():
+            if now - member.heard_at >= timeout_seconds:
+                continue
             if (state := member.states.get(seat)) and (not member.far or site.standing is Standing.FOLLOWING):
                 instance, complete_until = member.report["copies"].get(seat, {}).get(settings.node, ("", 0))
-                direct = member.is_direct(now)
+                direct = member.is_direct(now, timeout_seconds)
                 views[name] = View(
                     state,
                     direct,
@@ -121,11 +139,13 @@ class Seats:
             now=now,
             wall=time.time(),
             views=views,
-            silent=silent.intersection(holders),
+            silent=contact.silent.intersection(holders),
             master_since=master_since,
             healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
             connected=self.connected,
-            witnessed_at=witnessed_at,
+            witnessed_at=contact.witnessed_at,
+            informed_at=contact.informed_at,
+            delay_seconds=delay_seconds,
             booting=now - self._booted_at < settings.boot_wait_seconds,
             keeper=settings.node in settings.keepers(seat),
             stored_epoch=self._stored[seat].epoch if seat in self._stored else NO_EPOCH,
@@ -154,8 +174,12 @@ class Seats:
             now = time.monotonic()
             if now - last > membership.SILENCE_SECONDS:
                 log.warning(f"this process did not run for {now - last:.1f} s")
-                self.membership.awake_since = now
+            self.membership.note_delay(now, now - last)
             last = now
+            # Before the tick, which would otherwise confirm copies that lack unreported changes.
+            if now - announced >= ANNOUNCE_SECONDS or self._sessions.is_stale():
+                announced = now
+                self._announce(now)
             vrrp_before, vrrp_changed_ns = vrrp_changed_ns, _changed_ns(self.settings.vrrp)
             # File times are coarse, so a recent one may hide a further change.
             moving = vrrp_before != vrrp_changed_ns or time.time_ns() - vrrp_changed_ns < 200_000_000
@@ -165,11 +189,14 @@ class Seats:
                 if woken or moving or not self._steady:
                     self._vrrp = {seat: read_vrrp(self.settings.vrrp, seat) for seat in self.table.states}
                 self._tick(now)
-            if now - announced >= 1:
-                announced = now
-                self._sessions.announce(self.settings.port, self._secret, self.settings.sync_timeout_seconds)
             watchdog.feed()
             self.table.wake.wait(TICK_SECONDS)
+
+    def _announce(self, now: float) -> None:
+        if not self._sessions.announce(self.settings.port, self._secret, self.settings.sync_timeout_seconds):
+            self.table.report_gaps += 1
+            for link in self.links.values():
+                link.update(now)
 
     def heard(self, member: Member) -> None:
         """Most heartbeats change nothing, and can wait for the next tick."""
@@ -196,14 +223,19 @@ class Seats:
     def _tick(self, now: float) -> None:
         self.site.refresh()
         self.connected = self.membership.is_connected(now)
-        self._contact = self.membership.heard(now), self.membership.silent(now), self.membership.witnessed_at()
+        nodes, delay_seconds = self.membership, self.membership.delay_seconds(now)
+        self._contact = Contact(
+            nodes.informed_at, delay_seconds, nodes.heard(now, delay_seconds), nodes.silent(now), nodes.witnessed_at()
+        )
         before = self.table.states
         after = {seat: election.step(state, self.inputs(seat, now)) for seat, state in before.items()}
         for seat, state in after.items():
             if seat in self._admitting and not self._admits(state):
                 self.table.draining.add(seat)
         self.table.states = after
-        self._steady = self._is_steady()
+        if self._is_steady() != self._steady:
+            self._steady = not self._steady
+            files.replace(f"{self.settings.copies}/{ELECTING}", f"{int(not self._steady)}\n")
         for seat, state in after.items():
             self._carry_out(seat, before[seat], state)
         for link in self.links.values():
@@ -253,10 +285,8 @@ class Seats:
         def drain() -> None:
             while not sessions.end(running, 10):
                 log.warning(f"{seat}: sessions do not end; does the mail disk hang?")
-            for session in running:
-                self._enqueue(session.mailbox, seat)
-            for mailbox, its_seat in self._sessions.take_ended():
-                self._enqueue(mailbox, its_seat)
+            for mailbox, its_seat in {*((one.mailbox, seat) for one in running), *self._sessions.take_ended()}:
+                self._session_ended(mailbox, its_seat)
             self.table.draining.discard(seat)
             self.table.wake.set()
 

@@ -24,6 +24,8 @@ PROGRAMS = (b"imap", b"pop3", b"lmtp", b"managesieve", b"doveadm", b"doveadm-ser
 DIRECTORIES = ("sessions", "sieve")
 # Time for a delivery to finish, and for a session to say goodbye.
 GRACE_SECONDS = 0.4
+# The hook reports nothing while the last announcement is older than this.
+STALE_SECONDS = 3
 
 
 class Session(NamedTuple):
@@ -51,10 +53,18 @@ class Sessions:
         self.run = run
         for name in (*DIRECTORIES, "opened", "gates", "ended"):
             os.makedirs(f"{run}/{name}", 0o700, exist_ok=True)
+        self._announced_at = int(time.time())
 
-    def announce(self, port: int, secret: str, timeout_seconds: float) -> None:
-        """Tell the hook that the service runs."""
-        disk.write(f"{self.run}/hook", f"{port} {secret} {timeout_seconds} {int(time.time())}\n".encode(), False)
+    def is_stale(self) -> bool:
+        """Whether the hook takes the service for stopped."""
+        return int(time.time()) - self._announced_at > STALE_SECONDS
+
+    def announce(self, port: int, secret: str, timeout_seconds: float) -> bool:
+        """Tell the hook that the service runs. False if it may have thought otherwise since the last call."""
+        now = int(time.time())
+        disk.write(f"{self.run}/hook", f"{port} {secret} {timeout_seconds} {now}\n".encode(), False)
+        was_stale, self._announced_at = self.is_stale(), now
+        return not was_stale
 
     def gate(self, seat: str) -> tuple[str, float] | None:
         """``(term, since when the node has the address)`` if the gate is open."""

@@ -20,7 +20,8 @@ class Job:
     mailbox: str
     seat: str
     since: float  # wall clock; of the oldest change
-    compare: bool = False  # found by a sweep, not reported by Dovecot
+    compare: bool = False  # the other copy may have changed too
+    swept: bool = False  # it is part of a catch-up
     named: Named = None
     failures: int = 0
     not_before: float = 0  # monotonic clock
@@ -28,7 +29,7 @@ class Job:
 
 
 class SyncQueue:
-    """Reported changes go first, and comparisons never take all workers."""
+    """Reported changes go first, and comparisons and catch-ups never take all workers."""
 
     def __init__(self, max_comparisons: int) -> None:
         self._max_comparisons = max_comparisons
@@ -38,15 +39,22 @@ class SyncQueue:
         self._running: dict[str, Job] = {}
 
     def add(
-        self, mailbox: str, seat: str, compare: bool = False, waiter: threading.Event | None = None, named: Named = None
+        self,
+        mailbox: str,
+        seat: str,
+        compare: bool = False,
+        waiter: threading.Event | None = None,
+        named: Named = None,
+        *,
+        swept: bool = False,
     ) -> None:
         """The waiter is set after a sync that began after this call."""
         with self._changed:
-            reported = not compare or mailbox in self._reported
+            reported = not (compare or swept) or mailbox in self._reported
             job = self._reported.get(mailbox) or self._background.pop(mailbox, None)
             job = job or Job(mailbox, seat, time.time(), named=named)
             job.named = job.named | named if job.named and named else None
-            job.seat, job.compare = seat, job.compare or compare
+            job.seat, job.compare, job.swept = seat, job.compare or compare, job.swept or swept
             job.waiters += [waiter] if waiter else []
             (self._reported if reported else self._background)[mailbox] = job
             self._changed.notify()
@@ -55,7 +63,7 @@ class SyncQueue:
         """The next job of one of these seats; None if there was none in time. An empty queue waits longer."""
         with self._changed:
             for may_wait in (True, False):
-                now, comparing = time.monotonic(), sum(job.compare for job in self._running.values())
+                now, comparing = time.monotonic(), sum(job.compare or job.swept for job in self._running.values())
                 may_compare = comparing < self._max_comparisons
                 for jobs in (self._reported, self._background if may_compare else {}):
                     for job in jobs.values():
@@ -91,7 +99,7 @@ class SyncQueue:
             del self._running[job.mailbox]
             newer = self._reported.pop(job.mailbox, None) or self._background.pop(job.mailbox, None)
             if newer:
-                job.seat, job.compare = newer.seat, job.compare or newer.compare
+                job.seat, job.compare, job.swept = newer.seat, job.compare or newer.compare, job.swept or newer.swept
                 job.waiters += newer.waiters
             job.named = None
             job.waiters = job.waiters[-100:]  # older ones have timed out

@@ -1,8 +1,8 @@
 """Where a primary continues a folder's UIDs when another copy may have given out some that it does not know.
 
 The UIDs are divided into rows of four blocks, one block for each holder at each of two sites. Two holders therefore
-never jump to the same block, whatever their clocks say. Each unplanned promotion of a seat is worth one row, so that
-the later primary gives out the higher UIDs, also after its disk was rolled back.
+never jump to the same block, whatever their clocks say. The rows are used in turn, one for each unplanned promotion
+of the seat, so that the later primary gives out the higher UIDs, also after its disk was rolled back.
 """
 
 from __future__ import annotations
@@ -13,10 +13,12 @@ from typing import NamedTuple
 GAP = 10_000
 BLOCK = 2 * GAP
 ROW = 4 * BLOCK
+# A folder's first jump may skip this many rows. Later ones take one row for each promotion.
+CYCLE_ROWS = 32
 # Some clients treat UIDs as signed. Past this value a folder gets a new UIDVALIDITY instead of a jump.
 HIGHEST_JUMP = 2**31 - 50_000_000
-# The catalog's setting with this node's block.
-OWN_BLOCK = "uid block"
+# The catalog's setting with the offset of this node's present block.
+OFFSET = "uid offset"
 
 
 class Promotion(NamedTuple):
@@ -27,6 +29,11 @@ class Promotion(NamedTuple):
     number: int  # how many there were
     block: int  # this node's block in each row
 
+    @property
+    def offset(self) -> int:
+        """Where this node's block starts in each cycle of rows."""
+        return self.number % CYCLE_ROWS * ROW + self.block * BLOCK
+
 
 def block_of(node: str, holders: list[str], near: list[str], far: list[str]) -> int:
     """A node's block in each row. ``near`` are the other mail servers of its site, ``far`` those of the other one."""
@@ -34,15 +41,7 @@ def block_of(node: str, holders: list[str], near: list[str], far: list[str]) -> 
     return 2 * is_second_site + (holders[1:] == [node])
 
 
-def jump(next_uid: int, block: int, rows: int = 1) -> int:
-    """The start of a block that is more than GAP above a UIDNEXT."""
-    return ((next_uid + GAP) // ROW + rows) * ROW + block * BLOCK
-
-
-def rows_since(promotion: Promotion, last: list[object] | None) -> int:
-    """How many rows a mailbox goes up.
-
-    :param last: the seat and the number of the promotion at its last jump
-    """
-    seat, number = last or (promotion.seat, 0)
-    return max(1, promotion.number - number) if seat == promotion.seat and isinstance(number, int) else 1
+def jump(next_uid: int, offset: int) -> int:
+    """The first UID at an offset that is at least GAP above a UIDNEXT."""
+    lowest = next_uid + GAP
+    return min(lowest + (offset - lowest) % (CYCLE_ROWS * ROW), 2**32 - 1)

@@ -5,8 +5,7 @@ replicator_address: "{{ mail_address }}"
 # Further copies begin when all mailboxes have moved from a shared store.
 replicator_seats: "{{ (__seats if __moving else __seat_pairs) | mail.ha.only_keys('name', 'address', 'holders', 'further_copies') }}"
 __replicator_staying: "{{ __seat_mailservers }}"
-replicator_witnesses: >-
-  {{ (__loadbalancers + __databases + __mailservers) | map(attribute='address') | unique | reject('equalto', mail_address) | list }}
+replicator_witnesses: "{{ __other_agents }}"
 replicator_witness_port: "{{ mail_ports.node_agent }}"
 replicator_mail_path: "{{ dovecot_next_mail_path or dovecot_mail_path }}"
 replicator_shared_path: "{{ dovecot_mail_path if __moving else '' }}"
