@@ -664,6 +664,18 @@ parts:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [replicator, queue_journal, dovecot, mail_store, 'tests/torture/*']
     lab: cluster
+  torture-stalls:
+    run: >-
+      lab/enter python -m tests.torture --seed 9 --minutes 0 --faults
+      "$(echo {node,lb}-paused{,-repeatedly}) cpu-short slow-fsync packet-loss node-flapping"
+    covers: [replicator, keepalived, haproxy, tests/torture/staller.py]
+    lab: cluster
+  torture-damage:
+    run: >-
+      lab/enter python -m tests.torture --seed 10 --minutes 0 --faults
+      "$(echo {message,index,log}-flipped{,}) two-promotions"
+    covers: [replicator, tests/torture/burst.py]
+    lab: cluster
   torture-restore:
     run: lab/enter python -m tests.torture --seed 2 --minutes 0.5 --faults none --restore
     covers: [backup, playbooks/restore.yml, tests/torture/site_restore.py]

@@ -72,6 +72,8 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
     for feature, (unit, kinds) in features.items():
         if not lab.having(unit):
             leave_out(arguments, kinds, f"lab {lab.name!r} has no {feature}")
+    if set(lab.at_home(lab.having("haproxy"))) <= set(lab.mailservers):
+        leave_out(arguments, schedule.BALANCER_KINDS, f"lab {lab.name!r} has no separate load balancer")
     if not imports.hosts(lab):
         leave_out(arguments, schedule.IMPORT_KINDS, f"lab {lab.name!r} has no importer, which lab/old-servers adds")
     if not lab.two_sites:

@@ -121,7 +121,7 @@ class Accounts:
 
     def create(self) -> None:
         """Write the accounts into the directory, and wait until all mailservers know them."""
-        new = self.all + [self.probe] * self.lab.two_sites
+        new = [*self.all, self.probe]
         domains = ", ".join(sorted({f"('{account.address.split('@')[1]}')" for account in new}))
         rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in new)
         leader = database_leader(self.lab)

@@ -3,6 +3,7 @@
 from . import archive, disks, imports, remedies
 from .accounts import PARENT_DOMAIN, queued, remove_from_directory
 from .faults import INJECTORS, PacketFilter, remove_filter
+from .grey_faults import GREY_INJECTORS
 from .lab import PROGRAMS, Lab, Node, in_parallel, wait_until
 from .schedule import INTERNET_UNITS, LMTP_UNITS, MONITORING_UNITS, UNITS
 
@@ -23,7 +24,7 @@ def heal_everything(lab: Lab) -> None:
         if is_mailserver and not node.pid:
             disks.check(node)
         node.start()
-        for kind, injector in INJECTORS.items():
+        for kind, injector in (INJECTORS | GREY_INJECTORS).items():
             if issubclass(injector, PacketFilter):
                 remove_filter(node, kind)
         node.run("systemctl", "kill", "--signal", "CONT", *UNITS.values(), check=False)

@@ -8,12 +8,12 @@ import struct
 from collections.abc import Iterator
 
 from .lab import LabError, Node, run, wait_until
+from .staller import FIFREEZE, FITHAW
 
 STATE = "var/lib/torture"
 MOUNT_POINTS = {"mail": "/srv/mail", "queue": f"/{STATE}/queue"}
 LOOP_MAJOR = 7
 EXT4_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, struct.pack("I", 2)
-FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
 
 
 def script(node: Node, command: str) -> None:

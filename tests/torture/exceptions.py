@@ -8,12 +8,14 @@ from .schedule import (
     ARCHIVE_KINDS,
     BALANCER_KINDS,
     CHECKER_KINDS,
+    FLIP_KINDS,
     IMPORT_KINDS,
     INTERNET_KINDS,
     LINE_KINDS,
     LMTP_KINDS,
     OBSERVER_KINDS,
     SITE_POWER_KINDS,
+    STALL_KINDS,
 )
 
 Record = dict[str, Any]
@@ -43,6 +45,7 @@ WITHOUT_WINDOW = frozenset(
         *LMTP_KINDS,
         *BALANCER_KINDS,
         "witness-lost",
+        "message-flipped",
     }
 )
 # The node stops at once, so it acknowledges nothing that its peer lacks.
@@ -77,6 +80,7 @@ class Window:
     faults: list[Record] = dataclasses.field(default_factory=list)
     # The store was degraded before the first fault, for instance by a timeout on a busy machine.
     began_degraded: bool = False
+    moves: list[Record] = dataclasses.field(default_factory=list)
 
     def overlaps(self, operation: Record, margin: float = 0) -> bool:
         """Whether an operation ran in this window, or within `margin` seconds before it."""
@@ -92,8 +96,22 @@ class Window:
 
     @property
     def unplanned(self) -> bool:
-        """Whether a replica may have been promoted without a handover."""
-        return any(fault["kind"] not in PLANNED for fault in self.faults)
+        """Whether a replica may have been promoted without a handover. After a grey failure, only the logs decide."""
+        kinds = {fault["kind"] for fault in self.faults} - PLANNED - set(FLIP_KINDS)
+        return bool(kinds - set(STALL_KINDS)) or (bool(kinds) and any(not move["handover"] for move in self.moves))
+
+    def serves_damaged_index(self, owner: str) -> bool:
+        """Whether the copy of a user's mailbox that has a flipped bit in its index was, or became, the primary."""
+        return any(
+            damage["served"]
+            or any((move["seat"], move["to"]) == (damage["seat"], damage["node"]) for move in self.moves)
+            for fault in self.faults
+            if (damage := fault.get("damage")) and damage["owner"] == owner
+        )
+
+    def excuses_refusal(self, owner: str) -> bool:
+        """Whether a command of a user may be refused in this window."""
+        return any(fault["kind"] not in FLIP_KINDS for fault in self.faults) or self.serves_damaged_index(owner)
 
     @property
     def may_diverge(self) -> bool:
@@ -116,17 +134,18 @@ class Window:
 
 class Exceptions:
     """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk,
-    snapshot or stopped) and `redundant` (time)."""
+    snapshot, stopped or damage), `redundant` (time) and `moves` (moves)."""
 
     def __init__(self, events: list[Record]) -> None:
         self.windows: list[Window] = []
-        self.line_cuts: list[Window] = []
+        # While these last, a command may be held up for longer than its client waits.
+        self.delays: list[Window] = []
         confirmed = 0.0
         for event in events:
             is_open = bool(self.windows) and self.windows[-1].end == math.inf
-            if event["event"] == "fault" and event["kind"] in LINE_KINDS:
-                self.line_cuts.append(Window(event["time"]))
-            elif event["event"] == "fault" and event["kind"] not in WITHOUT_WINDOW:
+            if event["event"] == "fault" and event["kind"] in LINE_KINDS + STALL_KINDS:
+                self.delays.append(Window(event["time"]))
+            if event["event"] == "fault" and opens_window(event["kind"]):
                 if not is_open:
                     degraded = event.get("degraded", False)
                     self.windows.append(Window(confirmed if degraded else event["time"], began_degraded=degraded))
@@ -135,16 +154,28 @@ class Exceptions:
                 confirmed = event["time"]
                 if is_open:
                     self.windows[-1].end = confirmed
-                for cut in self.line_cuts:
-                    cut.end = min(cut.end, confirmed)
+                for delay in self.delays:
+                    delay.end = min(delay.end, confirmed)
+        moves = [move for event in events if event["event"] == "moves" for move in event["moves"]]
+        for window in self.windows:
+            window.moves = [move for move in moves if window.start <= move["time"] <= window.end]
+        # A failback comes when the hold-down ends, which is outside the window of its fault.
+        self.handovers = [Window(move["closed"], move["time"]) for move in moves if move["handover"]]
 
     def is_calm(self, operation: Record) -> bool:
         """Whether a read has to show exactly what the model has."""
         return not any(window.unplanned and window.overlaps(operation) for window in self.windows)
 
     def is_faultless(self, operation: Record) -> bool:
-        """Whether an operation ran outside all windows, planned ones included."""
-        return not any(window.overlaps(operation) for window in self.windows)
+        """Whether an operation ran outside all windows, planned ones included, and outside all handovers."""
+        windows = [window for window in self.windows if window.excuses_refusal(operation["owner"])]
+        return not any(window.overlaps(operation) for window in windows + self.handovers)
+
+    def reads_damaged_index(self, operation: Record) -> bool:
+        """Whether Dovecot may have answered from an index with a flipped bit. It has no checksum to notice that."""
+        return any(
+            window.overlaps(operation) and window.serves_damaged_index(operation["owner"]) for window in self.windows
+        )
 
     def diverged(self, operation: Record) -> Window | None:
         """The window in which this operation may have run on one of two copies that differed."""
@@ -190,8 +221,8 @@ class Exceptions:
         )
 
     def may_run_late(self, operation: Record) -> bool:
-        """Whether a command may have waited on a cut line, and reach the active site after later ones."""
-        return operation["outcome"] == "unknown" and any(cut.overlaps(operation) for cut in self.line_cuts)
+        """Whether a command may have waited on a cut line or a stalled node, and run after later ones."""
+        return operation["outcome"] == "unknown" and any(delay.overlaps(operation) for delay in self.delays)
 
     def trims_deleted_mail(self, deletion: Record) -> bool:
         """Whether a deletion may have freed space on a full mail disk, at the cost of "Recently deleted"."""

@@ -2,6 +2,7 @@
 
 import os
 import random
+import re
 import signal
 import subprocess
 import threading
@@ -51,6 +52,9 @@ class Injector:
 
     def heal(self) -> None:
         """Remove the cause; the recovery is the product's task."""
+
+    def verify(self) -> None:
+        """Runs after the round's recovery, for what the final verdict cannot see."""
 
     def abort(self) -> None:
         """End whatever runs on the control host, when the run is interrupted."""
@@ -179,16 +183,19 @@ class Drained(Hung):
 class PacketFilter(Injector):
     """Frames are dropped on the service network, ARP included. Each kind has a table of its own."""
 
-    def drop(self, node: Node, match: str, hooks: tuple[str, ...] = ("ingress",)) -> None:
-        """Drop what matches, if the node is on. Without a match, its public interface is cut too."""
+    def drop(self, node: Node, match: str, hooks: tuple[str, ...] = ("ingress",), kind: str = "") -> None:
+        """Drop what matches, if the node is on. Without a match, its public interface is cut too.
+
+        :param kind: whose table to use, by default this fault's
+        """
         if node.pid:
             devices = node.interface if match else ", ".join(node.links())
             chains = "".join(
                 f"chain {hook}_filter {{ type filter hook {hook} devices = {{ {devices} }} priority -400; "
-                f"{match} drop; }}\n"
+                f"{match} counter drop; }}\n"
                 for hook in hooks
             )
-            node.run("nft", "-f", "-", stdin=f"table netdev torture-{self.fault.kind} {{\n{chains}}}\n")
+            node.run("nft", "-f", "-", stdin=f"table netdev torture-{kind or self.fault.kind} {{\n{chains}}}\n")
 
     def heal(self) -> None:
         for node in self.lab.nodes.values():
@@ -201,15 +208,25 @@ def remove_filter(node: Node, kind: str) -> None:
     node.run("nft", "delete", "table", "netdev", f"torture-{kind}", check=False)
 
 
+def dropped_packets(node: Node, kind: str) -> int:
+    """How many packets the table of a PacketFilter has dropped. Fails if it is none."""
+    table = node.run("nft", "list", "table", "netdev", f"torture-{kind}")
+    if not (count := sum(map(int, re.findall(r"counter packets (\d+)", table)))):
+        raise LabError(f"{kind} dropped no packet on {node.name}, expected some")
+    return count
+
+
+def mac_address(node: Node) -> str:
+    """On the service network."""
+    return node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
+
+
 class LinkCut(PacketFilter):
     """Two mailservers lose each other, and reach all other nodes."""
 
     def prepare(self) -> None:
         self.peer = self.rng.choice([node for node in self.lab.at_home(self.lab.mailservers) if node is not self.node])
-        self.mac = {
-            node.name: node.run("cat", f"/sys/class/net/{node.interface}/address").strip()
-            for node in (self.node, self.peer)
-        }
+        self.mac = {node.name: mac_address(node) for node in (self.node, self.peer)}
         self.details["text"] = f"to {self.peer.name}"
 
     def inject(self) -> None:

@@ -4,6 +4,7 @@ import collections
 import json
 import time
 
+from . import moves
 from .exceptions import Record
 from .verdict import Check, history_of
 
@@ -48,6 +49,8 @@ def render(checks: list[Check], history: list[Record], events: list[Record], com
         lines += [f"    {clock(event['time'])} {event['event']} {event.get('text', '')}" for event in events]
         lines.append("Findings: " + ", ".join(f"{len(subjects)} {kind}" for kind, subjects in sorted(by_kind.items())))
     lines += [event["text"] for event in events if event["event"] == "measured"]
+    if rounds := [event["moves"] for event in events if event["event"] == "moves"]:
+        lines.append(f"Seat moves: {moves.summary([move for found in rounds for move in found])}.")
     outcomes = collections.Counter(
         record["outcome"] for record in history if record["op"] not in ("read", "pop3-read", "reconnect")
     )

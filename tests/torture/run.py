@@ -4,13 +4,15 @@ import collections
 import contextlib
 import itertools
 import json
+import random
 import time
 from collections.abc import Iterator, Sequence
 
-from . import archive, cleanup, disks, imports, report, schedule, site_restore, site_rules, verdict
+from . import archive, cleanup, disks, imports, moves, report, schedule, seats, site_restore, site_rules, verdict
 from .accounts import Account, Accounts
 from .exceptions import UNRELATED, Record
 from .faults import INJECTORS, Injector
+from .grey_faults import GREY_INJECTORS
 from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
 from .results import PROBE_FILE, Results
 from .site_faults import SITE_INJECTORS
@@ -19,6 +21,9 @@ from .sites import Sites, wait_while
 WARM_UP_SECONDS = 8
 VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
 PROXY_SECONDS = 60
+# Of the rounds whose faults would hit a serving node anyway. The others begin with the seats where they are.
+FAILBACK_SHARE = 1 / 3
+NODE_INJECTORS = INJECTORS | GREY_INJECTORS
 
 
 class Run:
@@ -40,6 +45,7 @@ class Run:
         self.injectors: dict[schedule.Fault, Injector] = {}
         self.needs_scrub = False
         self.import_under_way: imports.Import | None = None
+        self.failback_rng = random.Random(f"{seed} failback")
 
     def note(self, event: str, text: str = "", **details: object) -> None:
         """Save and print an event."""
@@ -84,12 +90,12 @@ class Run:
             self.sites.wait_until_current(self.recovery_seconds)
 
         def all_served() -> bool:
-            serving = [seat for seats in self.statuses() for seat, state in seats.items() if state["serving"]]
+            serving = [seat for states in self.statuses() for seat, state in states.items() if state["serving"]]
             return sorted(serving) == sorted(self.lab.seats)
 
         wait_until(all_served, self.recovery_seconds, "one mailserver serves each seat")
         # A replicator without epochs has no scrub. The first scrub may miss a copy that is still catching up.
-        if self.needs_scrub and any("epoch" in state for seats in self.statuses() for state in seats.values()):
+        if self.needs_scrub and any("epoch" in state for states in self.statuses() for state in states.values()):
             for command in (["scrub"], ["wait", "20"], ["scrub"]):
                 self.until_success(REPLICATOR, *command)
         self.needs_scrub = False
@@ -103,6 +109,35 @@ class Run:
         with self.noting_problems():
             self.wait_for_redundancy()
             self.note("redundant")
+
+    def count_moves(self, always: bool = True) -> None:
+        """Note the seats that have moved since the last count. For the verdict, this ends a round."""
+        with self.noting_problems():
+            if (found := moves.only_moves(self.seat_log.new_promotions())) or always:
+                self.note("moves", moves.summary(found), moves=found, seats=self.lab.seats, hold_down=self.hold_down)
+
+    def fail_back(self) -> None:
+        """Bring the seats to their preferred holders, unless the other site is active."""
+        if not self.sites or self.sites.active() is self.sites.home:
+            seats.fail_back(self.lab, self.recovery_seconds)
+            self.wait_for_redundancy()
+
+    def fail_back_between_rounds(self) -> None:
+        """The same, with the events that tell the verdict that these moves were asked for."""
+        self.count_moves(always=False)
+        self.note("failback")
+        with self.noting_problems():
+            self.fail_back()
+            self.note("redundant")
+        self.count_moves(always=False)
+
+    def needs_failback(self, steps: list[schedule.Step]) -> bool:
+        """Whether a fault would hit a mail server whose users are all elsewhere, or the seed asks for one anyway."""
+        by_chance, primaries = self.failback_rng.random() < FAILBACK_SHARE, seats.primaries(self.lab)
+        away = {seat for seat, holders in self.lab.seats.items() if primaries.get(seat) != holders[0]}
+        in_use = {account.seat for account in self.accounts.current}
+        idle = {self.lab.seats[seat][0] for seat in away & in_use} - {primaries.get(seat) for seat in in_use}
+        return bool(away) and (by_chance or any(step.fault.node in idle for step in steps))
 
     def heal_everything(self) -> None:
         """Undo all faults, and finish a switch or a rejoin that is due."""
@@ -120,6 +155,10 @@ class Run:
             in_parallel(lambda node: disks.script(node, "attach"), self.lab.mailservers)
         in_parallel(Node.install_programs, [self.lab.outside, *self.lab.mailservers])
         self.wait_for_redundancy()
+        self.fail_back()
+        self.seat_log, self.hold_down = seats.SeatLog(self.lab), seats.hold_down(self.lab)
+        if self.hold_down is None:
+            self.note("measured", "This lab's replicator has no hold-down, so seat moves are counted but not judged.")
         self.accounts = Accounts(self.lab, self.seed, self.sites.addresses if self.sites else ())
         self.accounts.create()
         self.note(
@@ -139,14 +178,14 @@ class Run:
         """Inject a fault, and record what the verdict has to know about it."""
         injector = self.injectors[fault]
         degraded = may_be_healthy and any(
-            state.get("degraded") for seats in self.statuses() for state in seats.values()
+            state.get("degraded") for states in self.statuses() for state in states.values()
         )
         owners = [
             account.owner
             for account in self.accounts.all
             if any(fault.node in self.lab.seats[seat] for seat in (account.seat, *account.former_seats))
         ]
-        self.needs_scrub |= fault.kind == "files-removed"
+        self.needs_scrub |= fault.kind in schedule.NEED_SCRUB
         began = time.time()
         try:
             injector.inject()
@@ -155,6 +194,7 @@ class Run:
                 "fault",
                 f"{fault} {injector.details.pop('text', '')}",
                 kind=fault.kind,
+                node=fault.node,
                 time=began,
                 done=time.time(),
                 degraded=degraded,
@@ -180,15 +220,22 @@ class Run:
         """One round of node faults, and the recovery."""
         if self.sites and self.sites.active() is not self.sites.home:
             self.play_site_round(self.sites, next(schedule.deal_site_rounds(self.seed, ["site-switch"])))
-        new = {step.fault for step in steps + upcoming if step.fault.kind in INJECTORS} - set(self.injectors)
+        if self.needs_failback(steps):
+            self.fail_back_between_rounds()
+        new = {step.fault for step in steps + upcoming if step.fault.kind in NODE_INJECTORS} - set(self.injectors)
         for fault in new:
-            self.injectors[fault] = INJECTORS[fault.kind](fault, self.lab, self.accounts)
+            self.injectors[fault] = NODE_INJECTORS[fault.kind](fault, self.lab, self.accounts)
             self.injectors[fault].prepare_early()
         # A snapshot holds up writes, which may have degraded the store.
         if any(fault.kind == "rollback" for fault in new):
             self.recover()
+        injectors = [self.injectors[step.fault] for step in steps if step.action == "inject"]
         self.play(steps)
         self.recover()
+        self.count_moves()
+        for injector in injectors:
+            with self.noting_problems():
+                injector.verify()
 
     def play_site_round(self, sites: Sites, steps: list[schedule.Step]) -> None:
         """One site fault and the recovery, while a probe measures what clients get at each site."""
@@ -206,6 +253,7 @@ class Run:
                 )
         finally:
             Accounts.stop_user(self.accounts.probe)
+        self.count_moves()
         attempts = [attempt for attempt in self.results.attempts() if attempt["begin"] >= began]
         closed = site_rules.closed_seconds(attempts)
         title = f"{fault} ({injector.old.name} was active)"
@@ -222,6 +270,7 @@ class Run:
             daemon: [node.name for node in self.lab.at_home(self.lab.having(unit))]
             for daemon, unit in schedule.ALL_UNITS.items()
         } | {"archiver": [node.name for node in archive.hosts(self.lab)]}
+        nodes["lb"] = [name for name in nodes["haproxy"] if name not in nodes["replicator"]]
         time.sleep(WARM_UP_SECONDS if self.kinds else seconds)
         for steps, upcoming in itertools.pairwise(schedule.rounds(self.seed, self.kinds, nodes)):
             if self.sites and steps[0].fault.kind in SITE_INJECTORS:
@@ -340,6 +389,7 @@ class Run:
             if not keep_disks:
                 in_parallel(lambda node: disks.script(node, "detach"), self.lab.mailservers)
             self.wait_for_redundancy()
+            self.fail_back()
             # The tests that follow expect a fully redundant cluster; a series of runs checks that at its end.
             if not keep_disks:
                 wait_until(
@@ -361,6 +411,10 @@ class Run:
                     for injector in self.injectors.values():
                         injector.abort()
                     self.heal_everything()
+                    self.recover()
+                    self.count_moves()
+                # Otherwise a hold-down might end while the final views are read.
+                self.fail_back_between_rounds()
                 if self.import_under_way:
                     with self.noting_problems():
                         self.note_verdict(*self.import_under_way.judge())

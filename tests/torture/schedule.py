@@ -23,12 +23,15 @@ NODE_DOWN = ("node-frozen", "power-cut", "power-cut-all", "empty-disk", "rollbac
 STALL_KINDS = ("node-paused", "node-paused-repeatedly", "cpu-short", "slow-fsync", "packet-loss", "node-flapping")
 BALANCER_KINDS = ("lb-paused", "lb-paused-repeatedly")
 FLIP_KINDS = ("message-flipped", "index-flipped", "log-flipped")
+GREY_KINDS = (*STALL_KINDS, *BALANCER_KINDS, *FLIP_KINDS, "two-promotions")
 # A round has at most one of each of these two groups: two destructive faults could destroy every copy of old mail.
-DESTRUCTIVE = ("empty-disk", "rollback", "files-removed")
+DESTRUCTIVE = ("empty-disk", "rollback", "files-removed", *FLIP_KINDS)
 PLAYBOOKS = ("maintenance", "account-moved", "account-renamed", "new-owner")
 SITE_POWER_KINDS = ("site-powered-off", "site-destroyed", "site-back-without-line")
 LINE_KINDS = ("site-line-cut", "site-line-cut-long")
-NEED_DISKS = ("power-cut", "power-cut-all", "empty-disk", "rollback", "disk-full", *SITE_POWER_KINDS)
+POWER_KINDS = ("power-cut", "power-cut-all", "empty-disk", "rollback", *SITE_POWER_KINDS)
+NEED_DISKS = (*POWER_KINDS, "disk-full", "slow-fsync", *FLIP_KINDS)
+NEED_SCRUB = ("files-removed", *FLIP_KINDS)
 STORE_KINDS = ("link-cut", "node-isolated", *NODE_DOWN, "files-removed", "disk-full")
 KINDS = (*DAEMON_KINDS, *STORE_KINDS, "database-lag", *PLAYBOOKS)
 
@@ -81,6 +84,7 @@ ALL_KINDS = (
     *IMPORT_KINDS,
     *CHECKER_KINDS,
     *LMTP_KINDS,
+    *GREY_KINDS,
     *SITE_KINDS,
 )
 # Too long for a run that has not named them.
@@ -89,6 +93,7 @@ ON_REQUEST = ("site-line-cut-long",)
 ORDINARY_ROUNDS = 5
 # Most site rounds change the active site, so the second one hits the other site.
 SITE_ROUNDS = 2
+GREY_ROUNDS = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -146,7 +151,8 @@ def draw_round(rng: random.Random, faults: list[Fault]) -> list[Step]:
 def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
     """Endless rounds. Optional features have their own decks, so a seed always gives the same ordinary rounds.
 
-    `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot.
+    `nodes` has the nodes of each daemon in ALL_UNITS; faults of the store hit those of dovecot. Under `lb` it has
+    the load balancers that are no mail servers.
     """
     optional = (INTERNET_KINDS, OBSERVER_KINDS, REMEDY_KINDS, LEADER_KINDS, ARCHIVE_KINDS, CHECKER_KINDS, LMTP_KINDS)
     decks = [
@@ -154,6 +160,9 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
         for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in optional))
         if (chosen := [kind for kind in kinds if kind in group])
     ]
+    # Right after the ordinary rounds, so that a run of five minutes reaches them.
+    if chosen := [kind for kind in kinds if kind in GREY_KINDS]:
+        decks.insert(int(bool(set(kinds) & set(KINDS))), (deal_grey_rounds(seed, chosen, nodes), GREY_ROUNDS))
     # First, while the bulk copy is under way.
     if chosen := [kind for kind in kinds if kind in IMPORT_KINDS]:
         decks.insert(0, (deal_rounds(seed, chosen, nodes), len(chosen)))
@@ -170,6 +179,37 @@ def deal_site_rounds(seed: int, kinds: Sequence[str]) -> Iterator[list[Step]]:
         for kind in rng.sample(kinds, len(kinds)):
             fault = Fault(kind, "", rng.randrange(1 << 30))
             yield [Step(round(rng.uniform(8, 12), 1), "inject", fault), Step(0, "heal", fault)]
+
+
+def deal_grey_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:
+    """One or two grey failures a round. `two-promotions` is alone, because it needs every other node."""
+    rng = random.Random(f"{seed} grey")
+
+    def deal(kind: str, taken: str = "") -> Fault:
+        deck.remove(kind)
+        candidates = nodes["lb"] if kind in BALANCER_KINDS else nodes["dovecot"] if kind in STALL_KINDS else [""]
+        node = rng.choice([name for name in candidates if name != taken] or [""])
+        return Fault(kind, node, rng.randrange(1 << 30))
+
+    def go_together(*pair: str) -> bool:
+        return "two-promotions" not in pair and not any(
+            set(pair) <= set(group) for group in (DESTRUCTIVE, BALANCER_KINDS, pair[:1])
+        )
+
+    while True:
+        deck = rng.sample(kinds, len(kinds))
+        while deck:
+            faults = [deal(deck[0])]
+            partners = [kind for kind in deck if go_together(faults[0].kind, kind)]
+            if partners and rng.random() < 0.5:
+                faults.append(deal(partners[0], faults[0].node))
+            # Longer than other faults, because a slow node does its harm over time.
+            yield [
+                dataclasses.replace(step, after_seconds=step.after_seconds + 10)
+                if step.action == "heal" and step.fault.kind in ("cpu-short", "slow-fsync", "packet-loss")
+                else step
+                for step in draw_round(rng, faults)
+            ]
 
 
 def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iterator[list[Step]]:

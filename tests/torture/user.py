@@ -116,8 +116,10 @@ class User:
     def fetch(self, imap: Imap, uid: int) -> None:
         """Download a message of the selected folder, to send it again later."""
         for entry in imap.ok(imap.uid("FETCH", str(uid), "(BODY.PEEK[])")):
-            if isinstance(entry, tuple) and past.is_usable(entry[1]) and entry[1] not in self.fetched:
-                self.fetched = [*self.fetched, entry[1]][-MAX_FETCHED:]
+            raw = entry[1] if isinstance(entry, tuple) else b""
+            # A message with a flipped bit would be sent, and rightly stored, with that damage.
+            if past.is_usable(raw) and messages.is_intact(raw) and raw not in self.fetched:
+                self.fetched = [*self.fetched, raw][-MAX_FETCHED:]
 
     @staticmethod
     def uid_set(chosen: list[Record]) -> str:

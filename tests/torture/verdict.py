@@ -5,13 +5,15 @@ import dataclasses
 import json
 from collections.abc import Iterator
 
+from . import moves
 from .exceptions import Exceptions, Record
 from .messages import STANDARD_FOLDERS, owner_of
 from .model import Instances, Model
 
 RECOVERY, READS, UIDS = "the run completed and the cluster recovered", "reads during the run", "UIDs"
+FLAPPING = "no seat flapped"
 # These judge the past, so no later view can make them pass.
-RUN_CHECKS = (RECOVERY, READS, UIDS)
+RUN_CHECKS = (RECOVERY, FLAPPING, READS, UIDS)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -138,7 +140,7 @@ def reused_uids(history: list[Record], client_view: Record) -> Iterator[Finding]
 def compare_read(model: Model, operation: Record) -> Iterator[Finding]:
     """Judge what a client read during the run. Under a fault it may be stale, but shows only what was stored."""
     owner, folder, found = operation["owner"], operation["folder"], operation["messages"]
-    if not model.exceptions.is_calm(operation):
+    if not model.exceptions.is_calm(operation) or model.exceptions.reads_damaged_index(operation):
         counts, expected = collections.Counter(message["token"] for message in found), model.folder(folder)
         impossible = [
             message
@@ -204,7 +206,10 @@ def judge(history: list[Record], views: dict[str, dict[str, Record]], events: li
         Finding("recovery", "", f"the mailbox of {owner} was not read")
         for owner in sorted({record["owner"] for record in history} - views.keys())
     ]
-    checks = [Check(RECOVERY, problems)]
+    checks = [
+        Check(RECOVERY, problems),
+        Check(FLAPPING, [Finding("flapping", "", text) for text in moves.flapping(events)]),
+    ]
     for owner, user_views in views.items():
         checks += judge_user(owner, [record for record in history if record["owner"] == owner], user_views, exceptions)
     return checks

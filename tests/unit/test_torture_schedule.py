@@ -7,10 +7,12 @@ from unittest import mock
 
 import pytest
 
-from tests.torture import exceptions, faults, schedule, site_faults
+from tests.torture import exceptions, faults, grey_faults, schedule, site_faults
 from tests.torture.lab import LabError
 
-NODES = dict.fromkeys(schedule.ALL_UNITS, ("mail1", "mail2", "mail3")) | {"haproxy": ("lb1", "lb2")}
+NODES = dict.fromkeys(schedule.ALL_UNITS, ("mail1", "mail2", "mail3")) | dict.fromkeys(
+    ("haproxy", "lb"), ("lb1", "lb2")
+)
 ONE_SITE = [kind for kind in schedule.ALL_KINDS if kind not in schedule.SITE_KINDS]
 DEFAULT_LAB = [kind for kind in ONE_SITE if kind not in schedule.ARCHIVE_KINDS + schedule.IMPORT_KINDS]
 
@@ -26,25 +28,26 @@ def test_the_seed_decides():
 def test_every_kind_is_drawn_and_can_be_injected():
     drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
     assert drawn == set(schedule.KINDS)
-    drawn = {step.fault.kind for steps in rounds(1, 140, ONE_SITE) for step in steps}
-    assert drawn == set(ONE_SITE) == set(faults.INJECTORS)
-    drawn = {step.fault.kind for steps in rounds(1, 75, schedule.ALL_KINDS) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 175, ONE_SITE) for step in steps}
+    assert drawn == set(ONE_SITE) == set(faults.INJECTORS | grey_faults.GREY_INJECTORS)
+    drawn = {step.fault.kind for steps in rounds(1, 90, schedule.ALL_KINDS) for step in steps}
     assert drawn >= set(schedule.SITE_KINDS) == set(site_faults.SITE_INJECTORS)
 
 
 def test_a_seed_keeps_its_schedule_on_a_single_site():
     """Seeds are quoted in issues and in tests/parts.yml."""
-    kinds = [kind for kind in DEFAULT_LAB if kind not in schedule.CHECKER_KINDS + schedule.LMTP_KINDS]
+    later = schedule.CHECKER_KINDS + schedule.LMTP_KINDS + schedule.GREY_KINDS
+    kinds = [kind for kind in DEFAULT_LAB if kind not in later]
     schedules = repr([rounds(seed, 60, kinds) for seed in range(5)])
     assert hashlib.sha256(schedules.encode()).hexdigest()[:16] == "292002d61599893f"
 
 
 def test_a_site_fault_is_alone_and_changes_no_other_round():
     for seed in range(20):
-        mixed = rounds(seed, 60, schedule.ALL_KINDS)
+        mixed = rounds(seed, 68, schedule.ALL_KINDS)
         of_sites = [steps for steps in mixed if any(step.fault.kind in schedule.SITE_KINDS for step in steps)]
         assert {tuple(step.action for step in steps) for steps in of_sites} == {("inject", "heal")}
-        assert [steps for steps in mixed if steps not in of_sites] == rounds(seed, 52, ONE_SITE)
+        assert [steps for steps in mixed if steps not in of_sites] == rounds(seed, 60, ONE_SITE)
 
 
 def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
@@ -56,7 +59,7 @@ def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 120, ONE_SITE)
+        mixed = rounds(seed, 144, ONE_SITE)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 

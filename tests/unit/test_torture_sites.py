@@ -272,14 +272,16 @@ def test_a_run_repeats_a_kind_and_switches_home_before_a_node_fault(make_pair, m
             torture.injectors[fault].inject()
 
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    monkeypatch.setitem(run.INJECTORS, "dovecot-killed", mock.Mock(return_value=mock.Mock(details={})))
+    monkeypatch.setitem(run.NODE_INJECTORS, "dovecot-killed", mock.Mock(return_value=mock.Mock(details={})))
     torture.inject, torture.recover = inject, mock.Mock()
+    torture.count_moves, torture.needs_failback = mock.Mock(), lambda _steps: False
     pair.mode.update(a="passive", b="active")
     pair.leader = "b"
     torture.torture(0, each_kind=True)
     switches = [("site-switch", site) for site in "bab"]
     assert played == [*switches, *[("dovecot-killed", "a")] * schedule.ORDINARY_ROUNDS, ("site-switch", "a")]
     assert [event["event"] for event in torture.results.events() if event["event"] != "healed"] == ["measured"] * 4
+    assert torture.count_moves.call_count == len(played)
 
 
 def test_a_kind_that_the_lab_cannot_play_is_refused_only_if_it_was_named():

@@ -188,7 +188,7 @@ def test_a_failure_prints_the_seed_the_schedule_and_the_history():
     text = report.render(checks, history, events, "make torture SEED=9")
     assert "SEED=9" in text and "fault power-cut mail2" in text
     assert f"History of '{M}'" in text and "append ok" in text and N not in text
-    assert text.splitlines()[-1] == "4 passed, 1 failed"
+    assert text.splitlines()[-1] == "5 passed, 1 failed"
 
 
 def test_a_damaged_body_is_noticed():
