@@ -50,7 +50,7 @@ def wait_until_settled():
     def is_settled(node):
         preferred = {seat for seat, holders in seats().items() if holders[0] == node}
         with contextlib.suppress(subprocess.CalledProcessError):  # an earlier release has no hold-down to end
-            on(node, "sh", "-c", f"{REPLICATOR} failback 2>&1")
+            on(node, "sh", "-c", "/usr/local/lib/ha-mail/vrrp-addresses failback 2>&1")
         state = status(node)["seats"]
         return all(
             seat["copy"] == "the same" and not seat["degraded"] and (seat["role"] == "primary") == (name in preferred)

@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterable, Iterator
 
 from .exceptions import Record, opens_window
-from .schedule import FLIP_KINDS, LEADER_KINDS, NODE_DOWN, SITE_KINDS, STALL_KINDS
+from .schedule import FLIP_KINDS, LEADER_KINDS, SITE_KINDS
 
 # As `journalctl --utc --output=short-precise` prints it.
 LINE = re.compile(
@@ -21,9 +21,8 @@ LINE = re.compile(
 HANDOVER_SECONDS = 25
 # The former primary may be healthy again a moment before its successor logs the promotion.
 SLACK_SECONDS = 2
-# After any move that these cause, the former primary is held down. Other faults may fail a check or begin a
-# maintenance, and the seat may return from such a handover at once.
-HOLDING_DOWN = frozenset({*STALL_KINDS, *NODE_DOWN, "node-isolated", "two-promotions"}) - {"power-cut-all"}
+# After these a seat may return to its preferred holder without a hold-down.
+WITHOUT_HOLD_DOWN = frozenset({"maintenance", "power-cut-all"})
 # These hit both holders of a seat, in some order.
 TWO_MOVES = frozenset({"power-cut-all", "two-promotions"})
 
@@ -110,7 +109,7 @@ def flapping(events: list[Record]) -> Iterator[str]:
     """What is wrong with the moves of a run.
 
     Reads the events `fault`, `failback` (an operator has ended all hold-downs), and `moves`, which ends a round and has
-    `moves`, the `seats` with their holders, and `hold_down`: seconds, or None for a replicator without one.
+    `moves`, the `seats` with their holders, and `hold_down`: seconds, or None for a release without one.
     """
     held_until: dict[str, float] = collections.defaultdict(lambda: -math.inf)
     faults: list[Record] = []
@@ -131,7 +130,7 @@ def _judge_round(event: Record, faults: list[Record], held_until: dict[str, floa
     has_no_order = bool({"power-cut-all", *SITE_KINDS} & set(kinds))
     for seat, holders in event["seats"].items():
         allowed, count, most = allowed_moves(faults, holders), 0, 0
-        quick_returns = len(event["moves"]) if allowed == math.inf else sum(kind not in HOLDING_DOWN for kind in kinds)
+        quick_returns = len(event["moves"]) if allowed == math.inf else sum(kind in WITHOUT_HOLD_DOWN for kind in kinds)
         moves = [move for move in event["moves"] if move["seat"] == seat]
         for move in moves:
             is_due = move["to"] == holders[0] and move["time"] >= held_until[seat]

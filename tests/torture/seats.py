@@ -1,13 +1,15 @@
 """Where the seats of a running lab are, how they got there, and their failback."""
 
+import json
 import time
 
 from . import moves
 from .exceptions import Record
-from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
+from .lab import Lab, LabError, Node, in_parallel, wait_until
 
 HOLD_DOWN_SECONDS = 60
 AGREEMENT_SECONDS = 60
+FAILBACK = ("/usr/local/lib/ha-mail/vrrp-addresses", "failback")
 
 
 def states(node: Node) -> dict[str, Record]:
@@ -26,12 +28,10 @@ def primaries(lab: Lab) -> dict[str, str]:
 
 
 def hold_down(lab: Lab) -> float | None:
-    """The configured seconds; None if the lab's replicator has no hold-down."""
-    node = lab.at_home(lab.mailservers)[0]
-    if "failback" not in node.run("sh", "-c", f"{REPLICATOR} 2>&1", check=False):
-        return None
-    settings = node.replicator_settings()
-    return float(next((value for key, value in settings.items() if key.startswith("hold_down")), HOLD_DOWN_SECONDS))
+    """The configured seconds; None if the lab's release has no hold-down."""
+    text = lab.at_home(lab.mailservers)[0].run("cat", "/etc/ha-mail/vrrp-checker.json", check=False)
+    failback = json.loads(text or "{}").get("failback")
+    return float(failback["hold_down_seconds"]) if failback else None
 
 
 def fail_back(lab: Lab, seconds: float) -> None:
@@ -44,11 +44,11 @@ def fail_back(lab: Lab, seconds: float) -> None:
         # Repeated, because a node that has just started may not have begun its hold-down yet.
         current = primaries(lab)
         waiting = {name for seat, name in preferred.items() if current.get(seat) != name}
-        failures[:] = [node.failure_of(REPLICATOR, "failback") for node in nodes if node.name in waiting]
+        failures[:] = [node.failure_of(*FAILBACK) for node in nodes if node.name in waiting]
         return not waiting
 
     try:
-        in_parallel(lambda node: node.failure_of(REPLICATOR, "failback"), nodes)
+        in_parallel(lambda node: node.failure_of(*FAILBACK), nodes)
         wait_until(is_done, seconds, "each seat is on its preferred holder")
     except LabError as error:
         raise LabError("; ".join(filter(None, [str(error), *failures]))) from None
