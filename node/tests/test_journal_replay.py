@@ -147,7 +147,7 @@ def test_a_waiting_message_is_refilled_only_where_postfix_is_done(site):
     site.accept()
     site.path.write_bytes(message_file([ANNA]))
     assert site.refills() == [[ANNA], []]
-    assert refilled(site.theirs)[1].awaits_report, "mail1 may have delivered it just now"
+    assert refilled(site.theirs)[1].awaited, "mail1 may have delivered it just now"
 
 
 def test_a_copy_is_sent_again_only_when_a_recipient_is_done(site, monkeypatch):

@@ -283,6 +283,9 @@ def test_postfix_is_answered(tmp_path):
     asked = []
 
     class Answering:
+        def __init__(self):
+            self.to_hold = {"4dHELD"}
+
         def accept(self, name):
             asked.append(name)
             return name != "4dREFUSED"
@@ -305,16 +308,18 @@ def test_postfix_is_answered(tmp_path):
                     return answers.read(int.from_bytes(answers.read(4)))
 
                 say(b"O" + struct.pack(">III", 6, 0x1FF, 0x1FFFFF))
-                assert heard() == b"O" + struct.pack(">III", 6, 0, 0x37F)
+                assert heard() == b"O" + struct.pack(">III", 6, 0x20, 0x37F)
                 say(b"DEi\0004dAAAAAA\0", b"E")
                 assert heard() == b"c"
                 say(b"A", b"DE{x}\0y\0i\0004dREFUSED\0", b"E")
                 assert heard().startswith(b"y451 4.3.0 ")
                 say(b"DEi\0../x\0", b"E")
                 assert heard().startswith(b"y451"), "no queue id"
+                say(b"DEi\0004dHELD\0", b"E")
+                assert [heard()[:1], heard()] == [b"q", b"c"]
     finally:
         server.shutdown()
-    assert asked == ["4dAAAAAA", "4dREFUSED"]
+    assert asked == ["4dAAAAAA", "4dREFUSED", "4dHELD"]
 
 
 def test_who_reaches_no_other_node_is_cut_off():

@@ -97,6 +97,48 @@ def test_the_queue_of_a_lost_mailserver():
     assert at_the_sink(f"{mark}-half") == "1"
 
 
+def held_mail(node):
+    """{recipient: queue id} of what is in the hold queue of a node."""
+    entries = map(json.loads, on(node, "postqueue", "-j").splitlines())
+    return {one["recipients"][0]["address"]: one["queue_id"] for one in entries if one["queue_name"] == "hold"}
+
+
+@pytest.mark.usefixtures("stuck")
+def test_held_mail_stays_held():
+    mark, others = f"held-{time.time_ns()}", [node for node in MAILSERVERS if node != "mail2"]
+    local = f"ben+{mark}@alpha.test"
+    on("mail2", "sh", "-c", "postconf defer_transports=forward,smtp,lmtp && postfix reload")
+    held = {send(f"{mark}-local", local), send(f"{mark}-foreign", SINK)}
+    released = send(f"{mark}-released", f"ben+released-{mark}@alpha.test")
+
+    def recorded():
+        paths = " ".join(on(node, "find", JOURNAL, "-path", "*/held/*", "-type", "f") for node in others)
+        return {name for name in (*held, released) if name in paths}
+
+    for name in (*held, released):
+        on("mail2", "postsuper", "-h", name)
+    wait_for(lambda: recorded() == {*held, released}, 20)
+    on("mail2", "postsuper", "-H", released)
+    wait_for(lambda: recorded() == held, 20)
+    nodes.power_off("mail2")
+    time.sleep(21)
+    _result, said = replay("--check")
+    assert said.count("on hold: it would not be delivered") >= 2, said[-3000:]
+    _result, said = replay("-e", "gone=true")
+    assert f"to <{local}>: held" in said and f"to <{SINK}>: held" in said and "stay on hold" in said, said[-3000:]
+    wait_for(lambda: {address for node in others for address in held_mail(node)} >= {local, SINK}, 60)
+    assert count_stored(BEN, f"{mark}-released") == 1
+    nodes.power_on("mail2", timeout=600)
+    wait_for(lambda: not nodes.run("mail2", "systemctl", "is-active", "postfix", check=False).returncode, 60)
+    assert not held_mail("mail2").keys() & {local, SINK}, "it is held on one node only"
+    assert count_stored(BEN, f"{mark}-local") == 0 and at_the_sink(f"{mark}-foreign") == "0"
+    for node in others:
+        for address, name in held_mail(node).items():
+            if address in (local, SINK):
+                on(node, "sh", "-c", f"postsuper -H {name} && postqueue -i {name}")
+    wait_for(lambda: count_stored(BEN, f"{mark}-local") == 1 and at_the_sink(f"{mark}-foreign") == "1", 60)
+
+
 @pytest.mark.usefixtures("stuck")
 def test_a_rolled_back_queue_is_replayed_but_not_what_was_removed():
     mark = f"rollback-{time.time_ns()}"
@@ -180,9 +222,9 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     finally:
         on(primary, "systemctl", "start", "dovecot", "ha-mail-replicator-tunnel", "ha-mail-replicator")
     wait_for(lambda: any(copies(node, mark) >= 3 for node in others), 120)
-    wait_for(
-        lambda: not any(json.loads(on(node, PROGRAM, "status", "--json"))["requests"] for node in MAILSERVERS), 300
-    )
+    for node in MAILSERVERS:
+        on(node, REPLICATOR, "wait", "120")
+        assert not json.loads(on(node, PROGRAM, "status", "--json"))["requests"], "redundant, but a replay is open"
     replay("-e", f"node={primary}", "-e", "gone=true")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")

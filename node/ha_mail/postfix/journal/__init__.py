@@ -7,6 +7,7 @@ answers      there it is taken,
 kept         and kept on disk, until
 following    the message has left the queue where it was accepted,
 departures   for which there has to be evidence.
+holds        A message that is on hold stays so.
 replay       What vanished from a queue, or was in the queue of a lost mailserver, is delivered from the copies.
 refill       So is what the serving copy of a seat may lack after an unplanned promotion,
 retention    for which copies stay after their delivery.

@@ -4,6 +4,9 @@ PUT  /copies/QUEUE/ID     take this copy: 204 when it is on the disk, 507 where 
 GET  /copies/QUEUE        the names of its copies here; it is alive
 POST /copies/QUEUE        forget these; they have left the queue
 POST /excluded/QUEUE      these recipients were not delivered, and must not get a replay
+POST /held/QUEUE          these were put on hold ({"state": "held"}), or released
+GET  /held/QUEUE          those of which that is known here
+POST /waiting/QUEUE       of this node's own queue: which of these wait in it, and in what state
 POST /lost/QUEUE          these have vanished from the queue: replay them
 GET  /redundant/QUEUE     when all seats of this node last had two copies
 GET  /delivered/QUEUE     those of them that were delivered, and are still here
@@ -29,9 +32,9 @@ import time
 from typing import Any, BinaryIO, cast
 
 from ha_mail import http_server
-from ha_mail.postfix.journal import links
+from ha_mail.postfix.journal import links, waiting_mail
 from ha_mail.postfix.journal.archive_spool import Spool
-from ha_mail.postfix.journal.kept import PIECE, QUEUE, Full, Kept
+from ha_mail.postfix.journal.kept import HELD, PIECE, QUEUE, Full, Kept
 from ha_mail.postfix.journal.settings import Settings
 
 # Seconds: for a handshake and each piece of a copy, and for a link on which nothing is said.
@@ -44,7 +47,7 @@ class Server(http_server.Server):
     """Takes copies; each link has a thread."""
 
     def __init__(self, settings: Settings, kept: Kept, spool: Spool | None = None) -> None:
-        self.kept, self.node = kept, settings.node
+        self.kept, self.node, self.settings = kept, settings.node, settings
         self.spool, self.archive = spool or Spool(settings), settings.archive.lower()
         self.members = {member.fqdn.lower(): member.name for member in settings.peers + settings.far}
         self.tls = links.context(settings, server=True)
@@ -81,7 +84,7 @@ class Handler(http_server.Handler):
             self.node
             and asked == kind
             and QUEUE.fullmatch(queue)
-            and (mine or self.command == "GET" or kind == "replayed")
+            and (mine or self.command == "GET" or kind in ("replayed", "waiting"))
         ):
             if mine:
                 self.server.kept.heard(queue)
@@ -160,9 +163,8 @@ class Handler(http_server.Handler):
         if self.is_archive:
             self._serve_archive()
             return
-        kind = next(
-            (kind for kind in ("replayed", "delivered", "redundant") if self.path.startswith(f"/{kind}/")), "copies"
-        )
+        kinds = ("replayed", "delivered", "redundant", "held")
+        kind = next((kind for kind in kinds if self.path.startswith(f"/{kind}/")), "copies")
         queue, kept = self._queue(kind), self.server.kept
         if queue and kind == "redundant":
             self.respond(200, kept.redundant_at(self.server.node))
@@ -174,14 +176,20 @@ class Handler(http_server.Handler):
         if self.is_archive:
             self._serve_archive()
             return
-        kinds = ("replayed", "excluded", "lost", "refused")
+        kinds = ("replayed", "excluded", "lost", "refused", "held", "waiting")
         kind = next((kind for kind in kinds if self.path.startswith(f"/{kind}/")), "copies")
         queue, kept = self._queue(kind), self.server.kept
         if queue:
             try:
                 names = self._names()
+                if kind == "waiting":
+                    own = self.server.settings
+                    self.respond(200, waiting_mail.states(own.postfix, names) if queue == own.queue else {})
+                    return
                 if kind == "excluded":
                     kept.exclude(queue, names)
+                elif kind == "held":
+                    kept.note_holds(queue, {name: entry.get("state") == HELD for name, entry in names.items()})
                 elif kind == "lost":
                     kept.note_lost(queue, names)
                 elif kind == "refused":

@@ -6,6 +6,7 @@ queue-journal replay NODE       deliver what a lost mailserver had in its queue;
                                 what may have been in mailboxes there alone is delivered too
 queue-journal replay-site       for ha-mail-site, after a promotion: deliver what the other site had in its queues
 queue-journal dismiss ID...     stop reporting these messages as possibly lost; "all" for every one
+queue-journal give-up SEAT...   end the retries of the open replays for these seats: what still fails is refused, and its copy kept
 queue-journal moved             for migrate-store.yml: the mailboxes on standard input were copied from the shared store; --back: to it
 queue-journal replayer          replays what vanished from a queue, and the replicator's requests (ha-mail-queue-replay.service)
 queue-journal tend              each minute: the same for mailservers that have been silent for long; stops Postfix while this node is cut off
@@ -16,7 +17,7 @@ import io
 import json
 import sys
 
-from ha_mail.postfix.journal import exemptions, settings, tending
+from ha_mail.postfix.journal import exemptions, replay_requests, settings, tending
 from ha_mail.postfix.journal.replayer import Replayer
 from ha_mail.postfix.journal.service import run
 
@@ -44,6 +45,9 @@ def main(arguments: list[str]) -> int:
         return int(bool(problems))
     elif arguments[:1] == ["dismiss"] and arguments[1:]:
         tending.dismiss(ours, arguments[1:])
+    elif arguments[:1] == ["give-up"] and arguments[1:]:
+        replay_requests.give_up(ours, arguments[1:])
+        print('Each delivery gets one more attempt. "queue-journal status" then lists those that were refused.')
     elif arguments in (["moved"], ["moved", "--back"]):
         (exemptions.note_moved_back if arguments[1:] else exemptions.note_moved)(ours, sys.stdin.read().split())
     elif arguments == ["replayer"]:

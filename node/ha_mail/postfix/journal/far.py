@@ -10,15 +10,12 @@ import contextlib
 import json
 import pathlib
 import threading
-from typing import TYPE_CHECKING
 
 from ha_mail import site
+from ha_mail.postfix.journal.kept import HELD, Kept
 from ha_mail.postfix.journal.peers import Away, Peer, Refused
 from ha_mail.postfix.journal.settings import Settings
 from ha_mail.site import Mode
-
-if TYPE_CHECKING:
-    from ha_mail.postfix.journal.kept import Kept
 
 PROBE_SECONDS = 0.5
 
@@ -57,8 +54,12 @@ def release_handled(kept: Kept, queue: str, far_peers: list[Peer]) -> set[str] |
         if peer.member.name != queue.rpartition(".")[0]:
             try:
                 pending.update(json.loads(peer.ask("GET", f"/copies/{queue}")))
-                for kind in ("delivered", "replayed"):
-                    handled.update(json.loads(peer.ask("GET", f"/{kind}/{queue}")))
+                handled.update(json.loads(peer.ask("GET", f"/delivered/{queue}")))
+                for name, outcome in json.loads(peer.ask("GET", f"/replayed/{queue}")).items():
+                    handled.add(name)
+                    # A refill would take the released copy for delivered mail.
+                    if HELD in outcome.values() and kept.outcome(queue, name) != outcome:
+                        kept.note(queue, name, outcome)
             except (Away, Refused):
                 return None
     kept.drop(queue, (handled - pending).intersection(kept.names(queue)))

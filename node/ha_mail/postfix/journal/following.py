@@ -9,6 +9,7 @@ import threading
 import time
 
 from ha_mail.postfix.journal import postfix_log, queue_file
+from ha_mail.postfix.journal.holds import HoldReports
 from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
 from ha_mail.postfix.journal.postfix_log import SENT
 from ha_mail.postfix.queue_events import IN_DELETE, QueueEvents
@@ -44,6 +45,7 @@ class Following:
         # Of the messages in lost/: {peer: those that it was asked about}, and those that were logged.
         self.asked: dict[str, set[str]] = {}
         self.logged: set[str] = set()
+        self.holds = HoldReports(copies.settings.postfix, copies.queue)
 
     def compare(self, peer: Peer) -> None:
         """Tell one peer what became of the messages that it has.
@@ -53,6 +55,7 @@ class Following:
         """
         queue, outcomes = self.copies.queue, self.departures.outcomes
         has = set(json.loads(peer.ask("GET", f"/copies/{queue}")))
+        self.holds.forget_uncopied(peer, has)
         self.departures.explain(has)
         gone = {name for name in has if name in outcomes}
         partial = sorted(name for name in gone if set(outcomes[name].values()) - {SENT})
@@ -97,7 +100,7 @@ class Following:
             for name, path in waiting.items():
                 with contextlib.suppress(FileNotFoundError, queue_file.Torn):
                     if name not in copied or self._outdated(name, path):
-                        self.copies.bring(name, path)
+                        self.there.get(self.copies.bring(name, path), set()).add(name)
                         far_copied.add(name)
         if near and any(peer.member.name in self.there for peer in far):
             deadline = time.monotonic() + FAR_CATCH_UP_SECONDS
@@ -174,6 +177,7 @@ class Following:
         self._report_losses(waiting)
         if self.there:
             self.complete(waiting)
+        self.holds.report(waiting, self.peers, self.there)
         for old in (self.checked, self.copies.sent, self.copies.uncopied):
             for name in old.copy().keys() - waiting.keys() - self.departures.descriptors.copy().keys():
                 old.pop(name, None)

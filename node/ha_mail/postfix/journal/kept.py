@@ -10,6 +10,7 @@ departed/NODE.MARK/ID     the outcome of a message that left no copy here, until
 lost/NODE.MARK/ID         the file from accepted/ of a message that vanished, while no peer is known to have a copy
 refused/NODE.MARK/ID      a copy that a replay could not deliver; refused.log says why
 awaited/NODE.MARK/ID      the same, while a peer has a copy that it has yet to replay
+held/NODE.MARK/ID         empty; the message is in the hold queue of its node (holds.py)
 times/NODE.MARK/ID        when recipients had the message at the latest, where that is before the date of the copy (exemptions.py)
 archive/NODE.MARK/ID      a link to a copy, until the archive has confirmed it (archive_spool.py)
 redundant/NODE            when all seats of that node were last known to have two copies
@@ -43,6 +44,8 @@ PIECE = 1 << 18
 REFUSED_DAYS = 30
 # In replayed/: the recipient has the message in the mailbox.
 STORED = "stored"
+# The message was on hold, and is now in the hold queue of the node that replayed it.
+HELD = "held"
 
 
 class Full(Exception):
@@ -245,6 +248,17 @@ class Kept:
                         os.makedirs(self._place(queue, "excluded"), exist_ok=True)
                         files.replace(self.path(queue, name, "excluded"), json.dumps(merged), durable=True)
 
+    def note_holds(self, queue: str, is_held: dict[str, bool]) -> None:
+        """Record which messages were put on hold, and which were released."""
+        os.makedirs(self._place(queue, "held"), exist_ok=True)
+        for name, held in is_held.items():
+            if held:
+                with open(self.path(queue, name, "held"), "wb"):
+                    pass
+            else:
+                self.remove(queue, name, "held")
+        self.sync(queue, "held")
+
     def note_departure(self, queue: str, name: str, outcome: Outcome) -> None:
         """Record how a message left this node's queue. The usual outcome is durable only after :meth:`sync`."""
         os.makedirs(self._place(queue, "departed"), exist_ok=True)
@@ -349,10 +363,14 @@ class Kept:
     def delivered(self, queue: str, since: float) -> set[str]:
         """Messages of a queue that left it, or were replayed, since a moment."""
         found = set()
-        for name in self.names(queue, "delivered"):
-            with contextlib.suppress(FileNotFoundError):
-                if os.stat(self.path(queue, name, "delivered")).st_mtime >= since:
-                    found.add(name)
+        # Each pass of a refill reads the dates of hours of mail.
+        with contextlib.suppress(FileNotFoundError), os.scandir(self._place(queue, "delivered")) as entries:
+            for entry in entries:
+                try:
+                    if entry.stat().st_mtime >= since and ID.fullmatch(entry.name):
+                        found.add(entry.name)
+                except FileNotFoundError:
+                    continue
         return found
 
     def delivered_files(self, kind: str = "delivered") -> Iterator[tuple[float, int, str]]:
@@ -398,7 +416,7 @@ class Kept:
         with contextlib.suppress(FileNotFoundError):
             if os.stat(f"{self.folder}/refused.log").st_mtime < refused_before:
                 os.unlink(f"{self.folder}/refused.log")
-        for kind in ("excluded", "times"):
+        for kind in ("excluded", "times", "held"):
             for queue in self.queues(kind):
                 for name in self.names(queue, kind):
                     if not self._has(queue, name):

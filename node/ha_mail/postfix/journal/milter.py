@@ -15,14 +15,15 @@ from typing import Any
 
 from ha_mail.postfix.journal.peers import Copies
 
-# Version, what may be changed (nothing), which steps are left out: connect, HELO, MAIL, RCPT, body, headers, their end, unknown commands, DATA.
+# Version, what may be done (only hold a message), which steps are left out: connect, HELO, MAIL, RCPT, body, headers, their end, unknown commands, DATA.
 OPTIONS = struct.Struct(">III")
-VERSION, LEFT_OUT = 6, 0x37F
+VERSION, MAY_HOLD, LEFT_OUT = 6, 0x20, 0x37F
 # A message of Postfix: the macros of a client and of a step.
 LONGEST = 1_000_000
 ID = re.compile(rb"[0-9A-Za-z]{5,40}")
 MAX_IDLE_THREADS = 8
 ACCEPTED = b"c"
+HOLD = b"qreplay of a message that was on hold\0"
 NO_COPY = b"y451 4.3.0 No second copy of this message can be stored now, try again in a minute\0"
 
 
@@ -51,12 +52,16 @@ class Conversation(socketserver.StreamRequestHandler):
             said = self.rfile.read(length)
             command, data = said[:1], said[1:]
             if command == b"O":
-                _version, _actions, steps = OPTIONS.unpack_from(data)
-                self._say(b"O" + OPTIONS.pack(VERSION, 0, steps & LEFT_OUT))
+                _version, actions, steps = OPTIONS.unpack_from(data)
+                self._say(b"O" + OPTIONS.pack(VERSION, actions & MAY_HOLD, steps & LEFT_OUT))
             elif command == b"D":
                 name = queue_id(data) or name
             elif command == b"E":
-                self._say(ACCEPTED if name and self.server.copies.accept(name) else NO_COPY)
+                is_accepted = name and self.server.copies.accept(name)
+                if name in self.server.copies.to_hold:
+                    self.server.copies.to_hold.discard(name)
+                    self._say(HOLD)
+                self._say(ACCEPTED if is_accepted else NO_COPY)
                 name = ""
             elif command == b"Q":
                 return

@@ -14,8 +14,6 @@ from ha_mail import files, site
 from ha_mail.postfix.journal import replay_requests
 from ha_mail.postfix.journal.settings import Settings
 
-PROGRAM = "/usr/local/lib/ha-mail/queue-journal"
-
 
 @dataclasses.dataclass(frozen=True)
 class Progress:

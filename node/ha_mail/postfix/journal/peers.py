@@ -133,6 +133,8 @@ class Copies:
         self.uncopied: dict[str, float] = {}
         # Messages with a recipient that is not known as an account.
         self.outbound: set[str] = set()
+        # Arriving replays of mail that was on hold, until the milter has answered.
+        self.to_hold: set[str] = set()
 
     def _put(self, peers: list[Peer], name: str, file: BinaryIO, trailer: bytes) -> str:
         """The first of these peers that takes a copy; empty if none does."""
@@ -159,6 +161,8 @@ class Copies:
             )
             if any(account_of(one.address) not in owners for one in message.recipients):
                 self.outbound.add(name)
+            if arriving and message.is_held_replay:
+                self.to_hold.add(name)
             trailer = queue_file.trailer(owners)
             self.kept.keep_own(self.queue, name, file, trailer)
             near_name = self._put(self.peers, name, file, trailer) if near else ""

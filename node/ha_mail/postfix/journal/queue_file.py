@@ -15,7 +15,7 @@ import json
 import mmap
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 # Where a queue has its messages, in the order in which they pass.
 STAGES = ("incoming", "active", "deferred", "hold")
@@ -27,6 +27,8 @@ WALKED_BYTES = 100_000
 TRAILER_MARK = b"ha-mail-owners-1"
 # Precedes the original's key in the sender's full name, which Postfix records, and with "sendmail -G" never uses.
 REPLAY_MARK = "ha-mail replay of "
+# Ends that name if the original was on hold. The milter then has Postfix hold the message.
+HOLD_MARK = " ha-mail on hold"
 # In the envelope, L names a content filter, as the second pass of a forward has one.
 ATTRIBUTE_PREFIXES = {b"A": "", b"L": "content_filter=", b"F": "full_name="}
 DOT_STRING = re.compile(r'[^\x00-\x20\x7f()<>@,;:\\".\[\]]+(\.[^\x00-\x20\x7f()<>@,;:\\".\[\]]+)*')
@@ -59,6 +61,7 @@ class Message:
     owners: Owners = dataclasses.field(default_factory=dict, compare=False)
     # Postfix's attributes, such as sasl_username; also content_filter and full_name.
     attributes: dict[str, str] = dataclasses.field(default_factory=dict, compare=False)
+    is_held_replay: bool = False
 
     @property
     def pending(self) -> int:
@@ -168,7 +171,9 @@ def _message(found: Iterator[tuple[bytes, bytes]], owners: Owners, with_content:
         elif kind in ATTRIBUTE_PREFIXES:
             name, _equals, value = (ATTRIBUTE_PREFIXES[kind] + text.decode("utf-8", "replace")).partition("=")
             attributes.setdefault(name, value)
-    return Message(sender, tuple(recipients), content.getvalue(), arrived, owners, attributes)
+    if is_held_replay := attributes.get("full_name", "").endswith(HOLD_MARK):
+        attributes["full_name"] = attributes["full_name"].removesuffix(HOLD_MARK)
+    return Message(sender, tuple(recipients), content.getvalue(), arrived, owners, attributes, is_held_replay)
 
 
 def parse_whole(data: bytes) -> Message:
@@ -199,12 +204,12 @@ def envelope(descriptor: int) -> Message:
         return _message(_envelope_records(data), owners_in(data), with_content=False)
 
 
-def waiting(queue: str) -> dict[str, str]:
-    """``{queue id: path}`` of all messages in a queue that are whole."""
+def waiting(queue: str, only: Container[str] | None = None) -> dict[str, str]:
+    """``{queue id: path}`` of the messages in a queue that are whole."""
     found = {}
     for stage in STAGES:
         for folder, _folders, names in os.walk(f"{queue}/{stage}"):
-            for name in names:
+            for name in names if only is None else filter(only.__contains__, names):
                 path = f"{folder}/{name}"
                 try:
                     if os.stat(path).st_mode & COMPLETE:

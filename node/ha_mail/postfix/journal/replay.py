@@ -2,6 +2,7 @@
 
 Mail for the service's own mailboxes goes to Dovecot, which knows what it has.
 What goes to other servers is sent again: nobody can know whether they had it.
+What was on hold goes into this node's hold queue.
 """
 
 from __future__ import annotations
@@ -9,20 +10,20 @@ from __future__ import annotations
 import json
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Container
 
 from ha_mail import Problem, mail_filter
 from ha_mail.postfix.journal.directory import Directory, Undeliverable
-from ha_mail.postfix.journal.kept import STORED, Kept
+from ha_mail.postfix.journal.kept import HELD, STORED, Kept
 from ha_mail.postfix.journal.peers import Away, Peer, Refused
 from ha_mail.postfix.journal.postfix_log import was_delivered
-from ha_mail.postfix.journal.queue_file import REPLAY_MARK, Message, Recipient, Torn, parse, quoted
+from ha_mail.postfix.journal.queue_file import HOLD_MARK, REPLAY_MARK, Message, Recipient, Torn, parse, quoted
 from ha_mail.postfix.journal.settings import Settings
 from ha_mail.postfix.journal.storing import Storing
 
 # Why the others may deliver what a mailserver had, besides a long silence.
 ANEW = "its machine was set up anew"
-# What became of a recipient, besides STORED: this node's Postfix has the message in its queue; its sender gets a bounce; Postfix had bounced it.
+# What became of a recipient, besides STORED and HELD: this node's Postfix has the message in its queue; its sender gets a bounce; Postfix had bounced it.
 QUEUED, REFUSED, SKIPPED = "queued", "refused", "skipped"
 # Postfix bounces all mail to this domain (transport_maps of role postfix).
 BOUNCING = "unreachable.invalid"
@@ -32,10 +33,10 @@ PATIENCE = 60
 Deliver = Callable[[str, Message, Recipient], str]
 
 
-def _submit(message: Message, address: str, replay_of: str = "") -> None:
+def _submit(message: Message, address: str, replay_of: str = "", hold: bool = False) -> None:
     """:param replay_of: QUEUE/ID of the original, so that the archive does not store the message twice"""
     mail_filter.require()
-    mark = ["-F", REPLAY_MARK + replay_of] if replay_of else []
+    mark = ["-F", REPLAY_MARK + replay_of + (HOLD_MARK if hold else "")] if replay_of or hold else []
     try:
         done = subprocess.run(
             # -G: Postfix neither adds nor rewrites headers, which would break the message's signatures.
@@ -51,9 +52,10 @@ def _submit(message: Message, address: str, replay_of: str = "") -> None:
         raise Problem(f"Postfix did not take it: {done.stderr.decode(errors='replace').strip()}")
 
 
-def delivery(settings: Settings, queue: str) -> Deliver:
+def delivery(settings: Settings, queue: str, held: Container[str] = ()) -> Deliver:
     """Delivers to one recipient -> what became of it; raises Problem where that is not known yet.
 
+    :param held: the messages that were on hold
     :raises Problem: the directory does not answer
     """
     store, directory = Storing(settings.dovecot), Directory.read()
@@ -62,12 +64,20 @@ def delivery(settings: Settings, queue: str) -> Deliver:
         original = f"{queue}/{name}" if settings.archive else ""
         try:
             target = directory.target(message, recipient.address)
+            if name in held:
+                _submit(message, target.address if target else recipient.address, original, hold=True)
+                print(
+                    f"<4>{name} to <{recipient.address}> was on hold on {queue.rpartition('.')[0]}, so it is not "
+                    f'delivered: it is in the hold queue of {settings.node} now, under a new queue id ("postqueue -p")',
+                    flush=True,
+                )
+                return HELD
             if target and not directory.by_name[target.mailbox].is_being_imported:
                 store(name, message, recipient, target)
                 return STORED
         except Undeliverable as refusal:
             # Not to the address itself, which may have a new owner.
-            _submit(message, f"{recipient.address.replace('@', '=')}@{BOUNCING}", original)
+            _submit(message, f"{recipient.address.replace('@', '=')}@{BOUNCING}", original, hold=name in held)
             print(f"<3>{Kept.of(settings).refuse(queue, name, 'copies', recipient.address, str(refusal))}", flush=True)
             return REFUSED
         _submit(message, recipient.address, original)

@@ -6,6 +6,7 @@ import contextlib
 import dataclasses
 import functools
 import json
+import time
 from collections.abc import Iterable
 
 from ha_mail import Problem, files
@@ -13,6 +14,9 @@ from ha_mail.postfix.journal.settings import Settings
 
 # The replicator lists a request for days; far fewer than this many arise in that time.
 REMEMBERED_IDS = 20_000
+# The replicator drops its oldest requests when it has too many. One that is open here lasts as long as a listed one.
+UNLISTED_SECONDS = 14 * 86400
+COMPLETED, OPEN, GIVEN_UP = "completed.json", "open.json", "given-up.json"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,8 +58,8 @@ def merged(requests: Iterable[Request]) -> list[Request]:
     return sorted(joined, key=lambda request: request.first_loss_at)
 
 
-def _read_completed(settings: Settings) -> bytes:
-    with contextlib.suppress(FileNotFoundError), open(f"{settings.folder}/completed.json", "rb") as file:
+def _read(settings: Settings, name: str) -> bytes:
+    with contextlib.suppress(FileNotFoundError), open(f"{settings.folder}/{name}", "rb") as file:
         return file.read()
     return b""
 
@@ -66,17 +70,27 @@ def _ids(completed: bytes) -> list[str]:
     return []
 
 
-# The replayer asks every second, and completed requests stay listed for days.
-@functools.lru_cache(maxsize=1)
-def _open_requests(listed: bytes, completed: bytes) -> tuple[Request, ...]:
-    requests = [
+def _parse(listed: bytes) -> list[Request]:
+    return [
         Request(
             str(entry["id"]), entry["seat"], float(entry["since"]), float(entry["until"]), str(entry.get("mailbox", ""))
         )
         for entry in json.loads(listed)
     ]
-    done = set(_ids(completed))
-    return tuple(request for request in requests if request.id not in done)
+
+
+def _remembered(content: bytes) -> list[Request]:
+    with contextlib.suppress(ValueError, KeyError, TypeError):
+        return _parse(content)
+    return []
+
+
+# The replayer asks every second, and completed requests stay listed for days.
+@functools.lru_cache(maxsize=1)
+def _open_requests(listed: bytes, remembered: bytes, completed: bytes, today: float) -> tuple[Request, ...]:
+    requests = [request for request in _remembered(remembered) if request.until > today - UNLISTED_SECONDS]
+    by_id, done = {request.id: request for request in requests + _parse(listed)}, set(_ids(completed))
+    return tuple(request for request in by_id.values() if request.id not in done)
 
 
 def pending(settings: Settings) -> list[Request]:
@@ -86,7 +100,8 @@ def pending(settings: Settings) -> list[Request]:
     """
     try:
         with open(settings.requests, "rb") as file:
-            return list(_open_requests(file.read(), _read_completed(settings)))
+            today = time.time() // 86400 * 86400
+            return list(_open_requests(file.read(), _read(settings, OPEN), _read(settings, COMPLETED), today))
     except FileNotFoundError:
         return []
     except (OSError, ValueError, KeyError, TypeError) as error:
@@ -96,7 +111,34 @@ def pending(settings: Settings) -> list[Request]:
         ) from error
 
 
+def remember(settings: Settings, requests: Iterable[Request]) -> None:
+    """Keep these open even if the replicator stops listing them."""
+    files.replace(f"{settings.folder}/{OPEN}", json.dumps(list(map(dataclasses.asdict, requests))), durable=True)
+
+
+def give_up(settings: Settings, seats: list[str]) -> None:
+    """Have the replayer refuse what it cannot deliver for the requests of these seats that are open now.
+
+    :raises Problem: one of the seats has no open request
+    """
+    requests = pending(settings)
+    open_seats = sorted({request.seat for request in requests})
+    for seat in set(seats) - set(open_seats):
+        raise Problem(
+            f"found {seat!r}, expected a seat with an open replay on this node: "
+            f"{', '.join(open_seats) or 'there is none'}. Nothing was changed."
+        )
+    earlier = given_up(settings)
+    ids = [request.id for request in requests if request.seat in seats or request.id in earlier]
+    files.replace(f"{settings.folder}/{GIVEN_UP}", json.dumps(ids), durable=True)
+
+
+def given_up(settings: Settings) -> set[str]:
+    """The ids of those requests."""
+    return set(_ids(_read(settings, GIVEN_UP)))
+
+
 def complete(settings: Settings, request: Request) -> None:
     """Record that a request needs no more work."""
-    ids = [*_ids(_read_completed(settings)), *(one.id for one in request.originals)][-REMEMBERED_IDS:]
-    files.replace(f"{settings.folder}/completed.json", json.dumps(ids), durable=True)
+    ids = [*_ids(_read(settings, COMPLETED)), *(one.id for one in request.originals)][-REMEMBERED_IDS:]
+    files.replace(f"{settings.folder}/{COMPLETED}", json.dumps(ids), durable=True)

@@ -15,15 +15,16 @@ from ha_mail import Problem, commands, sockets
 from ha_mail.postfix.journal import (
     archive_spool,
     far,
+    holds,
     links,
+    owed_replays,
     postfix_log,
     queue_file,
     replay,
-    replay_requests,
     retention,
 )
 from ha_mail.postfix.journal.directory import Directory
-from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal.kept import HELD, Kept
 from ha_mail.postfix.journal.peers import Away, Peer, Refused
 from ha_mail.postfix.journal.queue_file import Torn, parse
 from ha_mail.postfix.journal.refill import Refill
@@ -43,7 +44,7 @@ NEW = 86400
 RETRY_SECONDS = 45
 # Each run reads so much of Postfix's log for bounces, so that a peer that misses a few runs still hears of them.
 BOUNCE_LOG_SECONDS = 300
-# A request is reported if it is open for so much longer than it may have to wait for a silent node.
+# At a site that is not active, a request is reported if it is open for so much longer than a silent node explains.
 OVERDUE_SECONDS = 900
 # Refusals, and losses, that "status" shows.
 SHOWN_REFUSALS = 20
@@ -53,9 +54,10 @@ FAR_SILENCE_SECONDS = 5
 CUT_OFF, STOPPED = "/run/ha-mail-cut-off", "/run/ha-mail-postfix-stopped"
 
 
-def _peers(settings: Settings) -> list[Peer]:
-    made = links.context(settings, server=False)
-    return [Peer(member, settings, made) for member in settings.peers]
+def near_peers(settings: Settings) -> list[Peer]:
+    """The other mail servers of this site."""
+    context = links.context(settings, server=False) if settings.peers else None
+    return [Peer(member, settings, context) for member in settings.peers if context]
 
 
 def _far_peers(settings: Settings) -> list[Peer]:
@@ -94,29 +96,34 @@ def _replay(
     if not (kept.names(queue) if only is None else only):
         return []
     try:
-        deliver = replay.delivery(settings, queue)
+        deliver = replay.delivery(settings, queue, holds.known(kept, queue, peers))
     except Problem as problem:
         return [str(problem)]
     done, problems = replay.replay(kept, queue, deliver, replay.others(peers, settings, queue).union(leave), only)
     # Only then: else another one might find a copy that nobody seems to deliver.
     replay.tell(peers if settings.is_far(queue) else peers + _far_peers(settings), queue, done)
     kept.drop(queue, done)
-    if done:
-        print(f"<5>{len(done)} messages of {queue.rpartition('.')[0]} were delivered from their copies", flush=True)
+    node, held = queue.rpartition(".")[0], sum(HELD in outcome.values() for outcome in done.values())
+    if len(done) > held:
+        print(f"<5>{len(done) - held} messages of {node} were delivered from their copies", flush=True)
+    if held:
+        print(
+            f'<4>{held} messages of {node} stay on hold, on {settings.node}; "postsuper -H" releases them', flush=True
+        )
     return problems
 
 
 def replay_lost(settings: Settings, queue: str) -> list[str]:
     """Deliver what has vanished from the queue of a running node -> what has to wait, and why."""
     with _alone(settings):
-        return _replay(settings, _peers(settings), queue, Kept.of(settings).lost(queue))
+        return _replay(settings, near_peers(settings), queue, Kept.of(settings).lost(queue))
 
 
 def replay_far_site(settings: Settings) -> list[str]:
     """After a promotion: deliver what the other site had in its queues -> what has to wait, and why."""
     kept, problems = Kept.of(settings), list[str]()
     with _alone(settings):
-        peers = _peers(settings)
+        peers = near_peers(settings)
         for queue in filter(kept.names, far.queues(settings, kept)):
             if time.time() - kept.last_heard(queue) < FAR_SILENCE_SECONDS:
                 problems.append(f"{queue.rpartition('.')[0]} still reports on its queue.")
@@ -179,10 +186,11 @@ def _queues(settings: Settings, node: str, gone: bool = False) -> dict[str, set[
     :raises Problem: there is no such node, or it is alive and has lost nothing
     """
     names = [member.name for member in (*settings.peers, *settings.far)]
-    if node not in names:
-        raise Problem(f"found {node!r}, expected another mailserver: {', '.join(names)}.")
     kept = Kept.of(settings)
     found: dict[str, set[str] | None] = {queue: None for queue in kept.queues() if queue.rpartition(".")[0] == node}
+    # A node that was removed from the site may have left a queue.
+    if node not in names and not found:
+        raise Problem(f"found {node!r}, expected another mailserver: {', '.join(names)}.")
     newest = max(found, key=kept.last_heard, default="")
     if newest and time.time() - kept.last_heard(newest) < PATIENCE:
         # It delivers its own. What an empty machine has lost is older.
@@ -198,11 +206,13 @@ def look(settings: Settings, node: str, gone: bool = False) -> list[str]:
     """Say what would be delivered."""
     kept = Kept.of(settings)
     for queue, only in _queues(settings, node, gone).items():
+        held = set(kept.names(queue, "held"))
         for name in kept.names(queue) if only is None else sorted(only):
             with contextlib.suppress(Torn, FileNotFoundError):
                 message = parse(kept.read(queue, name))
                 print(
                     f"{name}, from <{message.sender}> to {', '.join(f'<{recipient.address}>' for recipient in message.recipients)}"
+                    + (", on hold: it would not be delivered" if name in held else "")
                 )
     if gone and settings.keep:
         print(f"All kept deliveries to the seats of {node} would be repeated, and the missing ones stored.")
@@ -215,7 +225,7 @@ def replay_node(settings: Settings, node: str, gone: bool) -> list[str]:
     :param gone: its disk will not come back, so what may have been there alone is delivered too
     """
     with _alone(settings):
-        kept, peers, problems = Kept.of(settings), _peers(settings), list[str]()
+        kept, peers, problems = Kept.of(settings), near_peers(settings), list[str]()
         for queue, only in _queues(settings, node, gone).items():
             heard = kept.last_heard(queue)
             deferred, deadline = _replay(settings, peers, queue, only), time.monotonic() + RETRY_SECONDS
@@ -250,7 +260,7 @@ def tend(settings: Settings) -> None:
     for path in (STOPPED, CUT_OFF):
         pathlib.Path(path).unlink(missing_ok=True)
     with _alone(settings):
-        peers = _peers(settings)
+        peers = near_peers(settings)
         if settings.keep:
             _share_bounces(settings, peers)
         alive = {name for name, copies in _copies(settings, peers).items() if copies is not None}
@@ -278,7 +288,7 @@ def compare(settings: Settings) -> None:
     mine, queue = settings.queue, queue_file.waiting(settings.postfix)
     if not queue:
         return
-    peers = _peers(settings) + _far_peers(settings)
+    peers = near_peers(settings) + _far_peers(settings)
     delivered, deadline = dict[str, dict[str, str]](), time.monotonic() + PATIENCE
     waiting = list(peers)
     while waiting and time.monotonic() < deadline:
@@ -334,7 +344,7 @@ def state(settings: Settings) -> dict[str, Any]:
     """How it is: ``{peers: {name: copies that it has of this node, or None}, of_others: {node: copies here}, requests: [open ids],
     refused: [reports], problems}``.
     """
-    kept, peers = Kept.of(settings), _peers(settings)
+    kept, peers = Kept.of(settings), near_peers(settings)
     found = _copies(settings, peers)
     expected = [
         peer.member
@@ -369,9 +379,9 @@ def state(settings: Settings) -> dict[str, Any]:
             "copies are refused soon."
         )
     problems += archive_spool.problems(settings)
-    requests = list[Request]()
+    requests = dict[Request, owed_replays.Progress]()
     try:
-        requests = replay_requests.pending(settings)
+        requests = owed_replays.read(settings)
     except Problem as problem:
         problems.append(str(problem))
     if (requests or any(map(kept.lost, kept.queues()))) and commands.run(
@@ -379,7 +389,7 @@ def state(settings: Settings) -> dict[str, Any]:
     ).returncode:
         problems.append("Mail waits for a replay, and ha-mail-queue-replay is not running. Start it.")
     # A node that was down gets its time from the moment at which it learned of the request.
-    problems += [
+    problems += owed_replays.problems(settings, requests) or [
         f'The replay for {request.seat} (request {request.id}) is overdue. See "journalctl -u ha-mail-queue-replay".'
         for request in requests
         if time.time() - max(request.until, os.stat(settings.requests).st_mtime) > settings.lost_after + OVERDUE_SECONDS
@@ -394,12 +404,13 @@ def state(settings: Settings) -> dict[str, Any]:
 
 
 def text(found: dict[str, Any]) -> str:
-    """The same for people."""
-    lines = [
+    """The same for people. Problems come first, because the health check shows only the beginning."""
+    lines = [f"! {problem}" for problem in found["problems"]]
+    lines += [
         f"{name} has copies of {count} messages that wait here"
         for name, count in found["peers"].items()
         if count is not None
     ]
     lines += [f"here are copies of {count} messages that wait on {node}" for node, count in found["of_others"].items()]
     lines += [f"replay request {name} is open" for name in found["requests"]] + found["refused"]
-    return "\n".join(lines + [f"! {problem}" for problem in found["problems"]])
+    return "\n".join(lines)
