@@ -89,3 +89,52 @@
         return_content: true
       register: __verify_metrics
       failed_when: __verify_metrics.content is not search('ha_mail_replicator_peer_there.* 1.0')
+
+- name: Dovecot's packages serve only after they have passed the canary
+  hosts: mailservers[0]
+  gather_facts: false
+  vars:
+    __verify_canary: /usr/local/lib/ha-mail/dovecot-canary
+    __verify_record: /var/lib/ha-mail-dovecot-canary/record.json
+    __verify_probe: /usr/local/lib/ha-mail/dovecot-health-probe {{ mail_ports.health_dovecot }}
+  tasks:
+    - name: It passes beside the running Dovecot, and leaves nothing in the store
+      ansible.builtin.shell: "{{ __verify_canary }} again && test ! -e {{ dovecot_mail_path }}/canary.invalid"
+      changed_when: false
+
+    - name: Try packages with which the push driver is not loaded
+      block:
+        - name: Unload the driver, and make the packages look new
+          ansible.builtin.shell: |
+            set -e
+            cp -p /etc/dovecot/replicator.conf /root/replicator.conf.before-canary
+            sed -i '/^  push_notification.* = yes$/s/yes/no/' /etc/dovecot/replicator.conf
+            sed -i 's/"dovecot-core": "/&0/' {{ __verify_record }}
+          changed_when: true
+
+        - name: Dovecot does not start
+          ansible.builtin.systemd_service: {name: dovecot, state: restarted}
+          register: __verify_start
+          failed_when: __verify_start.msg | default('') is not search('Unable to (re)?start')
+
+        - name: The health check says why
+          ansible.builtin.command: "{{ __verify_probe }}"
+          register: __verify_health
+          changed_when: false
+          failed_when: "'failed the replication canary: the hook reported no delivery' not in __verify_health.stdout"
+      always:
+        - name: Load the driver again
+          ansible.builtin.command: mv /root/replicator.conf.before-canary /etc/dovecot/replicator.conf
+          changed_when: true
+
+    - name: Dovecot passes and starts without help
+      ansible.builtin.command: "{{ __verify_probe }}"
+      register: __verify_health
+      changed_when: false
+      until: __verify_health.rc == 0
+      retries: 60
+      delay: 1
+
+    - name: Wait until the node is fully redundant again
+      ansible.builtin.command: /usr/local/lib/ha-mail/replicator wait 180
+      changed_when: false

@@ -21,6 +21,7 @@ import time
 from collections.abc import Awaitable, Callable
 
 from ha_mail import directory_id
+from ha_mail.dovecot import canary_record
 
 START = "/run/dovecot/health-start"
 # With "noreply", Dovecot's script service executes its program without a fork (src/util/script.c).
@@ -252,9 +253,11 @@ class Health:
         is_overloaded = started - self.tolerated_at < RECENT_SECONDS
         deadline = max(DEADLINE, OVERLOADED / 2) if is_overloaded else DEADLINE
         try:
-            faults = await asyncio.gather(self._start(deadline), self.directory.fault(deadline))
+            faults = [*await asyncio.gather(self._start(deadline), self.directory.fault(deadline))]
         finally:
             self.under_way = None
+        # After a failed canary Dovecot does not start, which would hide the cause.
+        faults = [reason] if (reason := canary_record.fault()) else faults
         fault = ", ".join(filter(None, faults))
         if not fault:
             self.good_until = started + self.memory

@@ -51,13 +51,34 @@
     mode: '0644'
   when: __upgrade_found.packages | length > 0
 
-- name: Upgrade the packages
-  ansible.builtin.apt:
-    name: "{{ __upgrade_found.packages | map(attribute='name') | list }}"
-    state: latest # noqa: package-latest # it is what this is for
-    install_recommends: false
-    lock_timeout: 600
-  when: __upgrade_found.packages | length > 0
+- name: Upgrade and verify the packages
+  block:
+    - name: Upgrade the packages
+      ansible.builtin.apt:
+        name: "{{ __upgrade_found.packages | map(attribute='name') | list }}"
+        state: latest # noqa: package-latest # it is what this is for
+        install_recommends: false
+        lock_timeout: 600
+      when: __upgrade_found.packages | length > 0
+  # Also after an error of apt, which a Dovecot that fails the canary at its restart can cause.
+  always:
+    # Only a mail server of a replicated store has one. It runs no test while the packages are those that have passed.
+    - name: Run the canary for Dovecot's packages
+      ansible.builtin.shell: |
+        test -e /etc/ha-mail/dovecot-canary.json -a -e /usr/local/lib/ha-mail/current/bin/dovecot-canary || exit 0
+        /usr/local/lib/ha-mail/dovecot-canary
+      register: __upgrade_canary
+      changed_when: false
+      failed_when: false # the next task fails, and says why
+
+    - name: Stop if they do not work with the replicator
+      ansible.builtin.assert:
+        that: __upgrade_canary.rc == 0
+        fail_msg: >-
+          {{ inventory_hostname }}: {{ __upgrade_canary.stderr_lines | default([]) | last | default('the canary has failed.') }}
+          roles/upgrade/README.md has the command for a rollback.
+        quiet: true
+      when: not ansible_check_mode
 
 - name: See which services run files that were replaced
   mail.ha.node_upgrades_info:

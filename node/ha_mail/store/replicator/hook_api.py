@@ -45,7 +45,7 @@ def _named(header: bytes) -> Named:
         return None
 
 
-def _read_request(stream: BinaryIO) -> tuple[str, str, bytes, Named] | None:
+def read_request(stream: BinaryIO) -> tuple[str, str, bytes, Named] | None:
     """http.server would cost as much CPU time as the sync."""
     start, length, named = stream.readline(MAX_LINE_BYTES).split(), 0, None
     for _header in range(MAX_HEADERS):
@@ -103,7 +103,7 @@ def server(primary: Primary, seats: Seats, secret: str) -> socketserver.TCPServe
 
         def handle(self) -> None:
             with contextlib.suppress(OSError, ValueError):
-                while request := _read_request(self.rfile):  # type: ignore[arg-type]
+                while request := read_request(self.rfile):  # type: ignore[arg-type]
                     method, path, body, named = request
                     code, text = (
                         _post(primary, seats, secret, path, body, named=named)
