@@ -437,6 +437,10 @@ parts:
     run: lab/enter pytest -q -s tests/e2e/test_node_loss.py -k 'lb1 or lb2'
     covers: [haproxy, keepalived]
     lab: cluster
+  hold-down:
+    run: lab/enter pytest -q tests/e2e/test_hold_down.py
+    covers: [keepalived, replicator, tests/torture/staller.py]
+    lab: cluster
   role-replicator: {run: lab/enter molecule verify -s replicator, covers: [replicator], lab: cluster}
   role-dovecot: {run: lab/enter molecule verify -s dovecot, covers: [dovecot], lab: cluster}
   role-postfix: {run: lab/enter molecule verify -s postfix, covers: [postfix], lab: cluster}

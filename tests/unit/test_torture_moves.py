@@ -104,28 +104,28 @@ class Mailserver:
 
     pid = 1
 
-    def __init__(self, name, site, usage):
-        self.name, self.site, self.usage, self.log = name, site, usage, ""
+    def __init__(self, name, site, checker):
+        self.name, self.site, self.checker, self.log = name, site, checker, ""
 
     def replicator_settings(self):
-        return {"port": 1, "hold_down": 30}
+        return {"port": 1}
 
     def status(self, _port):
         return {"seats": {"seat01": {"role": "primary" if self.site.primary == self.name else "replica"}}}
 
     def run(self, *command, **_options):
-        return self.log if command[0] == "journalctl" else self.usage
+        return self.log if command[0] == "journalctl" else self.checker
 
     def failure_of(self, *command):
-        assert command[1] in self.usage
+        assert command[1] in self.checker
         if self.name == "a":
             self.site.primary = "a"
         return ""
 
 
-def two_nodes(directory, primary, usage="replicator failback"):
+def two_nodes(directory, primary, checker='{"failback": {"hold_down_seconds": 30}}'):
     lab = types.SimpleNamespace(primary=primary, seats={"seat01": ["a", "b"]}, output=directory, at_home=list)
-    lab.mailservers = [Mailserver(name, lab, usage) for name in "ab"]
+    lab.mailservers = [Mailserver(name, lab, checker) for name in "ab"]
     return lab
 
 
@@ -133,7 +133,7 @@ def test_a_failback_is_asked_for_only_where_the_command_exists(tmp_path):
     lab = two_nodes(tmp_path, "b")
     seats.fail_back(lab, 0)
     assert (lab.primary, seats.hold_down(lab)) == ("a", 30)
-    earlier = two_nodes(tmp_path, "b", "replicator status")
+    earlier = two_nodes(tmp_path, "b", '{"checks": []}')
     assert seats.hold_down(earlier) is None
     with pytest.raises(LabError, match="preferred holder"):
         seats.fail_back(earlier, 0)

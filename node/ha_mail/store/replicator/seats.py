@@ -336,6 +336,9 @@ class Seats:
                     return
                 if requested or time.monotonic() - saved_at > SAVE_SECONDS:
                     states = self.table.states
+                    # Before a later complete_until is stored, or a crash would forget what this copy lacks.
+                    with contextlib.suppress(OSError):
+                        self._replays.save()
                     self.store.save(states)
                     self._stored, saved_at = states, time.monotonic()
                     self.table.wake.set()
