@@ -6,7 +6,7 @@ import shutil
 import struct
 import time
 
-from ha_mail.store.replicator import index, index_writer, message, opening
+from ha_mail.store.replicator import index, index_writer, message, opening, wire
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import Authority, observe
 from ha_mail.store.replicator.replica import Replica
@@ -42,6 +42,8 @@ class Copy:
         self.mailbox = Mailbox(self.root, NAME)
         self.home = self.mailbox.home
         self.requests = []
+        self.others, self.is_down = [], False  # the copies that a repair may ask
+        self.network = lambda _operation, contents: contents
 
     def restart(self):
         self.mailbox.close()
@@ -58,17 +60,32 @@ class Copy:
         with self.mailbox.locked():
             observe(self.mailbox, Authority.PRIMARY)
 
-    def syncing(self, other):
+    def calling(self, other):
         def call(operation, arguments, contents):
+            if other.is_down:
+                raise wire.Unavailable(f"{other.node} is down")
             self.requests.append((operation, sum(map(len, contents))))
             replica = Replica(other.mailbox, self.node, lambda: None)
-            result, parts = replica.handle(operation, through_json(arguments), contents)
-            return through_json(result), parts
+            result, parts = replica.handle(operation, through_json(arguments), self.network(operation, contents))
+            return through_json(result), self.network(operation, parts)
 
-        return Sync(self.mailbox, other.node, call, Host(lambda: None, lambda: None))
+        return call
+
+    def syncing(self, other):
+        def others():
+            return {copy.node: self.calling(copy) for copy in self.others if copy is not other}
+
+        return Sync(self.mailbox, other.node, self.calling(other), Host(lambda: None, lambda: None, others))
 
     def sync(self, other, compare=False, named=None):
         self.syncing(other).run(compare, named)
+
+    def scrub(self, *others):
+        """Returns the ids of lost messages."""
+        runs = [self.syncing(other) for other in others]
+        for run in runs:
+            run.scrub(lambda _size: None)
+        return [name for run in runs for name in run.lost]
 
     def named(self, *names):
         """As Dovecot's hook reports them."""

@@ -45,3 +45,26 @@ def give_bad_sector(monkeypatch, path, offset=50_000):
     real_open, inode = open, os.stat(path).st_ino
     os.link(path, f"{path.partition('/example.org/')[0]}/bad-sector")  # so that no new file gets the inode
     monkeypatch.setattr("builtins.open", opened)
+
+
+@pytest.fixture
+def trio(pair, tmp_path):
+    """The pair, and an additional copy."""
+    primary, replica, additional = *pair, Copy(tmp_path, "c")
+    primary.others = [replica, additional]
+    primary.sync(additional)
+    return primary, replica, additional
+
+
+def overwrite(path, offset, content):
+    """As a disk does it: in place, and without a new modification time."""
+    status = os.stat(path)
+    with open(path, "r+b") as file:
+        file.seek(offset)
+        file.write(content[: status.st_size - offset])
+    os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
+
+
+def flip(path, offset, bit=0):
+    with open(path, "rb") as file:
+        overwrite(path, offset, bytes([file.read()[offset] ^ 1 << bit]))

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from ha_mail.store.replicator import disk
 from ha_mail.store.replicator.index import Position
+from ha_mail.store.replicator.message import Message
 
 FORMAT = 1
 SCHEMA = f"""
@@ -66,6 +67,10 @@ class Row(NamedTuple):
     def key(self) -> str:
         """Names this file on every copy."""
         return f"{self.folder}.{self.uid}.{self.guid}"
+
+    def matches(self, found: Message) -> bool:
+        """Whether a file is this message, and unchanged as far as the row can tell."""
+        return found.guid == self.guid and self.checksum in (None, found.checksum)
 
 
 class Folder(NamedTuple):

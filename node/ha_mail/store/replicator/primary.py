@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import functools
 import os
 import time
 from collections.abc import Iterator
@@ -11,6 +12,7 @@ from typing import Any
 
 from ha_mail.store.replicator import (
     opening,
+    scrub,
     stores,
     uid_blocks,
     wire,
@@ -24,10 +26,10 @@ from ha_mail.store.replicator.mailbox import ABSENT, Mailbox, Store, sync_token
 from ha_mail.store.replicator.membership import Membership
 from ha_mail.store.replicator.observe import observe_named
 from ha_mail.store.replicator.replays import Replays
-from ha_mail.store.replicator.replica import Reply
 from ha_mail.store.replicator.seat_table import SeatTable
 from ha_mail.store.replicator.sessions import Sessions
 from ha_mail.store.replicator.sync import Host, Sync
+from ha_mail.store.replicator.transfer import Call, Reply
 
 
 class Primary:
@@ -126,6 +128,16 @@ class Primary:
             self.site.throttle(operation, sum(map(len, contents + reply[1])))
         return reply
 
+    def _copies(self, mailbox: str, seat: str, without: str = "") -> dict[str, Call]:
+        """The other copies of a mailbox, the holders first."""
+
+        def call(link: Link, operation: str, arguments: dict[str, Any], contents: list[bytes]) -> Reply:
+            if not link.is_up(time.monotonic()):
+                raise wire.Unavailable(f"{link.name} is down")
+            return self.call(link, mailbox, seat, (operation, arguments, contents))
+
+        return {link.name: functools.partial(call, link) for link in self.targets(seat)[::-1] if link.name != without}
+
     def count_progress(self, operation: str) -> None:
         """Only transfers and comparisons count: ordinary traffic must not make a stalled catch-up look alive."""
         if operation in ("stage", "fetch", "rows"):
@@ -137,18 +149,31 @@ class Primary:
         with self.store.use(mailbox) as copy:
             # A suspect sends nothing, but has to record what the peer has confirmed, or the next sync is a comparison.
             roles = (*SENDING, Role.SUSPECT)
-            host = Host(lambda: self._prepare(copy, seat, roles), lambda: self.sessions.end_mailbox(mailbox))
+            host = Host(
+                lambda: self._prepare(copy, seat, roles),
+                lambda: self.sessions.end_mailbox(mailbox),
+                lambda: self._copies(mailbox, seat, without=peer),
+            )
             sync = Sync(copy, peer, lambda *request: self.call(self.links[peer], mailbox, seat, request), host)
             try:
                 yield sync
             finally:
                 self.counters.update(salvaged=sync.salvaged, repaired=sync.repaired, lost=len(sync.lost))
                 if sync.lost:
-                    self.replays.add(os.urandom(6).hex(), seat, 0)
+                    self._request_replay(sync, seat)
                 if sync.salvaged or sync.repaired or sync.lost:
                     for link in self.targets(seat):
                         if link.name != peer:
                             link.queue.add(mailbox, seat, compare=True)
+
+    def _request_replay(self, sync: Sync, seat: str) -> None:
+        needed = True
+        try:
+            with sync.mailbox.locked():
+                needed = scrub.needs_replay(sync.mailbox, sync.lost, sync.recurring)
+        finally:  # a disk that has lost a file may also fail to record that
+            if needed:
+                self.replays.add(os.urandom(6).hex(), seat, 0, sync.mailbox.name)
 
     def has_moved(self, mailbox: str, seat: str) -> bool:
         """Whether the directory has a mailbox at another seat."""

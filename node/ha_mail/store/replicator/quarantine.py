@@ -1,14 +1,15 @@
 """Messages that leave a copy without a tombstone. They stay here until the primary has them or a tombstone comes.
 
-.replication/kept/BATCH/folder.json    where the messages were, and their ids and flags
+.replication/kept/BATCH/folder.json    where the messages were, and their ids, flags and checksums
 .replication/kept/BATCH/u.UID          hard links to their files
-.replication/removed/BATCH.unreadable  a batch whose files could not be read
+.replication/removed/BATCH.unreadable  a batch whose files could not be read, or have changed
 .replication/removed/u.UID.INODE.torn  a file that the catalog never had, and that is no complete message
 """
 
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import re
 import shutil
@@ -71,17 +72,28 @@ def entries(home: Home, only_folder: str = "") -> list[Kept]:
     return found
 
 
-def _set_aside(mailbox: Mailbox, folder: str, name: str, path: str, details: list[object] | None, *, guid: str) -> None:
-    """Link a file that cannot be read into a batch of its own, from which a scrub can return it."""
-    uid = path.rpartition(".")[2]
-    directory = mailbox.home.removed_path(f"{folder}.{UNREADABLE}")
+def _checksums(directory: str) -> dict[str, int | None]:
+    """By UID, what the catalog had for the files of a batch. The previous release recorded none."""
+    return dict((disk.read_json(f"{directory}/folder.json") or {}).get("checksums", {}))
+
+
+def _set_aside(mailbox: Mailbox, row: Row, name: str, path: str, details: list[object] | None) -> None:
+    """Link a file that is not intact into a batch of its own, from which a scrub can return it."""
+    uid = row.uid
+    directory = mailbox.home.removed_path(f"{row.folder}.{UNREADABLE}")
     disk.make_directory(directory)
-    about = {"folder": folder, "name": name, "messages": {uid: details}, "guids": {uid: guid}}
+    about = {
+        "folder": row.folder,
+        "name": name,
+        "messages": {uid: details},
+        "guids": {uid: row.guid},
+        "checksums": {uid: row.checksum},
+    }
     disk.write_json(f"{directory}/folder.json", about)
     os.link(path, f"{directory}/u.{uid}")
     disk.sync(directory)
     log.error(
-        f"{mailbox.name}: UID {uid} of {name!r} cannot be read for a salvage. Each scrub tries {directory} "
+        f"{mailbox.name}: UID {uid} of {name!r} cannot be read intact for a salvage. Each scrub tries {directory} "
         "again; otherwise restore a backup"
     )
 
@@ -95,12 +107,11 @@ def _set_torn_aside(home: Home, path: str) -> None:
     disk.sync(directory)
 
 
-def _is_readable(path: str) -> bool:
+def _is_readable(path: str, checksum: int | None = None) -> bool:
     try:
-        message.read(path)
+        return checksum in (message.read(path).checksum, None)
     except message.Damaged:
         return False
-    return True
 
 
 def label_of_replaced(path: str, uid: int, is_known: bool) -> str:
@@ -109,16 +120,17 @@ def label_of_replaced(path: str, uid: int, is_known: bool) -> str:
 
 
 def readable_entries(mailbox: Mailbox) -> list[Kept]:
-    """For a salvage. A file with a bad sector is set aside, because it would stop the salvage of all others."""
+    """For a salvage. A damaged file is set aside: it would stop the salvage of all others, or get a new checksum."""
     home, found = mailbox.home, []
-    for entry in entries(home):
-        path = path_of(home, entry.batch, entry.uid)
-        try:
-            message.read(path)
-            found.append(entry)
-        except message.Damaged:
+    for batch, group in itertools.groupby(entries(home), lambda entry: entry.batch):
+        checksums = _checksums(f"{home.state}/kept/{batch}")
+        for entry in group:
+            path, checksum = path_of(home, batch, entry.uid), checksums.get(str(entry.uid))
+            if _is_readable(path, checksum):
+                found.append(entry)
+                continue
             details = [entry.id, entry.flags, entry.keywords, entry.siblings]
-            _set_aside(mailbox, entry.folder, entry.folder_name, path, details, guid=entry.guid)
+            _set_aside(mailbox, entry.row._replace(checksum=checksum), entry.folder_name, path, details)
             disk.remove(path)
     return found
 
@@ -161,14 +173,14 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
         return [row.id, state.flags.get(row.uid, 0), state.keywords_of(row.uid), [twin.uid for twin in twins]]
 
     already = {entry.row.key for entry in entries(home, folder)}
-    details, deliveries = {}, set()
+    details, checksums, deliveries = {}, {}, set()
     for uid in uids:
         path, row = home.message(folder_name, uid), mailbox.catalog.row(folder, uid)
         try:
             found = message.read(path, checksum=False)
         except message.Damaged as error:
             if os.path.exists(path) and (row or isinstance(error, message.ReadError)):
-                _set_aside(mailbox, folder, name, path, details_of(row) if row else None, guid=row.guid if row else "")
+                _set_aside(mailbox, row or Row(folder, uid, "", "", None), name, path, details_of(row) if row else None)
             elif os.path.exists(path):
                 _set_torn_aside(home, path)
             continue
@@ -178,16 +190,17 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
             delivery = "" if found.delivery in deliveries else found.delivery
             row = row._replace(id=arriving.get("ids", {}).get(row.key) or id_of_unlisted(mailbox, row, delivery))
             deliveries.add(found.delivery)
-        if verify and not _is_readable(path):
-            _set_aside(mailbox, folder, name, path, details_of(_with_own_id(mailbox, row)), guid=row.guid)
+        if verify and not _is_readable(path, row.checksum):
+            _set_aside(mailbox, row, name, path, details_of(_with_own_id(mailbox, row)))
         elif row.key not in already:
-            details[uid] = details_of(row)
+            details[uid], checksums[uid] = details_of(row), row.checksum
     if not details:
         return
     batch = f"{time.time_ns()}.{folder}"
     directory = f"{home.state}/kept/{batch}"
     disk.make_directory(directory)
-    disk.write_json(f"{directory}/folder.json", {"folder": folder, "name": name, "messages": details})
+    about = {"folder": folder, "name": name, "messages": details, "checksums": checksums}
+    disk.write_json(f"{directory}/folder.json", about)
     for uid in details:
         os.link(home.message(folder_name, uid), path_of(home, batch, uid))
     disk.sync(directory)
@@ -200,6 +213,8 @@ def is_present(mailbox: Mailbox, entry: Kept, names: dict[str, str]) -> bool:
     """
 
     def is_same(row: Row) -> bool:
+        if row.folder not in names:
+            return False
         if row.id == entry.id or row.key == entry.row.key:
             return True
         # The folder was rebuilt under another GUID, or an earlier release renumbered the message.
@@ -209,10 +224,8 @@ def is_present(mailbox: Mailbox, entry: Kept, names: dict[str, str]) -> bool:
 
     for row in mailbox.catalog.rows("id = ? OR guid = ?", entry.id, entry.guid):
         with contextlib.suppress(message.Damaged):
-            if row.folder in names and is_same(row):
-                found = message.read(mailbox.home.message(names[row.folder], row.uid))
-                if found.guid == row.guid and row.checksum in (None, found.checksum):
-                    return True
+            if is_same(row) and row.matches(message.read(mailbox.home.message(names[row.folder], row.uid))):
+                return True
     return False
 
 

@@ -10,16 +10,15 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ha_mail.store.replicator import disk, index, index_writer, opening, quarantine, scrub
+from ha_mail.store.replicator import disk, index, index_writer, opening, quarantine, scrub, transfer
 from ha_mail.store.replicator.catalog import ARRIVING, Folder, Register, Row
 from ha_mail.store.replicator.home import MOVING_PREFIX, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, Incoming, name_of
 from ha_mail.store.replicator.index import Position
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import authority_of, observe
+from ha_mail.store.replicator.transfer import Arguments, Reply
 
-Arguments = dict[str, Any]
-Reply = tuple[Any, list[bytes]]
 DELIVERY_ID = re.compile(r"d:\S+")
 OPERATIONS = (
     "describe",
@@ -74,8 +73,7 @@ class Replica:
             raise ValueError(f"found the operation {operation!r}, expected one of {', '.join(OPERATIONS)}")
         with self.mailbox.locked():
             self.authorize()
-            reply: Reply = getattr(self, operation)(arguments, contents)
-            return reply
+            return transfer.answer(getattr(self, operation), arguments, contents)
 
     def _names(self) -> dict[str, str]:
         return {guid: folder.name for guid, folder in self.mailbox.catalog.folders().items()}
@@ -117,8 +115,10 @@ class Replica:
         }, list(files.values())
 
     def rows(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
-        """The messages of a folder."""
-        return self.mailbox.catalog.rows("folder = ?", arguments["folder"]), []
+        """The messages of a folder, and those with certain GUIDs in any folder."""
+        catalog = self.mailbox.catalog
+        twins = [row for guid in arguments.get("guids", ()) for row in catalog.rows("guid = ?", guid)]
+        return catalog.rows("folder = ?", arguments["folder"]) + twins, []
 
     def tombstones(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
         """All tombstones."""
@@ -164,7 +164,7 @@ class Replica:
 
     def stage(self, arguments: Arguments, contents: list[bytes]) -> Reply:
         """Receive message files for a later apply."""
-        self.incoming.store(arguments["pieces"], contents)
+        self.incoming.store(arguments["pieces"], contents, arguments.get("unverified", ()))
         return None, []
 
     def verify(self, arguments: Arguments, _contents: list[bytes]) -> Reply:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shutil
+import time
 from typing import Any
 
 from ha_mail.store.replicator import disk, message, set_aside
@@ -13,6 +14,8 @@ from ha_mail.store.replicator.mailbox import Mailbox
 STEP_BYTES, STEP_FILES = 4 << 20, 200
 # Longer than the queue journal keeps mail, and than a snapshot that may be restored.
 RETENTION_SECONDS = 35 * 86400
+# The setting with the ids of lost messages, and when each was last found lost.
+REPLAY_REQUESTED = "replay requested"
 
 
 def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str, Any]:
@@ -37,7 +40,7 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
         except (KeyError, FileNotFoundError, message.Damaged):
             damaged.append(last)
             continue
-        if found.guid != row.guid or row.checksum not in (None, found.checksum):
+        if not row.matches(found):
             changed.append(last)
         elif row.checksum is None and fill_checksums:
             completed.append(row._replace(checksum=found.checksum))
@@ -54,11 +57,25 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
     }
 
 
+def needs_replay(mailbox: Mailbox, lost: list[str], recurring: set[str]) -> bool:
+    """Whether the queue journal has yet to be asked for one of these messages. Needs the lock.
+
+    :param recurring: those that every scrub finds again
+    """
+    catalog = mailbox.catalog
+    requested = catalog.get(REPLAY_REQUESTED, {})
+    with catalog.transaction():
+        catalog.set(REPLAY_REQUESTED, requested | dict.fromkeys(lost, int(time.time())))
+    return any(name not in recurring or name not in requested for name in lost)
+
+
 def purge(mailbox: Mailbox, before: float) -> None:
     """Forget tombstones and removed files from before a time. Only when every copy is in sync. Needs the lock."""
     set_aside.release(mailbox)  # first, because it needs the tombstones
     with mailbox.catalog.transaction():
         mailbox.catalog.purge(before)
+        if requested := mailbox.catalog.get(REPLAY_REQUESTED):
+            mailbox.catalog.set(REPLAY_REQUESTED, {name: at for name, at in requested.items() if at >= before})
     for path in _created_before(f"{mailbox.home.state}/removed", before):
         if not set_aside.may_be_last_copy(path):
             (shutil.rmtree if os.path.isdir(path) else os.unlink)(path)

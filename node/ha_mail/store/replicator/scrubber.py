@@ -39,7 +39,7 @@ def _scrub(primary: Primary, mailbox: str, seat: str, pause: Callable[[int], Non
         return result
     for link in reversed(targets):
         with primary.syncing(mailbox, seat, link.name) as sync:
-            sync.scrub(pause)
+            sync.scrub(pause, fill_checksums=targets == everywhere)
         result["repaired"] += sync.repaired + sync.salvaged
         result["lost"] += len(sync.lost)
     # A tombstone may go only if every copy has it.

@@ -93,6 +93,8 @@ def retry(mailbox: Mailbox) -> list[str]:
         for file in filter(None, map(MESSAGE_FILE.fullmatch, disk.names(directory))):
             try:
                 found = message.read(f"{directory}/{file[0]}")
+                if about.get("checksums", {}).get(file[1]) not in (None, found.checksum):
+                    raise message.Damaged("it has changed")
                 row = Row(folder, int(file[1]), found.guid, "", None)
                 details[file[1]] = details.get(file[1]) or [_id_of_retried(mailbox, row, found.delivery), 0, [], []]
                 is_readable = True

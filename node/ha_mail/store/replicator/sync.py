@@ -16,16 +16,18 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, message, opening, quarantine, scrub
+from ha_mail.store.replicator import disk, index, message, opening, quarantine, scrub, transfer
 from ha_mail.store.replicator.catalog import Folder, Register, Row
+from ha_mail.store.replicator.file_repair import FileRepair, Place
 from ha_mail.store.replicator.home import Named, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail.store.replicator.index import Position
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import FILE, FOLDER, Authority, Busy, observe, observe_named
 from ha_mail.store.replicator.quarantine import Kept
-from ha_mail.store.replicator.replica import Arguments, Reply, rows_digest, tombstones_digest
+from ha_mail.store.replicator.replica import rows_digest, tombstones_digest
 from ha_mail.store.replicator.salvage import LOST_AT, Editor
+from ha_mail.store.replicator.transfer import Arguments, Call, DamagedTransfer
 
 MAX_ATTEMPTS = 8
 # For this long after a file was lost, the other copy keeps what it removes: it may be the source of that MOVE.
@@ -33,9 +35,6 @@ PRESERVE_SECONDS = 86400
 # New messages up to this total travel with the request that applies them.
 INLINE_BYTES = 1 << 20
 KEY = re.compile(r"([0-9a-f]{32})\.([0-9]+)\.([0-9a-f]{32})")
-
-Call = Callable[[str, Arguments, list[bytes]], Reply]
-Place = tuple[str, int]  # folder GUID, UID
 
 
 @dataclasses.dataclass
@@ -45,6 +44,8 @@ class Host:
     # Raises unless this node is the primary, and opens the mailbox. Called under its lock.
     prepare: Callable[[], None]
     end_sessions: Callable[[], None]
+    # The copies other than the peer, by node. A call to one that is down raises wire.Unavailable.
+    others: Callable[[], dict[str, Call]] = dict
 
 
 @dataclasses.dataclass
@@ -86,14 +87,17 @@ class Sync:
     """One run. The lock of the mailbox is never held while the other node is asked, except to rebuild an index."""
 
     def __init__(self, mailbox: Mailbox, peer: str, call: Call, host: Host) -> None:
-        self.mailbox, self.home, self.peer, self.call, self.host = mailbox, mailbox.home, peer, call, host
+        self.mailbox, self.home, self.peer, self.host = mailbox, mailbox.home, peer, host
+        self.call = transfer.checked(call)
         self.incoming = Incoming(mailbox.home, peer)
         self.damaged_here: set[Place] = set()
         self.damaged_there: set[Place] = set()
+        self.deferred: dict[Place, Row] = {}
         self.deep = False
         self.named: Named = None
         self.salvaged = self.repaired = 0
-        self.lost: list[str] = []  # ids of messages of which neither copy has a usable file
+        self.lost: list[str] = []  # ids of messages of which no copy that answers has an intact file
+        self.recurring: set[str] = set()  # those of them that every scrub finds again
 
     def run(self, compare: bool = False, named: Named = None) -> None:
         """Return when the other copy has every change that was committed before the call, in the named folders."""
@@ -106,7 +110,7 @@ class Sync:
                     if self._send(self._compare() if compare else None):
                         return
                     compare, reason = True, "the copies still differ"
-                except (Busy, FileNotFoundError, index.Unreadable) as error:
+                except (Busy, FileNotFoundError, index.Unreadable, DamagedTransfer) as error:
                     # A user moved or deleted what was being read. If it repeats, a comparison finds the damage.
                     compare, reason = compare or bool(reason), str(error)
             raise Busy(f"no sync in {MAX_ATTEMPTS} attempts: {reason}")
@@ -118,15 +122,16 @@ class Sync:
             with self._locked():
                 request = self._build_extension()
             return request is not None and self._deliver(request)
-        except (Busy, FileNotFoundError, index.Unreadable):
+        except (Busy, FileNotFoundError, index.Unreadable, DamagedTransfer):
             return False
         finally:
             self.named = None
 
-    def scrub(self, pause: Callable[[int], None]) -> None:
+    def scrub(self, pause: Callable[[int], None], fill_checksums: bool = True) -> None:
         """Read every message on both copies, and repair what is damaged.
 
         :param pause: called with the number of bytes after each step
+        :param fill_checksums: give files without a checksum one. Only if every copy has told those that it knows
         """
         self.run(compare=True)
         after: Any = ("", 0)
@@ -134,7 +139,7 @@ class Sync:
         unreadable: set[str] = set()
         while after:
             with self._locked():
-                step = scrub.verify(self.mailbox, after, fill_checksums=True)
+                step = scrub.verify(self.mailbox, after, fill_checksums)
             self.damaged_here |= set(step["damaged"])
             unproven |= set(step["completed"])
             unreadable |= set(step["unreadable"])
@@ -156,6 +161,7 @@ class Sync:
             pause(step["bytes"])
         self.deep = True
         self.run(compare=True)
+        self.recurring |= unreadable.difference(self.lost)
         self.lost += sorted(unreadable.difference(self.lost))
 
     @contextlib.contextmanager
@@ -167,6 +173,14 @@ class Sync:
             else:
                 observe(self.mailbox, Authority.PRIMARY, full)
             yield
+
+    @contextlib.contextmanager
+    def _editing(self) -> Iterator[Editor]:
+        with self._locked(full=True):
+            yield Editor(self.mailbox, self.host.end_sessions)
+
+    def _copies(self) -> dict[str, Call]:
+        return {self.peer: self.call} | {name: transfer.checked(call) for name, call in self.host.others().items()}
 
     def _ask_flags(self, folder: str) -> Any:
         return self.call("flags", {"folder": folder}, [])[0]
@@ -194,90 +208,45 @@ class Sync:
         if not same_tombstones:
             remote.tombstones = self.call("tombstones", {}, [])[0]
         try:
-            self._repair_files(remote)
+            self._learn_checksums(remote)
+            self._repair_files()
             self._merge(remote)
         finally:
             self.incoming.clear()
         return remote
 
-    def _fetch(self, row: Row, source: Arguments) -> str:
-        offset, last = 0, False
-        while not last:
-            last, [content] = self.call("fetch", {**source, "uid": row.uid, "offset": offset}, [])
-            self.incoming.store([(row.key, offset, last)], [content])
-            offset += len(content)
-        return self.incoming.path(row.key)
+    def _learn_checksums(self, remote: Remote) -> None:
+        """After our catalog was lost, the other copy's checksums are older than any that we could compute."""
+        with self.mailbox.locked():
+            catalog = self.mailbox.catalog
+            learnt = [
+                ours._replace(checksum=theirs.checksum)
+                for folder, rows in remote.rows.items()
+                for ours in catalog.rows("folder = ? AND checksum IS NULL", folder)
+                if (theirs := rows.get(ours.uid)) and theirs.guid == ours.guid and theirs.checksum is not None
+            ]
+            if learnt:
+                with catalog.transaction():
+                    catalog.add(learnt)
 
-    def _repair_files(self, remote: Remote) -> None:
-        """Replace missing and damaged files with those of the other copy, under the same UIDs."""
-        with self._locked():
-            broken = {place: self.mailbox.catalog.row(*place) for place in self.mailbox.missing | self.damaged_here}
-            broken = {place: row for place, row in broken.items() if row or place in self.mailbox.missing}
-            originals = {place: self._original_of(place) for place, row in broken.items() if not row}
-        sources = {}
-        for (folder, uid), ours in broken.items():
-            theirs = remote.rows.get(folder, {}).get(uid) or originals.get((folder, uid))
-            if theirs and (not ours or ours.guid == theirs.guid):
-                with contextlib.suppress(message.Damaged, FileNotFoundError):
-                    path = self._fetch(theirs, {"folder": theirs.folder})
-                    found = message.read(path)
-                    if found.guid == theirs.guid and (ours or theirs).checksum in (None, found.checksum):
-                        row = theirs._replace(folder=folder, uid=uid)
-                        sources[folder, uid] = (path, row if row == theirs else row._replace(id=row.key))
-        if not broken:
+    def _repair_files(self) -> None:
+        if not self.mailbox.missing and not self.damaged_here:
             return
-        with self._locked(full=True):
-            editor, catalog = Editor(self.mailbox, self.host.end_sessions), self.mailbox.catalog
-            hopeless: dict[str, list[int]] = {}
-            for place in broken:
-                ours = catalog.row(*place)
-                if not ours and place not in self.mailbox.missing:
-                    continue  # a user deleted it
-                if place in sources:
-                    editor.restore_file(*place, sources[place][0])
-                    with catalog.transaction():
-                        catalog.add([ours or sources[place][1]])
-                    self.repaired += 1
-                elif not self._accept(place, ours, editor.names()):
-                    hopeless.setdefault(place[0], []).append(place[1])
-                    self.lost.append(ours.id if ours else f"{place[0]}.{place[1]}")
-            for folder, uids in hopeless.items():
-                log.error(
-                    f"{self.mailbox.name}: {len(uids)} messages in {editor.names()[folder]!r} have no usable "
-                    f"file here or on {self.peer}; look in its .replication/removed, or restore a backup"
-                )
-                editor.give_up(folder, uids)
-        if sources:
-            log.notice(f"{self.mailbox.name}: {len(sources)} message files were repaired from {self.peer}")
+        outcome = FileRepair(self.mailbox, self.incoming, self._editing).run(self.damaged_here, self._copies())
+        self.repaired += outcome.repaired
+        deferred = [row.key for place, row in outcome.deferred.items() if place not in self.deferred]
+        self.lost += outcome.lost + deferred
+        self.recurring.update(deferred)
+        self.deferred |= outcome.deferred
         self.damaged_here = set()
 
-    def _original_of(self, place: Place) -> Row | None:
-        """The message of which an unreadable file is a copy: Dovecot copies by linking, without reading."""
-        folders = self.mailbox.catalog.folders()
-        with contextlib.suppress(FileNotFoundError):
-            status = os.stat(self.home.message(folders[place[0]].name, place[1]))
-            for row in self.mailbox.catalog.rows("1") if status.st_nlink > 1 else ():
-                with contextlib.suppress(FileNotFoundError):
-                    if os.path.samestat(status, os.stat(self.home.message(folders[row.folder].name, row.uid))):
-                        return row
-        return None
-
-    def _accept(self, place: Place, row: Row | None, names: dict[str, str]) -> bool:
-        """Keep a readable file that no copy can replace, and tell whether there is one."""
-        try:
-            found = message.read(self.home.message(names[place[0]], place[1]))
-        except message.Damaged:
-            return False
-        if row and (row.guid != found.guid or row.checksum not in (None, found.checksum)):
-            log.error(
-                f"{self.mailbox.name}: UID {row.uid} in {names[row.folder]!r} has changed on the disk, and "
-                f"{self.peer} has no good copy; it stays as it is"
-            )
-            self.lost.append(row.key)
-            with self.mailbox.catalog.transaction():
-                changed = row._replace(guid=found.guid, checksum=found.checksum)
-                self.mailbox.catalog.add([changed if row.guid == found.guid else changed._replace(id=changed.key)])
-        return True
+    def _fetch_kept(self, entry: Kept, remote: Remote) -> None:
+        path = self.incoming.fetch(self.call, entry.row.key, {"batch": entry.batch, "uid": entry.uid})
+        listed = remote.rows.get(entry.folder, {}).get(entry.uid)
+        with contextlib.suppress(message.Damaged):
+            if (listed if listed and listed.guid == entry.guid else entry.row).matches(message.read(path)):
+                return
+        raise DamagedTransfer(f"UID {entry.uid} of {entry.folder_name!r} arrived damaged from {self.peer}")
 
     def _merge(self, remote: Remote) -> None:
         """Take over the other copy's messages that have no tombstone here, and only then its deletions."""
@@ -310,7 +279,7 @@ class Sync:
         entries = [entry for entry in entries if entry.id not in (remote.tombstones or {})]
         for entry in entries:
             if entry.batch:
-                self._fetch(entry.row, {"batch": entry.batch})
+                self._fetch_kept(entry, remote)
         with self._locked():
             editor, catalog = Editor(self.mailbox, self.host.end_sessions), self.mailbox.catalog
             for folder in editor.names().keys() & remote.summary["folders"].keys():
@@ -355,6 +324,7 @@ class Sync:
 
     def _send(self, remote: Remote | None) -> bool:
         """Send the changes; False if the copies have to be compared."""
+        self.damaged_there -= self.deferred.keys()  # our file is no better
         with self._locked():
             request = self._build(remote)
         return request is not None and self._deliver(request, compared=remote is not None)
@@ -513,7 +483,7 @@ class Sync:
             seen.add(row.guid)
             path = self.home.message(request.arguments["folders"][row.folder]["name"], row.uid)
             budget -= max(os.path.getsize(path), INLINE_BYTES // CHUNK_FILES)
-            if budget < 0:
+            if budget < 0 or row[:2] in self.deferred:
                 return
             self._check(row, path)
             with open(path, "rb") as file:
@@ -524,6 +494,8 @@ class Sync:
         pieces: list[Piece] = []
         contents: list[bytes] = []
         vanished = None
+        # These travel under the checksum that they should have, so that the damage stays detectable.
+        unverified = [name_of(row) for row in self.deferred.values()]
         for start in range(0, len(places), CHUNK_FILES):
             with self._locked():
                 rows = [self.mailbox.catalog.row(*place) for place in places[start : start + CHUNK_FILES]]
@@ -540,19 +512,19 @@ class Sync:
                             pieces.append((name_of(row), offset, offset + CHUNK_BYTES >= size))
                             contents.append(file.read(CHUNK_BYTES))
                             if sum(map(len, contents)) >= CHUNK_BYTES or len(pieces) >= CHUNK_FILES:
-                                self.call("stage", {"pieces": pieces}, contents)
+                                self.call("stage", {"pieces": pieces, "unverified": unverified}, contents)
                                 pieces, contents = [], []
                 except FileNotFoundError as error:
                     vanished = error
         if pieces:
-            self.call("stage", {"pieces": pieces}, contents)
+            self.call("stage", {"pieces": pieces, "unverified": unverified}, contents)
         if vanished:
             raise vanished
 
     def _check(self, row: Row, path: str) -> None:
-        """The other side accepts only complete files, so damage here is handed to the next comparison."""
+        """The other side accepts only intact files, so damage here is handed to the next comparison."""
         with contextlib.suppress(message.Damaged):
-            if message.read(path).guid == row.guid:  # all of it, because a bad sector may be anywhere
+            if row.matches(message.read(path)) or row[:2] in self.deferred:
                 return
         if os.path.exists(path):
             self.damaged_here.add((row.folder, row.uid))
