@@ -6,7 +6,7 @@ import shutil
 import struct
 import time
 
-from ha_mail.store.replicator import index, index_writer, message, opening, wire
+from ha_mail.store.replicator import index, index_repair, index_writer, message, opening, wire
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import Authority, observe
 from ha_mail.store.replicator.replica import Replica
@@ -53,7 +53,9 @@ class Copy:
         self.floor = floor or self.floor
         promotion = Promotion("s1", self.floor, promotions, block=ord(self.node[0]) % 4)
         with self.mailbox.locked():
-            opening.open_mailbox(self.mailbox, promotion, lambda _folder: None)
+            opening.open_mailbox(
+                self.mailbox, promotion, lambda folder: index_repair.ask(map(self.calling, self.others), folder)
+            )
         return self
 
     def observe(self):
@@ -153,6 +155,18 @@ class Copy:
 
         return {
             name: {uid: guid(name, uid) for uid in index.read(self.home.folder(name)).flags} for name in self.folders()
+        }
+
+    def view(self):
+        """{folder: (GUID, UIDVALIDITY, {UID: (GUID, flags, keywords)})}"""
+        states = {name: index.read(self.home.folder(name)) for name in self.folders()}
+        return {
+            name: (
+                states[name].guid,
+                states[name].uidvalidity,
+                {uid: (guid, states[name].flags[uid], states[name].keywords_of(uid)) for uid, guid in messages.items()},
+            )
+            for name, messages in self.contents().items()
         }
 
     def guids(self, name=None):

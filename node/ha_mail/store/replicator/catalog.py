@@ -52,6 +52,8 @@ COLUMNS = "folder, uid, guid, id, checksum"
 RESTORED = "restored:"
 # The setting with the ids of salvaged messages, and the GUIDs of new folders, while a sync writes their files.
 ARRIVING = "arriving"
+# With a folder's GUID, the setting with the checksums of its index file and its previous log.
+SEALS = "seals "
 
 
 class Row(NamedTuple):
@@ -254,6 +256,7 @@ class Catalog:
         self.database.executemany("DELETE FROM folders WHERE copy = ? AND guid = ?", ((copy, guid) for guid in gone))
         if gone and copy == HERE:
             self.set(FOLDER_REMOVED, self.serial)
+            self.database.executemany("DELETE FROM settings WHERE key = ?", ((SEALS + guid,) for guid in gone))
         changed = {guid: one for guid, one in folders.items() if before.get(guid) != one}
         in_place = {guid: one for guid, one in changed.items() if guid in before and before[guid].name == one.name}
         self.advance_folders(in_place, copy)

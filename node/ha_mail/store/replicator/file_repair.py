@@ -1,11 +1,11 @@
-"""Replaces the primary's missing and damaged message files, under the same UIDs, from any copy that has them intact."""
+"""Replaces the primary's missing and damaged files from any copy that has them intact."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 
 from ha_mail import log
@@ -13,6 +13,7 @@ from ha_mail.store.replicator import message, wire
 from ha_mail.store.replicator.catalog import Row
 from ha_mail.store.replicator.incoming import Incoming
 from ha_mail.store.replicator.mailbox import Mailbox
+from ha_mail.store.replicator.observe import FILE, file_hash
 from ha_mail.store.replicator.salvage import Editor
 from ha_mail.store.replicator.transfer import Call
 
@@ -29,8 +30,44 @@ class Outcome:
     deferred: dict[Place, Row] = dataclasses.field(default_factory=dict)
 
 
+def _changed_small_files(mailbox: Mailbox) -> dict[str, str]:
+    """``{name: the hash that it had}`` of those that have another content under the same stamp. Needs the lock."""
+    registers, stamps = mailbox.catalog.registers(), mailbox.catalog.get("files", {})
+    changed = {
+        name: str(register.value)
+        for name in stamps
+        if (register := registers.get(FILE + name)) and register.value != file_hash(mailbox.home.read_file(name))
+    }
+    current = mailbox.home.scan().files if changed else {}
+    return {name: expected for name, expected in changed.items() if current.get(name) == stamps[name]}
+
+
+def repair_small_files(mailbox: Mailbox, theirs: dict[str, bytes], others: Iterable[Call]) -> int:
+    """Repair Sieve scripts and subscriptions, and return how many. A copy that is down does so when it returns.
+
+    :param theirs: the files of the peer
+    """
+    with mailbox.locked():
+        changed = _changed_small_files(mailbox)
+    if not changed:
+        return 0
+    by_hash = {file_hash(content): content for content in theirs.values()}
+    for call in others if set(changed.values()) - by_hash.keys() else ():
+        with contextlib.suppress(wire.Unavailable, wire.Failed):
+            by_hash |= {file_hash(content): content for content in call("describe", {}, [])[1]}
+    repaired = 0
+    with mailbox.locked():
+        for name, expected in _changed_small_files(mailbox).items():
+            if expected in by_hash:
+                mailbox.home.write_file(name, by_hash[expected])
+                repaired += 1
+            else:
+                log.error(f"{mailbox.name}: {name} has changed on the disk, and no copy that answers has it intact")
+    return repaired
+
+
 class FileRepair:
-    """One run. The lock of the mailbox is not held while another node is asked."""
+    """One repair of message files, under the same UIDs. The lock of the mailbox is not held while another node is asked."""
 
     def __init__(
         self, mailbox: Mailbox, incoming: Incoming, editing: Callable[[], AbstractContextManager[Editor]]

@@ -76,6 +76,11 @@ def _folder_stamp(directory: str) -> str:
     return " ".join(_stamp(directory + name) for name in ("", f"/{index.LOG}", f"/{index.INDEX}"))
 
 
+def has_same_index_file(stamp: str, other: str) -> bool:
+    """Whether two stamps of a folder differ at most in its directory and its log."""
+    return stamp.rpartition(" ")[2] == other.rpartition(" ")[2]
+
+
 def _stamp(path: str) -> str:
     try:
         status = os.lstat(path)

@@ -31,6 +31,9 @@ def _verify(path: str, name: str) -> None:
         if name == f"{found.guid}.{found.checksum}" or name.endswith(f".{found.guid}"):
             return
         reason = f"it has the GUID {found.guid} and the checksum {found.checksum}"
+    except message.UnknownVersion as error:
+        disk.remove(path)
+        raise error.refusal(f"the message {name}") from error
     except message.Damaged as error:
         reason = str(error)
     disk.remove(path)

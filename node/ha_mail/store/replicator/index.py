@@ -6,10 +6,13 @@ Readers take no lock, as in Dovecot: the index file is replaced atomically and t
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import errno
+import re
 import struct
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from ha_mail.store.replicator import disk
@@ -22,6 +25,15 @@ APPEND, FLAG_UPDATE, HEADER_UPDATE, EXT_INTRO, EXT_HEADER_UPDATE = 0x2, 0x4, 0x2
 KEYWORD_UPDATE, KEYWORD_RESET, MODSEQ_UPDATE = 0x400, 0x800, 0x8000
 INDEX_DELETED, INDEX_UNDELETED, BOUNDARY = 0x20000, 0x40000, 0x80000
 TYPE_MASK, EXTERNAL = 0x0FFFFFFF, 0x10000000
+# These change neither messages nor flags: resets, records, increments and large headers of extensions; attributes.
+IGNORED_TYPES = (0x80, 0x200, 0x1000, 0x10000, 0x100000)
+KNOWN_TYPES = frozenset(
+    (
+        *(EXPUNGE, EXPUNGE_GUID, APPEND, FLAG_UPDATE, HEADER_UPDATE, EXT_INTRO, EXT_HEADER_UPDATE, KEYWORD_UPDATE),
+        *(KEYWORD_RESET, MODSEQ_UPDATE, INDEX_DELETED, INDEX_UNDELETED, BOUNDARY, *IGNORED_TYPES),
+    )
+)
+TRANSACTION_START = re.compile(rb"\x80\x80\x80\x83\x00\x00\x08[\x00\x10\x20\x30]")
 
 LOG_HEADER = struct.Struct("<BBHIIII")
 UIDVALIDITY_OFFSET, NEXT_UID_OFFSET = 24, 28
@@ -29,13 +41,18 @@ SYSTEM_FLAGS, DELETED_FLAG = 0x1F, 0x04
 NEW_EXTENSION = 0xFFFFFFFF
 SDBOX_EXTENSION, KEYWORDS_EXTENSION = b"dbox-hdr", b"keywords"
 
+Files = dict[str, bytes]  # those of a folder's index files that exist, by name
+
 
 class Unreadable(Exception):
     """The index is damaged, incomplete, or was replaced while it was read."""
 
 
 class UnknownFormat(Exception):
-    """The index was written by a Dovecot with another format, and must not be touched."""
+    """A file was written by a Dovecot with another format, and must not be touched."""
+
+    def __init__(self, found: str, expected: str) -> None:
+        super().__init__(f"found {found}, expected {expected}; install a release of ha-mail that supports this Dovecot")
 
 
 class Position(NamedTuple):
@@ -44,6 +61,9 @@ class Position(NamedTuple):
     sequence: int
     offset: int
     checksum: int  # of the log up to here: it tells this log from that of another folder or another history
+
+
+START = Position(0, 0, 0)
 
 
 class SnapshotPosition(NamedTuple):
@@ -61,6 +81,7 @@ class LogHeader(NamedTuple):
     index_id: int
     sequence: int
     previous_sequence: int  # 0 if this log starts from an empty folder
+    previous_offset: int
 
 
 @dataclasses.dataclass
@@ -74,7 +95,7 @@ class Index:
     keywords: dict[str, set[int]] = dataclasses.field(default_factory=dict)
     expunged: set[int] = dataclasses.field(default_factory=set)  # UIDs with an expunge record in the logs
     marked_deleted: bool = False
-    position: Position = Position(0, 0, 0)  # noqa: RUF009 - immutable
+    position: Position = START
     extensions: list[bytes] = dataclasses.field(default_factory=list)
 
     def keywords_of(self, uid: int) -> list[str]:
@@ -86,12 +107,12 @@ def log_header(log: bytes) -> LogHeader:
     """Parse the start of a log."""
     if len(log) < LOG_HEADER.size:
         raise Unreadable("the log has no header")
-    major, _minor, size, index_id, sequence, previous_sequence, _offset = LOG_HEADER.unpack_from(log)
-    if major == 2 and index_id:
-        raise UnknownFormat("found a transaction log of format 2, expected 1")
+    major, _minor, size, index_id, sequence, previous_sequence, previous_offset = LOG_HEADER.unpack_from(log)
+    if major > 1:
+        raise UnknownFormat(f"a transaction log of format {major}", "format 1")
     if major != 1 or not index_id or not LOG_HEADER.size <= size <= len(log):
         raise Unreadable("the header of the log is damaged")
-    return LogHeader(size, index_id, sequence, previous_sequence)
+    return LogHeader(size, index_id, sequence, previous_sequence, previous_offset)
 
 
 def _record_size(log: bytes, offset: int) -> int:
@@ -115,6 +136,29 @@ def records(log: bytes, offset: int) -> Iterator[tuple[int, bytes, int]]:
         if offset >= transaction_end:
             yield from pending
             pending = []
+
+
+def end_of_rebuild(log: bytes) -> int:
+    """Where the changes of users begin in a log that Dovecot has started anew."""
+    header = log_header(log)
+    first = None if header.previous_sequence else next(records(log, header.size), None)
+    if not first:
+        return header.size
+    return header.size + int.from_bytes(first[1][:4], "little") if first[0] == BOUNDARY else first[2]
+
+
+def _check_type(kind: int) -> None:
+    """Dovecot gives each type a bit of its own, so a known type with one bit flipped is no new type."""
+    if kind in KNOWN_TYPES:
+        return
+    if kind.bit_count() != 1 and any((kind ^ known).bit_count() == 1 for known in KNOWN_TYPES):
+        raise Unreadable("the type of a record of the log is damaged")
+    raise UnknownFormat(f"a log record of type {kind:#x}", "the types of Dovecot 2.4")
+
+
+def _has_records_after_damage(log: bytes, end: int) -> bool:
+    """Each transaction is on the disk before the next one is written, so a torn tail has at most one."""
+    return TRANSACTION_START.search(log, end + 1) is not None
 
 
 def _in_range(present: dict[int, int], first: int, last: int) -> list[int]:
@@ -194,6 +238,7 @@ def replay(index: Index, log: bytes, offset: int, expunges_only_until: int = 0) 
                 index.flags.pop(uid, None)
             if offset <= expunges_only_until:
                 continue
+            _check_type(kind)
             if kind == APPEND:
                 for uid, flags in struct.iter_unpack("<IB3x", body):
                     index.flags[uid] = flags & SYSTEM_FLAGS
@@ -217,8 +262,8 @@ def snapshot_position(content: bytes) -> SnapshotPosition:
     """Read it from the header of an index file."""
     if len(content) < 72:
         raise Unreadable("the index file has no header")
-    if content[0] == 8:
-        raise UnknownFormat("found an index of format 8, expected 7")
+    if content[0] not in (0, 7):
+        raise UnknownFormat(f"an index of format {content[0]}", "format 7")
     if content[0] != 7:
         raise Unreadable("the header of the index file is damaged")
     return SnapshotPosition(*struct.unpack_from("<I40xI4xI", content, 16))
@@ -255,18 +300,41 @@ def _snapshot(content: bytes) -> Index:
     return index
 
 
+@contextlib.contextmanager
+def reading() -> Iterator[None]:
+    """A bad sector in an index is damage to its folder, and not the failure of the whole disk."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno != errno.EIO:
+            raise
+        raise Unreadable("a file of the index cannot be read") from error
+
+
+def load(directory: str, names: Iterable[str] = (INDEX, LOG, OLD_LOG)) -> Files:
+    """In this order, no file is newer than the next one can explain."""
+    with reading():
+        return {name: content for name in names if (content := disk.read(f"{directory}/{name}"))}
+
+
 def read(directory: str) -> Index:
     """Read the current state of a folder."""
-    content = disk.read(f"{directory}/{INDEX}")
-    log = disk.read(f"{directory}/{LOG}") or b""
-    old_log = disk.read(f"{directory}/{OLD_LOG}") or b""
+    return parse(load(directory))
+
+
+def parse(files: Files, up_to_damage: bool = False) -> Index:
+    """The state that the files of a folder describe.
+
+    :param up_to_damage: take a log that is damaged in the middle for one that ends there
+    """
+    content, log, old_log = files.get(INDEX), files.get(LOG, b""), files.get(OLD_LOG, b"")
     header = log_header(log)
     logs = [(header, log)]
     try:
         old_header = log_header(old_log)
         if (old_header.index_id, old_header.sequence) == (header.index_id, header.sequence - 1):
             logs.insert(0, (old_header, old_log))
-    except Unreadable:
+    except (Unreadable, UnknownFormat):
         pass  # it is needed only if the index file is older than the log, which is checked below
     start = snapshot_position(content) if content else SnapshotPosition(header.index_id, 0, 0)
     if start.index_id != header.index_id or start.sequence > header.sequence:
@@ -291,21 +359,25 @@ def read(directory: str) -> Index:
         end = replay(index, log, header.size, 0 if complete else covered)
     if not complete or not index.uidvalidity or not index.guid.strip("0"):
         raise Unreadable("the index is incomplete")
+    if not up_to_damage and _has_records_after_damage(log, end):
+        raise Unreadable("the log is damaged in the middle")
     index.expunged -= index.flags.keys()
     index.position = Position(header.sequence, end, zlib.crc32(log[:end]))
     return index
 
 
 def _expunges(log: bytes, offset: int, next_uid: int) -> set[int]:
-    try:
-        return {uid for kind, body, _end in records(log, offset) for uid in _expunged(kind, body, next_uid)}
-    except struct.error:
-        return set()
+    expunged = set()
+    with contextlib.suppress(struct.error):
+        for kind, body, _end in records(log, offset):
+            _check_type(kind)
+            expunged.update(_expunged(kind, body, next_uid))
+    return expunged
 
 
 def read_log(directory: str, position: Position) -> bytes | None:
     """The whole log, if it continues from a position; otherwise None."""
-    log = disk.read(f"{directory}/{LOG}") or b""
+    log = load(directory, [LOG]).get(LOG, b"")
     return log if continues(log, position) else None
 
 
@@ -316,13 +388,14 @@ def continues(log: bytes, position: Position) -> bool:
 
 def read_changes(directory: str, position: Position) -> Index | None:
     """Only the messages that were added and expunged after a position; None if the whole index has to be read."""
-    log = read_log(directory, position)
-    if log is None:
-        return None
     changes = Index(next_uid=2**32)
     try:
+        if (log := read_log(directory, position)) is None:
+            return None
         end = replay(changes, log, position.offset)
     except Unreadable:
+        return None
+    if _has_records_after_damage(log, end):
         return None
     changes.position = Position(position.sequence, end, zlib.crc32(log[position.offset : end], position.checksum))
     return changes

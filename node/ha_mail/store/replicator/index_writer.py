@@ -12,7 +12,7 @@ import fcntl
 import os
 import struct
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ha_mail.store.replicator import disk, index
 
@@ -36,20 +36,29 @@ def transaction(records: bytes) -> bytes:
     return _record(index.BOUNDARY, struct.pack("<I", 12 + len(records))) + records
 
 
-def append(messages: Sequence[Appended]) -> bytes:
-    """Records that add messages, in ascending order of UIDs."""
-    if not messages:
-        return b""
+def _add_keywords(messages: Sequence[Appended]) -> bytes:
     holders: dict[str, list[bytes]] = {}
     for uid, _flags, keywords in messages:
         for keyword in keywords:
             holders.setdefault(keyword, []).append(struct.pack("<II", uid, uid))
-    records = _record(index.APPEND, b"".join(struct.pack("<IB3x", uid, flags) for uid, flags, _keywords in messages))
+    records = b""
     for keyword, ranges in holders.items():
         name = keyword.encode("latin-1")
         head = struct.pack("<BxH", 0, len(name)) + name + bytes(-len(name) % 4)
         records += _record(index.KEYWORD_UPDATE, head + b"".join(ranges))
     return records
+
+
+def append(messages: Sequence[Appended]) -> bytes:
+    """Records that add messages, in ascending order of UIDs."""
+    body = b"".join(struct.pack("<IB3x", uid, flags) for uid, flags, _keywords in messages)
+    return _record(index.APPEND, body) + _add_keywords(messages) if body else b""
+
+
+def add_flags(messages: Sequence[Appended]) -> bytes:
+    """Records that add flags and keywords to messages, in ascending order of UIDs."""
+    body = b"".join(struct.pack("<IIBB2x", uid, uid, flags, 0) for uid, flags, _keywords in messages if flags)
+    return (_record(index.FLAG_UPDATE, body) if body else b"") + _add_keywords(messages)
 
 
 def expunge(uids: Iterable[int]) -> bytes:
@@ -96,27 +105,40 @@ def new_log(guid: str, uidvalidity: int, records: bytes = b"") -> bytes:
 class LockedFolder:
     """A folder that no Dovecot process can change."""
 
-    def __init__(self, directory: str, descriptor: int) -> None:
-        self.descriptor = descriptor
+    def __init__(self, directory: str, descriptor: int, end_sessions: Callable[[], None]) -> None:
+        self.descriptor, self._end_sessions = descriptor, end_sessions
         self.index = index.read(directory)
-        # Under the lock, an incomplete transaction is what a crash or a full disk left.
-        if os.fstat(descriptor).st_size > self.index.position.offset:
-            os.ftruncate(descriptor, self.index.position.offset)
+        self._end = self.index.position.offset
+
+    def trim(self) -> None:
+        """Remove an incomplete transaction, which a crash or a full disk left.
+
+        It cannot stay, because Dovecot 2.4.1 would discard the whole log. But a session may have read or mapped these
+        bytes, and relies on a log that only grows, so the sessions end first.
+        """
+        if os.fstat(self.descriptor).st_size > self._end:
+            self._end_sessions()
+            os.ftruncate(self.descriptor, self._end)
 
     def commit(self, records: bytes) -> None:
         """Append one transaction durably."""
+        self.trim()
         if not records:
             return
-        content, size = transaction(records), os.fstat(self.descriptor).st_size
+        content = transaction(records)
         if os.write(self.descriptor, content) != len(content):
-            os.ftruncate(self.descriptor, size)
+            self.trim()
             raise OSError(errno.ENOSPC, "the transaction log was written only in part")
+        self._end += len(content)
         os.fdatasync(self.descriptor)
 
 
 @contextlib.contextmanager
-def locked(directory: str) -> Iterator[LockedFolder]:
-    """Lock a folder. The lock belongs to the open file, so other threads that read the log do not release it."""
+def locked(directory: str, end_sessions: Callable[[], None] = lambda: None) -> Iterator[LockedFolder]:
+    """Lock a folder. The lock belongs to the open file, so other threads that read the log do not release it.
+
+    :param end_sessions: needed to write to a mailbox that may have sessions
+    """
     path, deadline = f"{directory}/{index.LOG}", time.monotonic() + LOCK_TIMEOUT_SECONDS
     while True:
         try:
@@ -130,7 +152,7 @@ def locked(directory: str) -> Iterator[LockedFolder]:
             except (BlockingIOError, PermissionError, FileNotFoundError):
                 current = False
             if current:
-                yield LockedFolder(directory, descriptor)
+                yield LockedFolder(directory, descriptor, end_sessions)
                 return
         finally:
             os.close(descriptor)

@@ -9,11 +9,16 @@ import zlib
 from typing import NamedTuple
 
 from ha_mail import delivery
+from ha_mail.store.replicator import index
 
-HEADERS = re.compile(rb"[12] [^\n]*\n\x01\x02N .{8} ([0-9A-Fa-f]{16})[^\n]*\n")
+HEADERS = re.compile(rb"([0-9]+) ([^\n]*)\n(\x01\x02N .{8} ([0-9A-Fa-f]{16})[^\n]*\n)")
+VERSION = re.compile(rb"([0-9]{1,3}) ")
+KNOWN_VERSIONS = (b"1", b"2")
+# The size of the message header, and the time of creation. Dovecot takes a file with other values for corrupted.
+FIELDS = re.compile(rb"(?:A[0-9A-Fa-f]+ )?M([0-9A-Fa-f]+) C[0-9A-Fa-f]+(?: .*)?")
 METADATA_MAGIC = b"\n\x01\x03\n"
 DELIVERY_PREFIX = "d:"
-HEAD_BYTES, CHUNK_BYTES = 8192, 1 << 18
+HEAD_BYTES, CHUNK_BYTES, TAIL_BYTES = 8192, 1 << 18, 128
 
 
 class Damaged(Exception):
@@ -22,6 +27,14 @@ class Damaged(Exception):
 
 class ReadError(Damaged):
     """The disk reports an error, which may be temporary."""
+
+
+class UnknownVersion(Damaged):
+    """Damage if the message is known from an earlier reading, and otherwise the format of another Dovecot."""
+
+    def refusal(self, path: str) -> index.UnknownFormat:
+        """For a message that is not known."""
+        return index.UnknownFormat(f"{self} in {path}", "version 2")
 
 
 class Message(NamedTuple):
@@ -45,15 +58,31 @@ def creation_order(guid: str) -> int:
     return int.from_bytes(bytes.fromhex(guid[:16]), "little")
 
 
+def guid_hint(path: str) -> str:
+    """What looks like the GUID in the metadata of a damaged file, or nothing."""
+    try:
+        with open(path, "rb") as file:
+            file.seek(max(0, file.seek(0, 2) - TAIL_BYTES))
+            found = re.search(
+                rb"G([0-9a-f]{32})|([0-9a-f]{32})\n[BV\n]", file.read(TAIL_BYTES).rpartition(b"\x01\x03")[2]
+            )
+    except OSError:
+        return ""
+    return (found[1] or found[2]).decode() if found else ""
+
+
 def read(path: str, checksum: bool = True) -> Message:
     """Check the structure of a file; with ``checksum``, read all of it."""
     try:
         with open(path, "rb") as file:
             head = file.read(HEAD_BYTES)
-            headers = HEADERS.match(head)
-            if not headers:
+            version, headers = VERSION.match(head), HEADERS.match(head)
+            if version and version[1] not in KNOWN_VERSIONS:
+                raise UnknownVersion(f"a dbox file of version {version[1].decode()}")
+            fields = FIELDS.fullmatch(headers[2]) if version and headers else None
+            if not headers or not fields or int(fields[1], 16) != len(headers[3]):
                 raise Damaged("its header is damaged")
-            remaining, crc = int(headers[1], 16), 0
+            remaining, crc = int(headers[4], 16), 0
             end = min(headers.end() + remaining, file.seek(0, 2))
             file.seek(headers.end())
             while checksum and (chunk := file.read(min(remaining, CHUNK_BYTES))):

@@ -12,9 +12,9 @@ import hashlib
 import os
 import time
 
-from ha_mail.store.replicator import disk, index, index_writer, message
+from ha_mail.store.replicator import disk, index, index_check, index_writer, message
 from ha_mail.store.replicator.catalog import ARRIVING, RESTORED, Folder, Register, Row
-from ha_mail.store.replicator.home import SUBSCRIPTIONS, Listing, Named
+from ha_mail.store.replicator.home import SUBSCRIPTIONS, Listing, Named, has_same_index_file
 from ha_mail.store.replicator.mailbox import Mailbox
 
 # How long a folder may look damaged or gone because Dovecot is in the middle of creating, renaming or deleting it.
@@ -98,6 +98,7 @@ class _Pass:
         self.arriving = self.catalog.get(ARRIVING, {})
         self.folders: dict[str, Folder] = {}
         self.unreadable: dict[str, str] = {}
+        self.seals: dict[str, dict[str, index_check.Seal]] = {}
         self.added: set[str] = set()  # keys
         self.deleted = self.lost = self.needs_another = False
 
@@ -118,6 +119,7 @@ class _Pass:
                 if self.authority is not Authority.REPLICA or self.first:
                     self._update_registers(listing, deletions)
                 self.catalog.set_folders(self.folders)
+                self._store_seals()
                 self.catalog.set("files", listing.files)
                 self.catalog.set("observed", time.time())
                 if self.lost:
@@ -133,22 +135,31 @@ class _Pass:
             if known and known.stamp == stamp and guid not in self.folders:
                 self.folders[guid] = known
                 continue
-            changes = index.read_changes(directory, known.position) if known else None
-            if known and changes and guid not in self.folders:
+            changes = self._read_changes(guid, known, stamp) if known and guid not in self.folders else None
+            if known and changes:
                 uidvalidity = changes.uidvalidity or known.uidvalidity
                 self.folders[guid], changed[guid] = Folder(name, uidvalidity, changes.position, stamp), (changes, False)
                 continue
             try:
-                index_writer.finish_install(directory)
-                state = index.read(directory)
-                if state.guid in self.folders:
-                    raise index.Unreadable("another folder has the same GUID")
+                state = self._read_whole(directory, guid)
             except index.Unreadable:
                 if guid or self.home.uids(name):
                     self.unreadable[name] = guid
                 continue
+            except index.UnknownFormat as error:
+                error.args = (f"{directory}: {error}",)
+                raise
             self.folders[state.guid] = Folder(name, state.uidvalidity, state.position, stamp)
             self.mailbox.next_uids[state.guid], changed[state.guid] = state.next_uid, (state, True)
+        for guid in changed.keys() - self.before.keys():
+            name = self.folders[guid].name
+            if name in by_name and self._has_lost_its_guid(by_name[name], self.folders[guid]):
+                self.unreadable[name] = by_name[name]
+                del self.folders[guid], changed[guid]
+        self._settle_unreadable()
+        return changed
+
+    def _settle_unreadable(self) -> None:
         for name, guid in list(self.unreadable.items()):
             if self.wait and name not in self.mailbox.unreadable:
                 raise _Unsettled
@@ -157,8 +168,52 @@ class _Pass:
             elif guid in self.folders:
                 self.unreadable[name] = ""
             elif guid:
-                self.folders[guid] = self.before[guid]._replace(stamp="", position=index.Position(0, 0, 0))
-        return changed
+                self.folders[guid] = self.before[guid]._replace(stamp="")  # the position is what a repair goes by
+
+    def _read_changes(self, guid: str, known: Folder, stamp: str) -> index.Index | None:
+        """None if the whole index has to be read."""
+        directory = self.home.folder(known.name)
+        changes = index.read_changes(directory, known.position) if known.stamp else None
+        if changes and not has_same_index_file(stamp, known.stamp):
+            try:
+                self.seals[guid] = index_check.verify_seals(self.catalog, guid, directory)
+            except index.Unreadable:
+                return None
+        return changes
+
+    def _read_whole(self, directory: str, expected: str) -> index.Index:
+        """:param expected: the GUID that the folder of this name had"""
+        index_writer.finish_install(directory)
+        files = index.load(directory)
+        try:
+            state = index.parse(files)
+        except index.UnknownFormat:
+            if expected:  # the catalog may prove that it is damage
+                index_check.verify(self.catalog, expected, self.before[expected], directory, files)
+            raise
+        if state.guid in self.folders:
+            raise index.Unreadable("another folder has the same GUID")
+        known = self.before.get(state.guid, Folder("", 0, index.START, ""))
+        self.seals[state.guid] = index_check.verify(self.catalog, state.guid, known, directory, files)
+        return state
+
+    def _has_lost_its_guid(self, guid: str, found: Folder) -> bool:
+        """Whether what looks like a new folder is the one that had its name, with a damaged or rebuilt index."""
+        known = self.before[guid]
+        if guid in self.folders or not known.position.offset or guid in self.home.deleted_folders():
+            return False
+        if found.uidvalidity == known.uidvalidity:
+            return True
+        for uid in sorted(self.catalog.uids(guid) & self.home.uids(found.name))[:3]:
+            with contextlib.suppress(message.Damaged):
+                row, path = self.catalog.row(guid, uid), self.home.message(found.name, uid)
+                if row and row.guid == message.read(path, checksum=False).guid:
+                    return True
+        return False
+
+    def _store_seals(self) -> None:
+        for guid in self.seals.keys() & self.folders.keys():
+            index_check.store_seals(self.catalog, guid, self.seals[guid])
 
     def _deletions(self, gone: set[str]) -> set[str]:
         if not gone or self.authority is Authority.REPLICA:
@@ -196,13 +251,24 @@ class _Pass:
         missing -= {entry for entry in missing if entry[0] == guid and (whole or entry[1] in state.expunged)}
         absent = set(known & state.flags.keys()) - self.home.uids(name) if whole else set()
         for uid in sorted(state.flags.keys() - known):
+            path = self.home.message(name, uid)
             try:
-                self._add(guid, uid, message.read(self.home.message(name, uid), checksum=not self.first))
-            except message.Damaged:
+                self._add(guid, uid, message.read(path, checksum=not self.first))
+            except message.Damaged as error:
                 absent.add(uid)
+                if not self._add_damaged_copy(guid, uid, path) and isinstance(error, message.UnknownVersion):
+                    raise error.refusal(path) from error
         missing |= {(guid, uid) for uid in absent}
         # Usually the message was expunged after the index was read, which the next pass sees.
         self.needs_another |= bool(absent) and self.authority is Authority.PRIMARY
+
+    def _add_damaged_copy(self, folder: str, uid: int, path: str) -> bool:
+        """Dovecot moves a message without reading it. With a row, the other copies link their intact files."""
+        guid = message.guid_hint(path)
+        original = self.buried.get(guid) or next(iter(self.catalog.rows("guid = ? LIMIT 1", guid)), None)
+        if original:
+            self._add(folder, uid, message.Message(guid, "", original.checksum))
+        return original is not None
 
     def _add(self, folder: str, uid: int, found: message.Message) -> None:
         present = self.catalog.row(folder, uid)
@@ -347,7 +413,7 @@ class _NamedPass(_Pass):
             if len(found) != 1 or found[0][1].uidvalidity != uidvalidity:
                 return False
             (guid, known), stamp = found[0], self.home.stamp(name)
-            changes = index.read_changes(self.home.folder(name), known.position)
+            changes = self._read_changes(guid, known, stamp)
             if not changes or changes.expunged or changes.marked_deleted or changes.uidvalidity not in (0, uidvalidity):
                 return False
             if (changes.position, stamp) != (known.position, known.stamp):
@@ -357,6 +423,7 @@ class _NamedPass(_Pass):
                 for guid, changes in changed.items():
                     self._update_messages(guid, changes, whole=False)
                 self.catalog.advance_folders(self.folders)
+                self._store_seals()
                 if self.lost or self.mailbox.missing:
                     self.mailbox.forget_peers()
         return not self.needs_another

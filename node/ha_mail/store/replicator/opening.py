@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Container
-from typing import Any
+from collections.abc import Container
 
-from ha_mail import log
-from ha_mail.store.replicator import disk, index, index_writer, quarantine, uid_blocks
+from ha_mail.store.replicator import disk, index, index_check, index_repair, index_writer, quarantine, uid_blocks
 from ha_mail.store.replicator.catalog import ARRIVING, Register
 from ha_mail.store.replicator.home import MOVING_PREFIX
+from ha_mail.store.replicator.index_repair import AskReplica
 from ha_mail.store.replicator.mailbox import Mailbox, sync_token
 from ha_mail.store.replicator.observe import FOLDER, UIDVALIDITY, Authority, authority_of, observe
 from ha_mail.store.replicator.salvage import Editor, set_uidvalidity_counter
@@ -19,9 +18,6 @@ from ha_mail.store.replicator.uid_blocks import Promotion
 # The register that names the promotion after which the UIDs last jumped.
 FLOOR = "floor"
 UIDVALIDITY_GAP = 1000
-
-# Returns {"uidvalidity", "next_uid", "messages": {UID: [flags, keywords]}} of a folder from another copy, or None.
-AskReplica = Callable[[str], dict[str, Any] | None]
 
 
 def set_strays_aside(mailbox: Mailbox, authority: Authority) -> None:
@@ -57,21 +53,11 @@ def set_unknown_folders_aside(mailbox: Mailbox, names: Container[str]) -> None:
             del mailbox.unreadable[name]
 
 
-def _rebuild(mailbox: Mailbox, name: str, guid: str, ask_replica: AskReplica) -> None:
-    """Write a new index for the files of a folder. Dovecot would do that too, but lose the flags and the GUID."""
-    home, uids = mailbox.home, sorted(mailbox.home.uids(name))
-    theirs = (ask_replica(guid) if guid else None) or {}
-    log.warning(
-        f"{mailbox.name}: the index of {name!r} is damaged and is rebuilt, "
-        f"{'with the flags of the replica' if theirs else 'without flags'}"
-    )
-    messages = [(uid, *theirs.get("messages", {}).get(str(uid), (0, []))) for uid in uids]
-    highest = max(theirs.get("next_uid", 0), max(uids, default=0))
-    next_uid = uid_blocks.jump(highest, mailbox.catalog.get(uid_blocks.OFFSET, 0))
-    uidvalidity = theirs.get("uidvalidity") or set_uidvalidity_counter(mailbox)
-    records = index_writer.append(messages) + index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
-    content = index_writer.new_log(guid or os.urandom(16).hex(), uidvalidity, records)
-    index_writer.install(home.folder(name), {index.LOG: content})
+def _trim_logs(editor: Editor) -> None:
+    for folder in editor.catalog.folders().values():
+        if folder.stamp and os.path.getsize(f"{editor.home.folder(folder.name)}/{index.LOG}") > folder.position.offset:
+            with editor.locked(folder.name) as locked:
+                locked.trim()
 
 
 def repair(editor: Editor, ask_replica: AskReplica) -> None:
@@ -79,9 +65,10 @@ def repair(editor: Editor, ask_replica: AskReplica) -> None:
     mailbox = editor.mailbox
     if mailbox.unreadable:
         editor.exclude_sessions()
-        for name, guid in mailbox.unreadable.items():
-            _rebuild(mailbox, name, guid, ask_replica)
+        index_repair.repair(mailbox, ask_replica)
         observe(mailbox, Authority.PRIMARY, full=True)
+    _trim_logs(editor)
+    index_repair.add_owed_flags(editor, ask_replica)
     set_strays_aside(mailbox, Authority.PRIMARY)
     kept = quarantine.readable_entries(mailbox)
     for entry in kept:
@@ -128,6 +115,17 @@ def _is_as_synced(mailbox: Mailbox) -> bool:
     return bool(marks) and all(sync_token(mailbox.home, name.removeprefix("synced.")) for name in marks)
 
 
+def _has_damaged_index(mailbox: Mailbox) -> bool:
+    """Rot changes no stamp. This is the last moment at which it can be found before Dovecot finds it."""
+    try:
+        for guid, folder in mailbox.catalog.folders().items():
+            directory = mailbox.home.folder(folder.name)
+            index_check.verify(mailbox.catalog, guid, folder, directory, index.load(directory, [index.LOG]))
+    except index.Unreadable:
+        return True
+    return False
+
+
 def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica) -> None:
     """Needs the lock, and that the mailbox has no session. After a handover, little has to be done."""
     catalog, floor = mailbox.catalog, f"{promotion.seat} {promotion.floor}"
@@ -140,6 +138,11 @@ def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica
     unplanned = not previous or previous.value != floor
     is_intact = not unplanned or _is_as_synced(mailbox)
     observe(mailbox, authority, full=unplanned)
+    if not unplanned and _has_damaged_index(mailbox):
+        observe(mailbox, authority, full=True)
+    if needs_repair := any(mailbox.unreadable.values()):
+        index_repair.repair(mailbox, ask_replica, only_known=True)
+        observe(mailbox, authority, full=True)
     if unplanned:
         mailbox.home.drop_list_index()
         remove_unfinished_folders(mailbox)
@@ -153,6 +156,9 @@ def open_mailbox(mailbox: Mailbox, promotion: Promotion, ask_replica: AskReplica
         repair(Editor(mailbox, lambda: None), ask_replica)
     else:
         set_uidvalidity_counter(mailbox)
+        if needs_repair:
+            mailbox.home.drop_list_index()
+            _trim_logs(Editor(mailbox, lambda: None))
     with catalog.transaction():
         catalog.set(ARRIVING, {})
         if unplanned:

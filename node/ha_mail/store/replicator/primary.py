@@ -11,9 +11,11 @@ from collections.abc import Iterator
 from typing import Any
 
 from ha_mail.store.replicator import (
+    index_repair,
     opening,
     scrub,
     stores,
+    transfer,
     uid_blocks,
     wire,
 )
@@ -103,12 +105,8 @@ class Primary:
         if self.sessions.opened(copy.name) == (seat, state.term) and copy.served:
             return
 
-        def ask_replica(folder: str) -> Any:
-            for link in reversed(self.targets(seat)):
-                with contextlib.suppress(wire.Unavailable, wire.Failed):
-                    if link.is_up(time.monotonic()):
-                        return self.call(link, copy.name, seat, ("flags", {"folder": folder}, []))[0]
-            return None
+        def ask_replica(folder: str) -> index_repair.Theirs | None:
+            return index_repair.ask(map(transfer.checked, self._copies(copy.name, seat).values()), folder)
 
         settings = self.settings
         block = uid_blocks.block_of(settings.node, settings.seats[seat], settings.members, settings.far)

@@ -98,8 +98,14 @@ def _set_aside(mailbox: Mailbox, row: Row, name: str, path: str, details: list[o
     )
 
 
-def _set_torn_aside(home: Home, path: str) -> None:
-    directory = f"{home.state}/removed"
+def _set_unlisted_aside(mailbox: Mailbox, row: Row, name: str, path: str, error: message.Damaged) -> None:
+    """For a file that the catalog never had."""
+    if isinstance(error, message.UnknownVersion):
+        raise error.refusal(path) from error
+    if isinstance(error, message.ReadError):
+        _set_aside(mailbox, row, name, path, None)
+        return
+    directory = f"{mailbox.home.state}/removed"
     disk.make_directory(directory)
     # Named by its inode, so that a repeated sync adds no second link.
     with contextlib.suppress(FileExistsError):
@@ -179,10 +185,10 @@ def keep(mailbox: Mailbox, folder: str, folder_name: str, uids: Iterable[int], v
         try:
             found = message.read(path, checksum=False)
         except message.Damaged as error:
-            if os.path.exists(path) and (row or isinstance(error, message.ReadError)):
-                _set_aside(mailbox, row or Row(folder, uid, "", "", None), name, path, details_of(row) if row else None)
+            if row and os.path.exists(path):
+                _set_aside(mailbox, row, name, path, details_of(row))
             elif os.path.exists(path):
-                _set_torn_aside(home, path)
+                _set_unlisted_aside(mailbox, Row(folder, uid, "", "", None), name, path, error)
             continue
         if not row or row.guid != found.guid:
             row = Row(folder, uid, found.guid, "", None)

@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ha_mail.store.replicator import disk, index, index_writer, opening, quarantine, scrub, transfer
+from ha_mail.store.replicator import disk, index, index_check, index_writer, opening, quarantine, scrub, transfer
 from ha_mail.store.replicator.catalog import ARRIVING, Folder, Register, Row
 from ha_mail.store.replicator.home import MOVING_PREFIX, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, Incoming, name_of
@@ -106,7 +106,7 @@ class Replica:
             "kept": bool(disk.names(f"{self.home.state}/kept")),
             "folders": {
                 guid: {
-                    "position": folder.position,
+                    "position": index.START if folder.name in mailbox.unreadable else folder.position,
                     "next_uid": mailbox.next_uids.get(guid, 0),
                     "rows": rows_digest(mailbox, guid),
                 }
@@ -149,12 +149,24 @@ class Replica:
             raise
 
     def flags(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
-        """What the primary needs to rebuild a damaged index."""
-        with contextlib.suppress(KeyError, index.Unreadable):
-            state = index.read(self.home.folder(self._names()[arguments["folder"]]))
-            if state.guid == arguments["folder"]:
-                messages = {uid: (flags, state.keywords_of(uid)) for uid, flags in state.flags.items()}
-                return {"uidvalidity": state.uidvalidity, "next_uid": state.next_uid, "messages": messages}, []
+        """What the primary needs to repair a damaged index, unless ours is damaged too."""
+        catalog, guid = self.mailbox.catalog, arguments["folder"]
+        with contextlib.suppress(index.Unreadable):
+            if folder := catalog.folder(guid):
+                directory = self.home.folder(folder.name)
+                files = index.load(directory)
+                index_check.verify(catalog, guid, folder, directory, files)
+                state = index.parse(files)
+                if state.guid == guid:
+                    files[index.LOG] = files[index.LOG][: state.position.offset]
+                    files = files if arguments.get("files") else {}
+                    return {
+                        "uidvalidity": state.uidvalidity,
+                        "next_uid": state.next_uid,
+                        "messages": {uid: (flags, state.keywords_of(uid)) for uid, flags in state.flags.items()},
+                        "position": state.position,
+                        "files": list(files),
+                    }, list(files.values())
         return None, []
 
     def count(self, _arguments: Arguments, _contents: list[bytes]) -> Reply:
@@ -266,6 +278,11 @@ class Replica:
     def _receive(self, arguments: Arguments, contents: list[bytes]) -> dict[tuple[str, ...], bytes]:
         """Store the messages that came with a request, and return all its parts."""
         parts = dict(zip(map(tuple, arguments["parts"]), contents, strict=True))
+        for (kind, name, file), content in parts.items():
+            if kind == "index" and file == index.INDEX:
+                index.snapshot_position(content)  # refuses another format
+            elif kind == "index" and file == index.LOG and "start" not in arguments["folders"][name]:
+                index.log_header(content)
         inline = {name: content for (kind, name, _file), content in parts.items() if kind == "message"}
         if inline:
             self.incoming.store([(name, 0, True) for name in inline], list(inline.values()))
@@ -357,18 +374,27 @@ class Replica:
     def _write_indexes(self, wanted: dict[str, dict[str, Any]], parts: dict[tuple[str, ...], bytes]) -> None:
         for guid, folder in wanted.items():
             if files := {file: parts["index", guid, file] for file in folder.get("files", [])}:
-                self._write_index(self.home.folder(folder["name"]), folder, files)
+                directory = self.home.folder(folder["name"])
+                if "start" in folder:
+                    self._extend_log(directory, folder["start"], files[index.LOG])
+                else:
+                    self._install_index(guid, directory, files)
 
-    def _write_index(self, directory: str, folder: dict[str, Any], files: dict[str, bytes]) -> None:
-        if "start" not in folder:
-            index_writer.install(directory, files)
-            return
+    def _install_index(self, guid: str, directory: str, files: index.Files) -> None:
+        catalog = self.mailbox.catalog
+        if (known := catalog.folder(guid)) and not index_check.has_history(files, known.position):
+            index_check.forget(catalog, guid)
+        index_writer.install(directory, files)
+        with catalog.transaction():
+            index_check.store_seals(catalog, guid, index_check.current_seals(directory))
+
+    def _extend_log(self, directory: str, start: int, records: bytes) -> None:
         # The index refers to offsets in the primary's cache, which stays there.
         disk.remove(f"{directory}/{index.CACHE}")
         with open(f"{directory}/{index.LOG}", "r+b") as file:
-            file.truncate(folder["start"])
-            file.seek(folder["start"])
-            file.write(files[index.LOG])
+            file.truncate(start)
+            file.seek(start)
+            file.write(records)
             file.flush()
             os.fdatasync(file.fileno())
 

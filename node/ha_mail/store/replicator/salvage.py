@@ -55,6 +55,10 @@ class Editor:
         """Of the folders, by GUID."""
         return {guid: folder.name for guid, folder in self.catalog.folders().items()}
 
+    def locked(self, name: str) -> contextlib.AbstractContextManager[index_writer.LockedFolder]:
+        """Lock a folder for a change beside running sessions."""
+        return index_writer.locked(self.home.folder(name), self._end_sessions)
+
     def _observe(self) -> None:
         observe(self.mailbox, Authority.PRIMARY)
 
@@ -98,7 +102,7 @@ class Editor:
     def restore_file(self, folder: str, uid: int, source: str) -> None:
         """Put back the file of a message that the index still lists, under its UID."""
         name = self.names()[folder]
-        with index_writer.locked(self.home.folder(name)) as locked:
+        with self.locked(name) as locked:
             if locked.index.guid == folder and uid in locked.index.flags:
                 path = self.home.message(name, uid)
                 with contextlib.suppress(FileNotFoundError):
@@ -130,7 +134,7 @@ class Editor:
 
     def _append(self, name: str, entries: list[Kept], path_of: Callable[[Kept], str]) -> None:
         checksums = [message.read(path_of(entry)).checksum for entry in entries]
-        with index_writer.locked(self.home.folder(name)) as locked:
+        with self.locked(name) as locked:
             folder = locked.index.guid
             first = max(locked.index.next_uid, max(self.home.uids(name), default=0) + 1)
             # The rows come first. After a crash the message is then known by its old id, and not salvaged twice.
@@ -149,7 +153,7 @@ class Editor:
 
     def _remove(self, folder: str, uids: list[int], label: str) -> None:
         name = self.names()[folder]
-        with index_writer.locked(self.home.folder(name)) as locked:
+        with self.locked(name) as locked:
             if locked.index.guid != folder:
                 raise OSError(errno.ESTALE, f"the folder {name!r} was replaced meanwhile")
             locked.commit(index_writer.expunge(uid for uid in uids if uid in locked.index.flags))
@@ -189,7 +193,7 @@ class Editor:
             )
             self.exclude_sessions()
             records += index_writer.set_uidvalidity(set_uidvalidity_counter(self.mailbox))
-        with index_writer.locked(self.home.folder(name)) as locked:
+        with self.locked(name) as locked:
             locked.commit(records)
 
     def newer(self, theirs: dict[str, Register], prefix: str) -> dict[str, Register]:

@@ -16,9 +16,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, message, opening, quarantine, scrub, transfer
+from ha_mail.store.replicator import index, index_check, index_repair, message, opening, quarantine, scrub, transfer
 from ha_mail.store.replicator.catalog import Folder, Register, Row
-from ha_mail.store.replicator.file_repair import FileRepair, Place
+from ha_mail.store.replicator.file_repair import FileRepair, Place, repair_small_files
 from ha_mail.store.replicator.home import Named, restamp
 from ha_mail.store.replicator.incoming import CHUNK_BYTES, CHUNK_FILES, Incoming, Piece, name_of
 from ha_mail.store.replicator.index import Position
@@ -84,7 +84,7 @@ def _layout(folders: dict[str, Folder]) -> dict[str, tuple[str, Position]]:
 
 
 class Sync:
-    """One run. The lock of the mailbox is never held while the other node is asked, except to rebuild an index."""
+    """One run. The lock of the mailbox is never held while the other node is asked, except to repair an index."""
 
     def __init__(self, mailbox: Mailbox, peer: str, call: Call, host: Host) -> None:
         self.mailbox, self.home, self.peer, self.host = mailbox, mailbox.home, peer, host
@@ -179,16 +179,18 @@ class Sync:
         with self._locked(full=True):
             yield Editor(self.mailbox, self.host.end_sessions)
 
-    def _copies(self) -> dict[str, Call]:
-        return {self.peer: self.call} | {name: transfer.checked(call) for name, call in self.host.others().items()}
+    def _others(self) -> dict[str, Call]:
+        return {name: transfer.checked(call) for name, call in self.host.others().items()}
 
-    def _ask_flags(self, folder: str) -> Any:
-        return self.call("flags", {"folder": folder}, [])[0]
+    def _ask_index(self, folder: str) -> index_repair.Theirs | None:
+        """If the peer fails, so does the sync: a repair without it would be the worse one."""
+        reply = self.call("flags", {"folder": folder, "files": True}, [])
+        return index_repair.ask([lambda *_request: reply, *self._others().values()], folder)
 
     def _compare(self) -> Remote:
         summary, contents = self.call("describe", {}, [])
         with self._locked(full=True):
-            opening.repair(Editor(self.mailbox, self.host.end_sessions), self._ask_flags)
+            opening.repair(Editor(self.mailbox, self.host.end_sessions), self._ask_index)
             catalog = self.mailbox.catalog
             remote = Remote(
                 summary,
@@ -209,6 +211,7 @@ class Sync:
             remote.tombstones = self.call("tombstones", {}, [])[0]
         try:
             self._learn_checksums(remote)
+            self.repaired += repair_small_files(self.mailbox, remote.files, self._others().values())
             self._repair_files()
             self._merge(remote)
         finally:
@@ -232,7 +235,9 @@ class Sync:
     def _repair_files(self) -> None:
         if not self.mailbox.missing and not self.damaged_here:
             return
-        outcome = FileRepair(self.mailbox, self.incoming, self._editing).run(self.damaged_here, self._copies())
+        outcome = FileRepair(self.mailbox, self.incoming, self._editing).run(
+            self.damaged_here, {self.peer: self.call} | self._others()
+        )
         self.repaired += outcome.repaired
         deferred = [row.key for place, row in outcome.deferred.items() if place not in self.deferred]
         self.lost += outcome.lost + deferred
@@ -463,12 +468,12 @@ class Sync:
         if content and theirs and theirs.offset <= ours.offset and index.continues(content, theirs):
             entry["start"], files = theirs.offset, {index.LOG: content[theirs.offset : ours.offset]}
         else:
-            snapshot = disk.read(f"{directory}/{index.INDEX}")
-            previous = disk.read(f"{directory}/{index.OLD_LOG}")
-            content = index.read_log(directory, ours)
-            if not content or (snapshot and index.snapshot_position(snapshot)[1:] > ours[:2]):
+            files = index.load(directory)
+            snapshot, content = files.get(index.INDEX), files.get(index.LOG, b"")
+            if not index.continues(content, ours) or (snapshot and index.snapshot_position(snapshot)[1:] > ours[:2]):
                 raise Busy(f"the index of {entry['name']!r} was rewritten while it was read")
-            files = {index.LOG: content[: ours.offset], index.INDEX: snapshot or b"", index.OLD_LOG: previous or b""}
+            index_check.verify_seals(self.mailbox.catalog, guid, directory)
+            files[index.LOG] = content[: ours.offset]
         entry["files"] = [name for name, content in files.items() if content]
         for name in entry["files"]:
             request.attach("index", guid, name, files[name])
