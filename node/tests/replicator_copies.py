@@ -86,6 +86,7 @@ class Copy:
         """Returns the ids of lost messages."""
         runs = [self.syncing(other) for other in others]
         for run in runs:
+            run.verify_catalogs()
             run.scrub(lambda _size: None)
         return [name for run in runs for name in run.lost]
 

@@ -59,9 +59,13 @@ def test_the_scrub_undoes_random_bit_flips(tmp_path, seed):
         victim.restart()
         home = pathlib.Path(victim.home.path)
         patterns = ["mail/**/u.*", "mail/**/dovecot.index", "mail/**/dovecot.index.log*", *SMALL_FILES]
-        patterns += [".replication/catalog.sqlite"] * int(os.environ.get("CATALOG", "0")) + [".replication/synced.*"]
-        for pattern in chance.sample(patterns, 2):
+        # The catalog is the evidence for damage to the other files, so it is damaged alone.
+        is_catalog = chance.random() < 0.25
+        for pattern in (
+            [".replication/catalog.sqlite"] if is_catalog else chance.sample([*patterns, ".replication/synced.*"], 2)
+        ):
             path = chance.choice(sorted(home.glob(pattern)))
-            flip(path, chance.randrange(path.stat().st_size), chance.randrange(8))
+            offsets = [offset for offset, byte in enumerate(path.read_bytes()) if byte or not is_catalog]
+            flip(path, chance.choice(offsets), chance.randrange(8))
         assert primary.scrub(replica) == []
         assert everything(primary) == everything(replica) == expected

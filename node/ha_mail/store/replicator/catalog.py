@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from ha_mail.store.replicator import disk
 from ha_mail.store.replicator.index import Position
-from ha_mail.store.replicator.message import Message
+from ha_mail.store.replicator.message import DELIVERY_PREFIX, Message
 
 FORMAT = 1
 SCHEMA = f"""
@@ -47,9 +47,14 @@ FOLDER_REMOVED = "folder removed"
 # The stamp of every folder in the setting "folders", until the previous release has observed the mailbox.
 UNREAD = "unread"
 FOLDER_COLUMNS = "guid, name, uidvalidity, log_sequence, log_offset, log_checksum, stamp"
+LIST_COLUMNS = "SELECT t.name, c.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table'"
+LIST_JSON = "SELECT value FROM settings UNION ALL SELECT key FROM registers UNION ALL SELECT value FROM registers"
 COLUMNS = "folder, uid, guid, id, checksum"
 # Marks the id of a message that was stored again on purpose after its deletion, as a restore does.
 RESTORED = "restored:"
+# Starts the id of a delivery that was moved or copied, which goes on with the delivery's id and the file's key. With
+# the key, no two files share a tombstone: after opposite moves on two copies, that would destroy both.
+FILED = "filed:"
 # The setting with the ids of salvaged messages, and the GUIDs of new folders, while a sync writes their files.
 ARRIVING = "arriving"
 # With a folder's GUID, the setting with the checksums of its index file and its previous log.
@@ -62,13 +67,29 @@ class Row(NamedTuple):
     folder: str  # GUID
     uid: int
     guid: str
-    id: str  # its key, its delivery id, or the id that it had before it was salvaged
+    id: str  # its key, its delivery id, either with FILED, or the id that it had before it was salvaged
     checksum: int | None
 
     @property
     def key(self) -> str:
         """Names this file on every copy."""
         return f"{self.folder}.{self.uid}.{self.guid}"
+
+    @property
+    def delivery(self) -> str:
+        """The id of the delivery that this message is, or was moved or copied from; empty if none is known."""
+        if self.id.startswith(FILED):
+            return self.id.removeprefix(FILED).rpartition("|")[0]
+        return self.id if self.id.startswith(DELIVERY_PREFIX) else ""
+
+    @property
+    def is_named_by_place(self) -> bool:
+        """Whether any copy that sees the file here gives it this id, or at least one with the same key."""
+        return self.id in (self.key, self.filed_id(self.delivery))
+
+    def filed_id(self, delivery: str) -> str:
+        """For a file that comes from a delivery."""
+        return f"{FILED}{delivery}|{self.key}"
 
     def matches(self, found: Message) -> bool:
         """Whether a file is this message, and unchanged as far as the row can tell."""
@@ -173,6 +194,28 @@ class Catalog:
                 self.database.execute("ROLLBACK")
             raise
 
+    def is_intact(self) -> bool:
+        """Read all of it. SQLite has no checksums, but every id is stored in a table and in an index."""
+        with contextlib.closing(sqlite3.connect(":memory:")) as fresh:
+            fresh.executescript(SCHEMA + FOLDER_SCHEMA)
+            expected = fresh.execute(LIST_COLUMNS).fetchall()
+        try:
+            with contextlib.closing(sqlite3.connect(self.path)) as reader:  # with a cache of the usual size
+                if reader.execute("PRAGMA integrity_check(1)").fetchone() != ("ok",):
+                    return False
+                if not set(expected) <= set(reader.execute(LIST_COLUMNS)):
+                    return False
+                reader.text_factory = bytes.decode
+                for (text,) in reader.execute(LIST_JSON):
+                    json.loads(text)
+        except (ValueError, TypeError):
+            return False
+        except sqlite3.Error as error:
+            if not is_corruption(error):
+                raise
+            return False
+        return True
+
     def flush(self) -> None:
         """Make all transactions so far survive a power cut."""
         disk.sync(f"{self.path}-wal")
@@ -271,6 +314,11 @@ class Catalog:
     def row(self, folder: str, uid: int) -> Row | None:
         """One message."""
         return next(iter(self.rows("folder = ? AND uid = ?", folder, uid)), None)
+
+    def filed(self, delivery: str) -> list[Row]:
+        """The messages that were moved or copied from a delivery."""
+        rows = self.rows("id > ? AND id < ?", f"{FILED}{delivery}|", f"{FILED}{delivery}}}")
+        return [row for row in rows if row.delivery == delivery]
 
     def uids(self, folder: str) -> frozenset[int]:
         """The UIDs in a folder."""

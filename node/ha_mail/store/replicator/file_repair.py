@@ -76,6 +76,7 @@ class FileRepair:
         self.mailbox, self.home, self.incoming, self.editing = mailbox, mailbox.home, incoming, editing
         self.wanted: dict[Place, Row | None] = {}  # None: the catalog never had the message
         self.sources: dict[Place, tuple[str, Row]] = {}
+        self.listed: dict[Place, list[Row]] = {}  # what the other catalogs have at those places
         self.unasked: list[str] = []
         self.outcome = Outcome()
 
@@ -119,6 +120,7 @@ class FileRepair:
         for row in by_place.values():
             by_guid.setdefault(row.guid, []).append(row)
         for place, ours in wanted.items():
+            self.listed.setdefault(place, []).extend([by_place[place]] if place in by_place else [])
             # Imported messages may differ although they have one GUID, so only a checksum identifies one elsewhere.
             twins = by_guid.get(ours.guid, []) if ours and ours.checksum is not None else []
             for theirs in dict.fromkeys([by_place.get(place), by_place.get(ours[:2]) if ours else None, *twins]):
@@ -178,8 +180,11 @@ class FileRepair:
             log.error(f"{what}. Only {' and '.join(self.unasked)} may have it intact; scrub again when that answers")
             self.outcome.deferred[place] = row
             return True
-        log.error(f"{what}, and no copy has it intact; it stays as it is")
-        self.outcome.lost.append(row.key)
+        if any((other.guid, other.checksum) == (found.guid, found.checksum) for other in self.listed.get(place, ())):
+            self.outcome.repaired += 1  # the damage was in our catalog
+        else:
+            log.error(f"{what}, and no copy has it intact; it stays as it is")
+            self.outcome.lost.append(row.key)
         with self.mailbox.catalog.transaction():
             changed = row._replace(guid=found.guid, checksum=found.checksum)
             self.mailbox.catalog.add([changed if row.guid == found.guid else changed._replace(id=changed.key)])

@@ -54,10 +54,14 @@ class Mailbox:
                 yield
             except sqlite3.Error as error:
                 if self._catalog and catalog.is_corruption(error):
-                    self._catalog.discard()
-                    self._catalog = None
-                    self._drop_marks()
+                    self.discard_catalog()
                 raise
+
+    def discard_catalog(self) -> None:
+        """Set it aside. Needs the lock."""
+        self.catalog.discard()
+        self._catalog = None
+        self._drop_marks()
 
     def close(self) -> None:
         """Release the catalog."""

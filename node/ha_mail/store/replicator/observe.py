@@ -316,10 +316,12 @@ class _Pass:
             return str(self.arriving["ids"][row.key])
         if self.authority is not Authority.REPLICA and self.catalog.has_tombstone(row.key):
             return f"{RESTORED}{os.urandom(12).hex()}"
-        if not delivery or self.first:
+        if self.first:
             return row.key
-        is_part = self._is_part_of_delivery(row, delivery, original)
+        is_part = bool(delivery) and self._is_part_of_delivery(row, delivery, original)
         if original and not is_part:
+            return row.filed_id(original.delivery) if original.delivery else row.key
+        if not delivery:
             return row.key
         identity = f"{delivery} {row.folder}" if is_part else delivery
         return row.key if self.catalog.has_tombstone(identity) or self.catalog.rows("id = ?", identity) else identity

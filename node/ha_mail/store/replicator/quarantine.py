@@ -19,7 +19,7 @@ from typing import NamedTuple
 
 from ha_mail import log
 from ha_mail.store.replicator import disk, index, message
-from ha_mail.store.replicator.catalog import ARRIVING, Register, Row
+from ha_mail.store.replicator.catalog import ARRIVING, FILED, Register, Row
 from ha_mail.store.replicator.home import MESSAGE_FILE, MOVING_PREFIX, Home
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.observe import FOLDER
@@ -225,10 +225,13 @@ def is_present(mailbox: Mailbox, entry: Kept, names: dict[str, str]) -> bool:
             return True
         # The folder was rebuilt under another GUID, or an earlier release renumbered the message.
         in_place = row.folder == entry.folder or (entry.folder not in names and names[row.folder] == entry.folder_name)
-        salvaged = row.id != row.key and row.id.endswith(row.guid)
+        if row.guid != entry.guid:
+            return in_place  # a replay of the same delivery, which the user filed in the same folder
+        salvaged = not row.is_named_by_place and row.id.endswith(row.guid)
         return in_place and not salvaged and not (row.folder == entry.folder and row.uid in entry.siblings)
 
-    for row in mailbox.catalog.rows("id = ? OR guid = ?", entry.id, entry.guid):
+    filed = mailbox.catalog.filed(entry.row.delivery) if entry.id.startswith(FILED) else []
+    for row in mailbox.catalog.rows("id = ? OR guid = ?", entry.id, entry.guid) + filed:
         with contextlib.suppress(message.Damaged):
             if is_same(row) and row.matches(message.read(mailbox.home.message(names[row.folder], row.uid))):
                 return True

@@ -181,6 +181,8 @@ class Replica:
 
     def verify(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
         """Read the next message files."""
+        if arguments.get("catalog"):
+            scrub.verify_catalog(self.mailbox)
         return scrub.verify(self.mailbox, arguments["after"], fill_checksums=False), []
 
     def purge(self, arguments: Arguments, _contents: list[bytes]) -> Reply:
@@ -304,7 +306,7 @@ class Replica:
     def _announce(self, added: list[Row], new_folders: dict[str, str]) -> None:
         """Store what the files alone would not tell if this apply were interrupted."""
         catalog = self.mailbox.catalog
-        ids = {row.key: row.id for row in added if row.id != row.key and not DELIVERY_ID.fullmatch(row.id)}
+        ids = {row.key: row.id for row in added if not row.is_named_by_place and not DELIVERY_ID.fullmatch(row.id)}
         self.mailbox.set_served(False)
         if ids or new_folders:
             with catalog.transaction():

@@ -7,6 +7,7 @@ import shutil
 import time
 from typing import Any
 
+from ha_mail import log
 from ha_mail.store.replicator import disk, message, set_aside
 from ha_mail.store.replicator.mailbox import Mailbox
 
@@ -55,6 +56,13 @@ def verify(mailbox: Mailbox, after: list[Any], fill_checksums: bool) -> dict[str
         "bytes": size,
         "last": last,
     }
+
+
+def verify_catalog(mailbox: Mailbox) -> None:
+    """Set a damaged catalog aside. The files and the other copies refill it. Needs the lock."""
+    if not mailbox.catalog.is_intact():
+        log.error(f"{mailbox.name}: the catalog is damaged, and is built again")
+        mailbox.discard_catalog()
 
 
 def needs_replay(mailbox: Mailbox, lost: list[str], recurring: set[str]) -> bool:

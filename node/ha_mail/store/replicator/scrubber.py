@@ -34,6 +34,9 @@ def _scrub(primary: Primary, mailbox: str, seat: str, pause: Callable[[int], Non
     # The other site may be down for weeks.
     targets = [link for link in everywhere if not link.member.far or link.is_in_sync(seat)]
     for link in targets:
+        if os.path.isfile(f"{primary.settings.root}/{mailbox}/.replication/catalog.sqlite"):
+            with primary.syncing(mailbox, seat, link.name) as sync:
+                sync.verify_catalogs()
         primary.sync(mailbox, seat, link.name, compare=False)
     if not targets or not os.path.isdir(f"{primary.settings.root}/{mailbox}"):
         return result

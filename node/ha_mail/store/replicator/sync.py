@@ -127,6 +127,12 @@ class Sync:
         finally:
             self.named = None
 
+    def verify_catalogs(self) -> None:
+        """Before a scrub, which relies on both."""
+        with self.mailbox.locked():
+            scrub.verify_catalog(self.mailbox)
+        self.call("verify", {"after": ("~", 0), "catalog": True}, [])  # after every folder, so that no file is read
+
     def scrub(self, pause: Callable[[int], None], fill_checksums: bool = True) -> None:
         """Read every message on both copies, and repair what is damaged.
 
