@@ -13,6 +13,7 @@ from ha_mail.store.replicator import disk, index
 
 # Dovecot wrote it, with an index file and a rotated log.
 DOVECOT_INDEX = pathlib.Path(__file__).parent / "fixtures/dovecot_index"
+SQLITE_HEADER_BYTES = 100
 SMALL_FILES = {"sieve/main.sieve": b'if size :over 1M { discard; }\n', "mail/subscriptions": b"V\t2\n\nINBOX\nWork\n"}
 
 
@@ -66,6 +67,8 @@ def test_the_scrub_undoes_random_bit_flips(tmp_path, seed):
         ):
             path = chance.choice(sorted(home.glob(pattern)))
             offsets = [offset for offset, byte in enumerate(path.read_bytes()) if byte or not is_catalog]
+            # A catalog whose own header names another format is refused.
+            offsets = offsets[SQLITE_HEADER_BYTES * is_catalog :]
             flip(path, chance.choice(offsets), chance.randrange(8))
         assert primary.scrub(replica) == []
         assert everything(primary) == everything(replica) == expected

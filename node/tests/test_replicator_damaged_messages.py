@@ -95,6 +95,13 @@ def test_after_the_loss_of_the_catalog_the_checksum_of_the_replica_counts(pair):
     assert content(primary) == content(replica) == good
 
 
+def test_a_damaged_checksum_in_the_catalog_loses_nothing(pair):
+    primary, replica = pair
+    primary.mailbox.catalog.database.execute("UPDATE messages SET checksum = checksum + 1")
+    assert primary.scrub(replica) == []
+    assert primary.mailbox.catalog.rows("1") == replica.mailbox.catalog.rows("1")
+
+
 def damaging(operation, times):
     """A network that flips a bit in the text of messages."""
 

@@ -119,8 +119,8 @@ class Catalog:
         self.path = path
         try:
             self._connect()
-        except sqlite3.DatabaseError as error:
-            if not is_corruption(error):
+        except (sqlite3.DatabaseError, ValueError) as error:
+            if isinstance(error, sqlite3.DatabaseError) and not is_corruption(error):
                 raise
             self.discard()
             self._connect()
@@ -201,11 +201,12 @@ class Catalog:
             expected = fresh.execute(LIST_COLUMNS).fetchall()
         try:
             with contextlib.closing(sqlite3.connect(self.path)) as reader:  # with a cache of the usual size
+                reader.text_factory = bytes.decode  # so that damaged text raises a ValueError
                 if reader.execute("PRAGMA integrity_check(1)").fetchone() != ("ok",):
                     return False
                 if not set(expected) <= set(reader.execute(LIST_COLUMNS)):
                     return False
-                reader.text_factory = bytes.decode
+                reader.execute("SELECT * FROM folders").fetchall()
                 for (text,) in reader.execute(LIST_JSON):
                     json.loads(text)
         except (ValueError, TypeError):

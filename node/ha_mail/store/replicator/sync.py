@@ -216,7 +216,7 @@ class Sync:
         if not same_tombstones:
             remote.tombstones = self.call("tombstones", {}, [])[0]
         try:
-            self._learn_checksums(remote)
+            self._compare_checksums(remote)
             self.repaired += repair_small_files(self.mailbox, remote.files, self._others().values())
             self._repair_files()
             self._merge(remote)
@@ -224,16 +224,20 @@ class Sync:
             self.incoming.clear()
         return remote
 
-    def _learn_checksums(self, remote: Remote) -> None:
-        """After our catalog was lost, the other copy's checksums are older than any that we could compute."""
+    def _compare_checksums(self, remote: Remote) -> None:
+        """Ours are about to replace the peer's. So take those that we lack, and verify those that differ."""
         with self.mailbox.locked():
-            catalog = self.mailbox.catalog
-            learnt = [
-                ours._replace(checksum=theirs.checksum)
-                for folder, rows in remote.rows.items()
-                for ours in catalog.rows("folder = ? AND checksum IS NULL", folder)
-                if (theirs := rows.get(ours.uid)) and theirs.guid == ours.guid and theirs.checksum is not None
-            ]
+            catalog, learnt = self.mailbox.catalog, []
+            for guid, folder in catalog.folders().items():
+                for ours in catalog.rows("folder = ?", guid) if guid in remote.rows else ():
+                    theirs = remote.rows[guid].get(ours.uid)
+                    if not theirs or theirs.guid != ours.guid or theirs.checksum in (None, ours.checksum):
+                        continue
+                    if ours.checksum is None:
+                        learnt.append(ours._replace(checksum=theirs.checksum))
+                        continue
+                    with contextlib.suppress(FileNotFoundError):
+                        self._check(ours, self.home.message(folder.name, ours.uid))
             if learnt:
                 with catalog.transaction():
                     catalog.add(learnt)
