@@ -68,7 +68,7 @@ def test_the_scrub_undoes_random_bit_flips(tmp_path, seed):
             path = chance.choice(sorted(home.glob(pattern)))
             offsets = [offset for offset, byte in enumerate(path.read_bytes()) if byte or not is_catalog]
             # A catalog whose own header names another format is refused.
-            offsets = offsets[SQLITE_HEADER_BYTES * is_catalog :]
+            offsets = [offset for offset in offsets if offset >= SQLITE_HEADER_BYTES * is_catalog]
             flip(path, chance.choice(offsets), chance.randrange(8))
         assert primary.scrub(replica) == []
         assert everything(primary) == everything(replica) == expected

@@ -120,7 +120,8 @@ class Catalog:
         try:
             self._connect()
         except (sqlite3.DatabaseError, ValueError) as error:
-            if isinstance(error, sqlite3.DatabaseError) and not is_corruption(error):
+            is_garbled = str(error).startswith(("no such", "Could not decode"))
+            if isinstance(error, sqlite3.Error) and not is_garbled and not is_corruption(error):
                 raise
             self.discard()
             self._connect()
