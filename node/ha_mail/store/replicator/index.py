@@ -12,7 +12,7 @@ import errno
 import re
 import struct
 import zlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from typing import NamedTuple
 
 from ha_mail.store.replicator import disk
@@ -138,13 +138,19 @@ def records(log: bytes, offset: int) -> Iterator[tuple[int, bytes, int]]:
             pending = []
 
 
-def end_of_rebuild(log: bytes) -> int:
-    """Where the changes of users begin in a log that Dovecot has started anew."""
-    header = log_header(log)
-    first = None if header.previous_sequence else next(records(log, header.size), None)
-    if not first:
-        return header.size
-    return header.size + int.from_bytes(first[1][:4], "little") if first[0] == BOUNDARY else first[2]
+def end_of_rebuild(log: bytes, known: Container[int]) -> int:
+    """Where the changes of users begin in a new log: after the transaction that lists known UIDs again."""
+    start = end = log_header(log).size
+    transaction_end = 0
+    for kind, body, offset in records(log, start):
+        if kind == BOUNDARY:
+            transaction_end = start + int.from_bytes(body[:4], "little")
+        elif kind == APPEND and any(
+            int.from_bytes(body[at : at + 4], "little") in known for at in range(0, len(body), 8)
+        ):
+            end = max(offset, transaction_end)
+        start = offset
+    return end
 
 
 def _check_type(kind: int) -> None:

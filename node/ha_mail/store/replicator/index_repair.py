@@ -103,6 +103,7 @@ class _Repair:
                 self.files |= index.load(self.directory, [file])
         self.ours = _parse(self.files)
         self.is_replaced = self._is_replaced()
+        self.is_level = theirs is not None and theirs.state.position == self.known.position
         self.is_torn = not self.is_replaced and _is_torn(self.files, self.known.position)
 
     def _is_replaced(self) -> bool:
@@ -139,8 +140,8 @@ class _Repair:
         """Index files to go with the logs. Theirs is first, because Dovecot may have written ours from the damage."""
         theirs = self.theirs.files if self.theirs else {}
         if self.theirs and index_check.has_history(logs, self.theirs.state.position):
-            is_level = index.continues(logs.get(index.LOG, b""), self.theirs.state.position)
-            yield {name: theirs[name] for name in (index.INDEX, index.OLD_LOG)[: 1 + is_level] if name in theirs}
+            is_same_log = index.continues(logs.get(index.LOG, b""), self.theirs.state.position)
+            yield {name: theirs[name] for name in (index.INDEX, index.OLD_LOG)[: 1 + is_same_log] if name in theirs}
         content, seals = self.files.get(index.INDEX, b""), index_check.seals_of(self.catalog, self.guid)
         if index.INDEX not in self._broken_seals():
             yield {index.INDEX: content} if content else {}
@@ -207,18 +208,17 @@ class _Repair:
         if not self.theirs:
             return ours
         state, content = self.theirs.state, self.files.get(index.LOG, b"")
-        is_level = state.position == self.known.position
-        if is_level:
+        if self.is_level:
             with contextlib.suppress(index.Unreadable, index.UnknownFormat):
-                start = index.end_of_rebuild(content) if self.is_replaced else state.position.offset
+                start = index.end_of_rebuild(content, state.flags) if self.is_replaced else state.position.offset
                 index.replay(state, content, start)
         for uid, flags in ours.flags.items():
-            if uid not in state.flags or (not is_level and (flags or ours.keywords_of(uid))):
+            if uid not in state.flags or (not self.is_level and (flags or ours.keywords_of(uid))):
                 state.flags[uid] = flags
                 for keyword in state.keywords.keys() | ours.keywords.keys():
                     holders = state.keywords.setdefault(keyword, set())
                     (holders.add if uid in ours.keywords.get(keyword, ()) else holders.discard)(uid)
-            elif not is_level:
+            elif not self.is_level:
                 state.flags[uid] &= ~index.DELETED_FLAG  # the user may have undone that
         state.expunged |= ours.expunged
         state.next_uid = max(state.next_uid, ours.next_uid)
@@ -249,8 +249,9 @@ class _Repair:
         uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from)))
         leftovers = {uid for uid in uids if uid not in known and self._was_expunged(uid)}
         messages = [(uid, state.flags.get(uid, 0), state.keywords_of(uid)) for uid in uids if uid not in leftovers]
-        highest = max(state.next_uid, unused_from, max(files, default=0))
-        next_uid = uid_blocks.jump(highest, self.catalog.get(uid_blocks.OFFSET, 0))
+        next_uid = max(state.next_uid, unused_from, max(files, default=0) + 1)
+        if not (self.is_replaced and self.ours and self.is_level):  # otherwise every UID that was given out is known
+            next_uid = uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0))
         # Unless only the end of the log is lost, it takes another copy to know which UIDs were given out.
         kept = (self.known.uidvalidity or state.uidvalidity) if self.theirs or self.is_torn else 0
         records = index_writer.append(messages) + index_writer.expunge((known & state.expunged) - files)
