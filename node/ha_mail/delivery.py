@@ -7,6 +7,7 @@ delivery. Within those headers a sender chooses the EHLO name and the addresses,
 import datetime
 import io
 import re
+import time
 from collections.abc import Iterable, Iterator, Mapping
 from typing import BinaryIO, NamedTuple
 
@@ -16,6 +17,8 @@ BY_POSTFIX = re.compile(r"^[ \t]*by (\S+) \(Postfix[^)]*\)(?:\s+with \w+)?\s+id 
 DATE = re.compile(r";\s+\w{3}, +(\d+ \w{3} \d{4} \d\d:\d\d:\d\d [+-]\d{4})[^;]*\Z")
 # A delivery that takes longer has lost its client (lmtp_data_done_timeout), and may be stored twice.
 MAX_DELIVERY_SECONDS = 300
+# Below queue_journal_lost_after. once.sieve asks about every delivery that is older.
+UNMARKED_SECONDS = 600
 # For "doveadm fetch", whose results of_fetched() reads.
 FETCH_FIELDS = "hdr.received hdr.delivered-to guid"
 # By how much the clocks of two nodes may differ, and more.
@@ -97,9 +100,15 @@ def of_message(head: bytes, guid: str = "") -> Delivery | None:
 
 
 def of_repeated(head: bytes) -> Delivery | None:
-    """The delivery if it may have been stored before. Only a mark on its own pass through Postfix counts."""
+    """The delivery if it may have been stored before. Only a mark on its own pass through Postfix counts.
+
+    An old one needs no mark: a paused virtual machine does not know that its queue was replayed meanwhile.
+    """
     found = of_message(head)
-    return found if found and found.headers.get("x-ha-mail-repeated") == found.queue_id else None
+    if not found or found.headers.get("x-ha-mail-repeated") == found.queue_id:
+        return found
+    arrived = time_of(found.received)
+    return found if arrived is not None and time.time() - arrived >= UNMARKED_SECONDS else None
 
 
 def read_head(stream: BinaryIO | io.BufferedIOBase) -> bytes:

@@ -50,7 +50,8 @@ def fixture_logged(monkeypatch, tmp_path):
     return lines
 
 
-def test_no_text_of_a_sender_changes_the_identity_or_marks_a_delivery(load):
+def test_no_text_of_a_sender_changes_the_identity_or_marks_a_delivery(load, monkeypatch):
+    monkeypatch.setattr(delivery.time, "time", lambda: SECONDS)
     already, rng = load("node/bin/delivered-already"), random.Random(1)
     for _ in range(1000):
         text = rng.choice(TEXTS)

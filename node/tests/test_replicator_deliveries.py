@@ -84,6 +84,15 @@ def test_another_delivery_is_no_evidence(node, other):
     assert node.ask(**{"queue_id": "Q1"} | other) == "no"
 
 
+@pytest.mark.parametrize(("age_seconds", "expected"), [(500, "no"), (900, "yes")])
+def test_an_old_message_is_checked_without_a_mark(node, monkeypatch, age_seconds, expected):
+    """Its node was paused, with its clock, while another one replayed its queue."""
+    date = email.utils.formatdate(time.time() - age_seconds)
+    monkeypatch.setattr(email.utils, "formatdate", lambda: date)
+    node.deliver("Q1")
+    assert node.ask("Q1", marks="") == expected
+
+
 def test_a_tombstone_counts_for_its_subaddress_only(node):
     node.deliver("Q1")
     node.observe()

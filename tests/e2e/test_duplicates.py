@@ -83,6 +83,15 @@ def test_a_message_that_is_sent_again_arrives_through_every_node(user, subject, 
     user.expect({"INBOX": [subject] * count})
 
 
+def test_an_old_delivery_is_stored_once_without_a_mark(user, subject):
+    """As from a virtual machine that was paused with its clock, while another node replayed its queue."""
+    date = email.utils.formatdate(time.time() - 900)
+    header = f"Received: from client\n\tby mail1.lab.test (Postfix) with ESMTP id 4OLD{time.time_ns()}; {date}\n"
+    for _attempt in range(2):
+        over_lmtp(user, header + compose(user, subject))
+    user.expect({"INBOX": [subject]})
+
+
 def test_a_repeated_delivery_is_suppressed_counted_and_traced(user, subject):
     submit(user.replica, user, compose(user, subject, b"A line of a large message.\r\n" * 100_000))
     text, queue_id = first_message(user)

@@ -69,7 +69,7 @@ argument_specs:
         description:
           - >-
             Seconds of silence after which the peers replay a mail server's queue. A server that returns sooner delivers
-            its queue itself.
+            its queue itself. Below 600, a paused virtual machine may deliver a replayed message once more.
       queue_journal_keep:
         type: int
         default: 0
