@@ -61,7 +61,7 @@
     __promote_states: "{{ (__promote_status.stdout | from_json).seats if __promote_status.rc == 0 else {} }}"
     # Not by its role: a promoted node that reaches no other one serves as a suspect.
     __promote_served: "{{ __promote_states | dict2items | selectattr('value.serving') | map(attribute='key') | list }}"
-    # The preferred holder takes a seat back as soon as it is in sync.
+    # The preferred holder may take a seat back as soon as it is in sync.
     __promote_handed_over: >-
       {{ __promote_states | dict2items | selectattr('value.primary', 'defined') | selectattr('value.primary')
          | map(attribute='key') | list }}
@@ -148,7 +148,7 @@
 
         - name: Show the result
           mail.ha.show:
-            text: "{{ node }} serves {{ __promote_seats | join(', ') }}. A preferred holder takes over when it is in sync."
+            text: "{{ node }} serves {{ __promote_seats | join(', ') }}. A preferred holder takes over after its hold-down."
 
     - name: Give the result to the next job
       ansible.builtin.set_stats:

@@ -116,13 +116,9 @@
             name: haproxy.service
             state: started
 
-        - name: Expect the VIP back
-          ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses status
-          register: __verify_keepalived_back
-          changed_when: false
-          until: __verify_keepalived_back.rc == 0 and 'MASTER' in __verify_keepalived_back.stdout
-          retries: 20
-          delay: 1
+        - name: End the hold-down, and expect the VIP back
+          ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+          changed_when: true
 
 - name: Check that seats move to all others in maintenance, and that a killed keepalived leaves no address behind
   hosts: "{{ groups['mailservers'][-1] }}"
@@ -198,6 +194,10 @@
 
     - name: Kill keepalived
       ansible.builtin.command: systemctl kill --signal=KILL --kill-whom=all keepalived.service
+      changed_when: true
+
+    - name: End the hold-down that follows if the seats have moved meanwhile
+      ansible.builtin.shell: sleep 2 && /usr/local/lib/ha-mail/vrrp-addresses failback
       changed_when: true
 
     - name: Expect it back, with its seats
