@@ -14,7 +14,7 @@ from tests.support.lab import MAILSERVERS
 from tests.support.lab.directory import users
 from tests.support.lab.ledger import ledger, wait_between_outbound_messages
 from tests.support.lab.operations import empty_machine, playbook
-from tests.support.lab.replication import SERVICE, TUNNEL, all_same, holders, mails, settled, states, until
+from tests.support.lab.replication import SERVICE, TUNNEL, has_failed_back, holders, mails, settled, states, until
 from tests.support.mail import count_stored, deliver_on, new_mark
 from tests.support.nodes import on
 
@@ -45,8 +45,9 @@ def caught_up():
     )
 
 
-def serves(node):
-    return any(seat["serving"] for state in states() if state["node"] == node for seat in state["seats"].values())
+def recovered():
+    """The failback happens under load too, and the next fault hits a node that serves its seats."""
+    return has_failed_back() and caught_up()
 
 
 def after(node):
@@ -118,14 +119,14 @@ def lost_while_comparing(node):
     wait_between_outbound_messages("copies")
     on(node, "timeout", "30", "python3", "-c", CUT_WHILE_CATCHING_UP)
     lose(node)
-    until(lambda: caught_up() and serves(node), 240, f"{node} is back")
+    until(recovered, 240, f"{node} is back")
     assert count_stored(user, subject) == 1
 
 
 def one_holder_after_the_other(node):
     wait_between_outbound_messages("copies")
     lose(node)
-    until(lambda: caught_up() and serves(node), 240, f"{node} has all that came meanwhile")
+    until(recovered, 240, f"{node} has all that came meanwhile")
     wait_between_outbound_messages("copies")
     lose(after(node))
 
@@ -167,11 +168,11 @@ def test_each_message_is_stored_once_on_both(faults):
         for fault in faults:
             for number in range(RUNS):
                 node, began = MAILSERVERS[-1 - number % len(MAILSERVERS)], time.monotonic()
-                until(lambda node=node: caught_up() and serves(node), 240, f"{node} serves mailboxes")
+                until(recovered, 240, f"{node} serves mailboxes")
                 fault(node)
-                until(caught_up, 240, f"caught up after {fault.__name__} of {node}")
+                until(recovered, 240, f"caught up after {fault.__name__} of {node}")
                 print(f"{fault.__name__}, {node}: {time.monotonic() - began:.0f} s", flush=True)
-    until(all_same, 120, "nothing waits")
+    until(settled, 120, "nothing waits")
     for user in users():
         first, second = holders(user)
         assert mails(first, user) == mails(second, user), user

@@ -9,8 +9,9 @@ import time
 import pytest
 
 from tests.support import ROOT
+from tests.support.lab import replication
 from tests.support.lab.clients import fixture_clients  # noqa: F401
-from tests.support.lab.cluster import check_health
+from tests.support.lab.cluster import check_health, fail_back, wait_for_health
 from tests.support.nodes import on
 from tests.support.waiting import wait_for
 
@@ -105,14 +106,14 @@ def fixture_small_disks():
     try:
         for node in nodes:
             run_script(node, OWN_DISK + "to_own_disk")
-            wait_for(lambda: check_health().returncode == 0, 240, f"a healthy cluster after {node} got its disk")
+            wait_for_health(240)
         yield nodes
     finally:
         run_script(nodes[0], "rm -f /srv/mail/.test-fill")
         run_script(nodes[1], "rm -f /srv/mail/.test-fill")
         for node in nodes:
             run_script(node, OWN_DISK + "copy_place >$here/brick; from_own_disk")
-            wait_for(lambda: check_health().returncode == 0, 240, f"a healthy cluster after {node} gave its disk back")
+            wait_for_health(240)
 
 
 def test_users_cannot_store_mail_in_the_folder(tiny):
@@ -189,7 +190,9 @@ for number in range(4):
         )
         assert run_script(node, f"{LIB}/mail-store-probe").startswith("ok")
     time.sleep(10)  # Dovecot reloads, and ends the sessions that began before
-    before = free_bytes(small_disks[0])
+    # The seat stays with the replica if the disk of the preferred holder was full first.
+    primary = replication.holders(DAVE)[0]
+    before = free_bytes(primary)
     client(
         DAVE,
         f"""
@@ -201,7 +204,7 @@ empty("Trash")
 empty("Limits")
 assert {subject!r} not in subjects("INBOX")""",
     )
-    wait_for(lambda: free_bytes(small_disks[0]) > before + 3_000_000, 30, "deleting frees space")
+    wait_for(lambda: free_bytes(primary) > before + 3_000_000, 30, "deleting frees space")
     assert subject not in client(DAVE, 'result = subjects("INBOX")'), "the delivery is deferred"
     for node in small_disks:
         run_script(node, "rm /srv/mail/.test-fill")
@@ -213,6 +216,7 @@ assert {subject!r} not in subjects("INBOX")""",
             20,
             "a complete reserve, and no flag",
         )
+    fail_back()
     time.sleep(10)  # as above
     wait_for(lambda: subject in client(DAVE, 'result = subjects("INBOX")'), 240, "the deferred message")
     client(DAVE, 'assert append("Limits", "one more")[0] == imap.delete("Limits")[0] == "OK"')

@@ -13,7 +13,7 @@ from tests.support.lab.clients import (
     carry,
     fixture_clients,  # noqa: F401
 )
-from tests.support.lab.cluster import FAILOVER_SECONDS, check_health, stopped
+from tests.support.lab.cluster import FAILOVER_SECONDS, stopped, wait_for_health
 from tests.support.lab.replication import (
     HERE,
     SERVICE,
@@ -62,7 +62,7 @@ def test_one_holder_after_the_other_is_lost():
         finally:
             nodes.power_on(node)
         until(all_same, 180, f"{node} has all that came meanwhile")
-        until(lambda: check_health().returncode == 0, 180, "a healthy cluster")
+        wait_for_health(180)
         print(carry("survive", "before.json", str(FAILOVER_SECONDS)).stdout)
 
 
@@ -119,7 +119,7 @@ def test_a_new_disk_is_filled_before_it_serves():
     playbooks.run(
         "playbooks/site.yml", "--tags", "mail_store,dovecot,replicator,keepalived", "--limit", first, timeout=600
     )
-    until(all_same, 120, "filled")
+    until(settled, 120, "filled")
     assert mails(first, ANNA) == mails(second, ANNA) != []
     print(carry("survive", "disk.json", str(FAILOVER_SECONDS)).stdout)
 

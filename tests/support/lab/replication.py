@@ -53,8 +53,8 @@ def seat_state(node: str, seat: str) -> dict[str, Any]:
     return json.loads(answer)["seats"][seat] if answer else {}
 
 
-def settled() -> bool:
-    """Whether each seat is on its preferred primary, so that none is about to move, and all copies are in sync.
+def has_failed_back() -> bool:
+    """Whether each seat is on its preferred primary, so that none is about to move.
 
     It ends the hold-down of a node whose seats are elsewhere, as an administrator can.
     """
@@ -64,7 +64,12 @@ def settled() -> bool:
     waiting = {pair[0] for name, pair in seats().items() if primaries.get(name) != pair[0]}
     for node in waiting:
         on(node, "touch", FAILBACK_REQUEST, check=False)
-    return not waiting and all_same()
+    return not waiting
+
+
+def settled() -> bool:
+    """Whether all seats have failed back, for which it ends hold-downs, and all copies are in sync."""
+    return has_failed_back() and all_same()
 
 
 def seat_of(user: str) -> str:
