@@ -441,7 +441,10 @@ parts:
     run: lab/enter pytest -q tests/e2e/test_hold_down.py
     covers: [keepalived, replicator, tests/torture/staller.py]
     lab: cluster
-  role-replicator: {run: lab/enter molecule verify -s replicator, covers: [replicator], lab: cluster}
+  role-replicator:
+    run: lab/enter molecule verify -s replicator
+    covers: [replicator, 'node/ha_mail/dovecot/canary*', 'roles/dovecot/*/*canary*']
+    lab: cluster
   role-dovecot: {run: lab/enter molecule verify -s dovecot, covers: [dovecot], lab: cluster}
   role-postfix: {run: lab/enter molecule verify -s postfix, covers: [postfix], lab: cluster}
   role-queue_journal: {run: lab/enter molecule verify -s queue_journal, covers: [queue_journal], lab: cluster}

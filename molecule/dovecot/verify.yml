@@ -330,6 +330,11 @@
         __verify_counts: "{{ ansible_play_hosts | map('extract', hostvars, ['__verify_lmtp', 'stdout']) }}"
       changed_when: true
 
+    - name: End the hold-down, so that no seat moves during the next play
+      ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+      register: __verify_failback
+      changed_when: __verify_failback.stdout | length > 0
+
     # Postfix would wait a minute before it tries again, and what follows counts on the first try.
     - name: End the delivery processes that still look for the killed auth process
       ansible.builtin.command: pkill -x lmtp
@@ -358,6 +363,11 @@
             path: /usr/bin/doveadm
             mode: a-x
 
+        - name: Take away the link to the replicator, which is asked first
+          ansible.builtin.file:
+            path: /run/dovecot/sieve-execute/replicator
+            state: absent
+
         - name: Send a message, put its queue file back once it is delivered, and see it put off
           ansible.builtin.script:
             cmd: again.sh {{ mail_accounts[0].address }} '{{ __verify_token }}'
@@ -368,6 +378,11 @@
           ansible.builtin.file:
             path: /usr/bin/doveadm
             mode: a+x
+
+        - name: Restore the link
+          ansible.builtin.command:
+            cmd: systemd-tmpfiles --create ha-mail-deliveries.conf
+            creates: /run/dovecot/sieve-execute/replicator
 
     - name: Wait until all have it back
       ansible.builtin.command: test -x /usr/bin/doveadm
@@ -439,6 +454,11 @@
       until: __verify_thawed.rc == 0
       retries: 10
       delay: 1
+
+    - name: End the hold-down, so that no seat moves during the next plays
+      ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+      register: __verify_failback
+      changed_when: __verify_failback.stdout | length > 0
 
 - name: Check that a new password works at once, and the old one no longer
   hosts: mailservers

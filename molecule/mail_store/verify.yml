@@ -248,6 +248,11 @@
       ansible.builtin.include_role:
         name: mail_store
 
+    - name: End the hold-down, so that no seat moves during the next play
+      ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+      register: __verify_failback
+      changed_when: __verify_failback.stdout | length > 0
+
 # Where each mailbox lies on two mailservers, the other copy mends it.
 - name: Check that a mailbox with a damaged log is repaired without loss
   hosts: mailservers

@@ -135,6 +135,11 @@
       retries: 60
       delay: 1
 
+    - name: End the hold-down
+      ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+      register: __verify_failback
+      changed_when: __verify_failback.stdout | length > 0
+
     - name: Wait until the node is fully redundant again
       ansible.builtin.command: /usr/local/lib/ha-mail/replicator wait 180
       changed_when: false

@@ -38,6 +38,11 @@
         - name: Start the agent
           ansible.builtin.systemd_service: {name: ha-mail-site.service, state: started}
 
+    - name: End the hold-down
+      ansible.builtin.command: /usr/local/lib/ha-mail/vrrp-addresses failback
+      register: __failback
+      changed_when: __failback.stdout | length > 0
+
     - name: Wait until the node serves the seat again
       ansible.builtin.command: /usr/local/lib/ha-mail/replicator status --json
       register: __copies
