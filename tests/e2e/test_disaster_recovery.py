@@ -65,6 +65,7 @@ def test_a_disaster_after_a_cut_line_and_the_way_back():
     assert "site_a is not ready" in run("site_b mail.ha.switch_site -e to=site_a", succeeds=False)
     assert f"domain {domain} was added" in run("site_b mail.ha.rejoin_site -e site=site_a")
     run("site_a mail.ha.switch_site -e to=site_a")
+    wait_for_modes(site_a="active")
     assert [len(find("mail1", subject)) for subject in (only_at_a, only_at_b)] == [1, 1]
     assert sql("mail1", f"SELECT count(*) FROM mail.domains WHERE name = '{domain}'") == "0"
 
@@ -81,7 +82,7 @@ def test_a_lone_site_is_forced_open():
         subject = save("mail1")
     finally:
         power("site_b", "on")
-    wait_for_modes(site_b="passive")
+    wait_for_modes(site_a="active", site_b="passive")
     run("site_a mail.ha.rejoin_site -e site=site_b")
     wait_for(lambda: len(find("far1", subject)) == 1, 30, "far1 has the message", interval=0.5)
 

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support import nodes, playbooks
 from tests.support.lab import MAILSERVERS, internet
-from tests.support.lab.cluster import changed
+from tests.support.lab.cluster import changed, fail_back
 from tests.support.lab.directory import sql, write_directory
 from tests.support.lab.forwards import Mail, every_node
 from tests.support.mail import PASSWORD, new_mark, stored, submit
@@ -292,6 +292,7 @@ def test_a_key_is_rotated_with_one_node_down():
         nodes.power_on(down, timeout=None)
         on(down, "sh", "-c", "sleep 5; systemctl is-system-running --wait || true")
         playbooks.run("playbooks/site.yml", "--tags=rspamd", timeout=None)
+        fail_back()
     assert signatures(down) == [("beta.test", "dkim1", "pass")]
 
 

@@ -12,6 +12,7 @@ import time
 import pytest
 
 from tests.support import ROOT, commands, nodes, playbooks
+from tests.support.lab.cluster import fail_back
 from tests.support.lab.hoster import NODES, public
 from tests.support.lab.stock_site import (
     LAB_SECRETS,
@@ -74,6 +75,7 @@ def wait_until_healthy():
         "the cluster is fully redundant",
         interval=5,
     )
+    fail_back()
 
 
 def boots():

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from tests.support import ROOT, nodes, playbooks, waiting
-from tests.support.lab.cluster import is_healthy
+from tests.support.lab.cluster import fail_back, wait_for_health
 from tests.support.lab.hoster import NODES, address, greets, public
 
 STATUS = "/usr/local/lib/ha-mail/floating-address status"
@@ -47,7 +47,7 @@ def fixture_floating(tmp_path_factory):
     )
     try:
         playbooks.run(*sources, "playbooks/site.yml", TAGS)
-        wait_for(lambda: is_healthy(*sources), 120, "the cluster is fully redundant")
+        wait_for_health(120, *sources, timeout=900)
         yield floating
     finally:
         nodes.shell("router1", f"systemctl stop api; ip route flush {floating}")
@@ -69,6 +69,7 @@ def test_it_follows_a_failed_haproxy_and_the_seats_stay(floating):
         assert nodes.shell("mail1", "cut -d' ' -f1,3 /run/ha-mail/vrrp/seat*").stdout == seats
     finally:
         nodes.shell("mail1", "systemctl start haproxy")
+    fail_back()
     wait_for(lambda: routed_to(floating) == "mail1", 60, "the address returns")
 
 

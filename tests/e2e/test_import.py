@@ -12,6 +12,7 @@ import uuid
 import pytest
 
 from tests.support import waiting
+from tests.support.lab.cluster import fail_back
 from tests.support.lab.moving_in import (
     HASHES,
     IMPORT,
@@ -148,6 +149,7 @@ def test_fifty_accounts_move_in_from_a_live_server_despite_kills_and_a_lost_node
                 900,
                 "redundancy",
             )
+            fail_back()
             changes = [
                 ["select", "INBOX"],
                 ["store", "1:3", "+FLAGS", "(\\Deleted)"],

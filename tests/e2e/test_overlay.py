@@ -7,7 +7,7 @@ import time
 import pytest
 
 from tests.support import nodes
-from tests.support.lab.cluster import is_healthy
+from tests.support.lab.cluster import is_healthy, wait_for_health
 from tests.support.lab.hoster import NODES, address, greets, public
 from tests.support.waiting import wait_for
 
@@ -78,7 +78,7 @@ def test_the_check_names_a_path_that_drops_large_packets_and_a_closed_port():
         assert "mail2 does not answer" in nodes.shell("mail1", CHECK, check=False).stdout
         # As in a run that is limited to one node.
         assert "1 peers answer" in nodes.shell("mail1", f"{CHECK} mail1").stdout
-    wait_for(is_healthy, 180, "the cluster is fully redundant again", interval=0.2)
+    wait_for_health(180, timeout=900)
 
 
 def test_wireguard_comes_back_after_a_crash_and_a_restart_moves_no_seat():
@@ -86,7 +86,7 @@ def test_wireguard_comes_back_after_a_crash_and_a_restart_moves_no_seat():
     wait_for(
         lambda: nodes.shell("mail2", CHECK, check=False).returncode == 0, 10, "mail2 reaches its peers", interval=0.2
     )
-    wait_for(is_healthy, 180, "the cluster is fully redundant again", interval=0.2)
+    wait_for_health(180, timeout=900)
     transitions = nodes.shell("mail2", "cat /run/ha-mail/vrrp/*").stdout
     nodes.shell("mail2", f"systemctl restart ha-mail-overlay; sleep 3; {CHECK}")
     assert nodes.shell("mail2", "cat /run/ha-mail/vrrp/*").stdout == transitions

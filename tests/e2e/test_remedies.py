@@ -12,6 +12,7 @@ import pytest
 
 from tests.support import nodes, waiting
 from tests.support.lab import BALANCERS, MAILSERVERS
+from tests.support.lab.cluster import fail_back
 from tests.support.mail import sendmail
 
 STATE = "/var/lib/ha-mail-health"
@@ -157,6 +158,7 @@ def test_dovecot_and_haproxy_are_repaired_and_mail_is_kept(freeze):
     for fault in frozen:
         assert_repaired(*fault)
     assert_delivered(subject, 2, 180)
+    fail_back()
 
 
 def test_the_database_leader_and_postfix_are_repaired(freeze):

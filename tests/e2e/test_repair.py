@@ -16,8 +16,7 @@ from node_state import PROGRAMS
 
 from ansible_collections.mail.ha.plugins.module_utils._node_programs import project
 from tests.support import ROOT, nodes, playbooks
-from tests.support.lab.cluster import is_healthy
-from tests.support.waiting import wait_for
+from tests.support.lab.cluster import wait_for_health
 
 SEED = int(os.environ.get("SEED") or 1)
 # One node of each group is damaged, which preserves the quorums and a live copy of each mailbox.
@@ -136,7 +135,7 @@ def accept_newer_versions(before, after, plan):
 
 
 def test_one_plain_run_repairs_random_damage():
-    wait_for(is_healthy, 300, "the cluster is healthy before the damage", interval=0.2)
+    wait_for_health(300, timeout=900)
     before = node_state.take()
     plan = plan_damage(before, SEED)
     for node, _, command in plan:
@@ -150,7 +149,7 @@ def test_one_plain_run_repairs_random_damage():
     accept_newer_versions(before, after, plan)
     remaining = node_state.differences(before, after)
     assert not remaining, "\n".join(remaining)
-    wait_for(is_healthy, 300, "the cluster is healthy after the repair", interval=0.2)
+    wait_for_health(300, timeout=900)
     for node, target, command in plan:
         # A socket or the health daemon may start a stopped unit again.
         seen = any(line.startswith(f"{node}: ") and f" {target}: " in line for line in damaged)

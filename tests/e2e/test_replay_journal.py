@@ -12,7 +12,7 @@ import pytest
 from tests.support import nodes, playbooks, waiting
 from tests.support.commands import one_line
 from tests.support.lab import MAILSERVERS
-from tests.support.lab.cluster import REJOIN_SECONDS, wait_for_health
+from tests.support.lab.cluster import REJOIN_SECONDS, fail_back, wait_for_health
 from tests.support.lab.directory import is_probe
 from tests.support.mail import count_stored, sendmail
 
@@ -225,6 +225,7 @@ def test_a_mailbox_that_only_a_lost_disk_had_is_refilled():
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")
         assert not json.loads(on(node, PROGRAM, "status", "--json"))["requests"], "redundant, but a replay is open"
+    fail_back()
     replay("-e", f"node={primary}", "-e", "gone=true")
     for node in MAILSERVERS:
         on(node, REPLICATOR, "wait", "120")

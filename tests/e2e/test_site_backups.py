@@ -31,6 +31,7 @@ def test_what_was_written_at_either_site_is_restored():
         assert "site_a is passive" in run(f"site_a {command}", succeeds=False)
 
     run("site_a mail.ha.switch_site -e to=site_a")
+    wait_for_modes(site_a="active")
     run("site_a mail.ha.backup")
     second_period = moment()
     directory = "site_a mail.ha.restore -e what=directory"

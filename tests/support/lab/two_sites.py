@@ -11,6 +11,7 @@ from tests.torture.lab import Node, in_parallel
 
 from .. import commands, playbooks
 from ..commands import one_line
+from ..nodes import on
 from ..waiting import wait_for
 from . import LAB
 
@@ -38,10 +39,14 @@ def status(name: str) -> dict[str, Any]:
 
 
 def wait_for_modes(**modes: str) -> None:
+    """If site_a is to be active, its seats then fail back, so that none moves during a later step."""
     wanted = {name: mode for site, mode in modes.items() for name in SITES[site]}
     wait_for(
         lambda: {name: status(name).get("mode") for name in wanted} == wanted, 90, f"the modes {modes}", interval=0.5
     )
+    if modes.get("site_a") == "active":
+        for name in SITES["site_a"]:
+            on(name, "/usr/local/lib/ha-mail/vrrp-addresses", "failback", timeout=600)
 
 
 def wait_for_leader() -> None:
