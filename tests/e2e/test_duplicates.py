@@ -65,7 +65,7 @@ def over_lmtp(user, text):
 
 
 def suppressed(node, kind):
-    return int(on(node, "sh", "-c", f"cat /run/lock/ha-mail-duplicates.{kind} || echo 0", timeout=60))
+    return sum(map(int, on(node, "sh", "-c", f"cat /run/lock/ha-mail-duplicates.{kind}* || true", timeout=60).split()))
 
 
 @pytest.mark.parametrize("is_purged", [False, True])

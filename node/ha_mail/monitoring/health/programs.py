@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._store.mail_store import STAT_FORMAT
 from ha_mail import Problem, database, files, keepalived, sockets, tls
-from ha_mail.cluster import check_clock, vrrp_addresses
+from ha_mail.cluster import check_clock, vrrp_addresses, vrrp_failback
 from ha_mail.internet.unbound import check as check_unbound
 from ha_mail.monitoring.health import etcdctl, http_api, netlink
 from ha_mail.monitoring.health.shortcuts import Environment, Shortcut
@@ -68,7 +68,8 @@ def _vrrp() -> object:
         path: files.read_word(path) for name in ("vrrp", "copies") for path in glob.glob(f"/run/ha-mail/{name}/*")
     }
     configuration = keepalived.configuration()
-    return netlink.addresses(), configuration, states, vrrp_addresses.failed_checks(configuration)
+    failed = vrrp_addresses.failed_checks(configuration)
+    return netlink.addresses(), configuration, states, failed, vrrp_failback.remaining_seconds()
 
 
 def _firewall() -> object:
