@@ -104,3 +104,19 @@ def test_a_primary_whose_monotonic_clock_stood_still_asks_for_the_deliveries_of_
     before_pause = {"b": View(State(epoch=(1, "a"), filled=True))}
     resumed = Inputs("a", ("a", "b"), 50, 1600, before_pause, master_since=1, informed_at=1000)
     assert election.step(state, resumed).complete_until == 1000
+
+
+@pytest.mark.parametrize("late_seconds", [0, 2])
+def test_a_replica_that_was_late_is_not_promoted_when_a_witness_answers_first_after_a_partition(node, late_seconds):
+    nodes, seats, began = node.service.membership, node.service.seats, node.now
+    node.table.states = {"s1": State(Role.REPLICA, (1, "b"), filled=True, floor="f")}
+    nodes.note_delay(node.now, late_seconds)
+    node.heartbeat()
+    # It gets the address after 1.5 s. The partition ends after 2.5 s, and the next heartbeat is still to come.
+    for tick in range(1, 60):
+        node.now = began + tick / 20
+        seats._vrrp = {"s1": ("MASTER", 1.0) if tick >= 30 else ("BACKUP", 0.0)}
+        if tick >= 50:
+            nodes._witnessed_at = node.now
+        seats._tick(node.now)
+    assert node.table.states["s1"].role is Role.PROMOTING

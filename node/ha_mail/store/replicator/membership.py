@@ -84,6 +84,7 @@ class Membership:
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
         self.awake_since = time.monotonic()
         self._witnessed_at = NEVER
+        self._is_connected = True
         self._disconnected_at: float | None = None
         self._reconnecting_until = NEVER
         self._delay_seconds, self._delayed_at = 0.0, NEVER
@@ -193,18 +194,21 @@ class Membership:
         """Whether any other node has answered lately, and since this process last was frozen."""
         last = self.witnessed_at()
         alone = not self.settings.witnesses and not self._near
-        timeout_seconds = SILENCE_SECONDS + HEARTBEAT_SECONDS + self.delay_seconds(now)
-        connected = alone or (last >= self.awake_since and now - last < timeout_seconds)
-        if not connected and self._disconnected_at is None:
+        age_seconds = 0 if alone else now - last if last >= self.awake_since else math.inf
+        timeout_seconds = SILENCE_SECONDS + HEARTBEAT_SECONDS
+        self._is_connected = age_seconds < timeout_seconds + self.delay_seconds(now)
+        # Without the delay: a partition that this node sits out has still kept the heartbeats from it.
+        is_recent = age_seconds < timeout_seconds
+        if not is_recent and self._disconnected_at is None:
             self._disconnected_at = now
-        elif connected and self._disconnected_at is not None:
+        elif is_recent and self._disconnected_at is not None:
             # After a partition a witness may answer long before the next heartbeat reaches the node that took over.
             retry_seconds = min(now - self._disconnected_at, HEARTBEAT_TIMEOUT_SECONDS + HEARTBEAT_SECONDS)
             # A late answer is no partition. On a slow link every answer is late, and no node would ever be silent.
             if last >= self._disconnected_at:
                 self._reconnecting_until = now + retry_seconds
             self._disconnected_at = None
-        return connected
+        return self._is_connected
 
     def heard(self, now: float, delay_seconds: float = 0) -> dict[str, Member]:
         """The nodes of which there is a recent report."""
@@ -215,7 +219,7 @@ class Membership:
         """The nodes of which nothing was heard, although this one was listening."""
         listening_since = max(self.awake_since, self._reconnecting_until)
         # This node may have been cut off since the last answer. Once that is known, only force promotes it.
-        listening_until = self.witnessed_at() if self._disconnected_at is None else now
+        listening_until = self.witnessed_at() if self._is_connected else now
         return frozenset(
             name
             for name, member in self.members.items()
