@@ -120,3 +120,18 @@ def test_a_replica_that_was_late_is_not_promoted_when_a_witness_answers_first_af
             nodes._witnessed_at = node.now
         seats._tick(node.now)
     assert node.table.states["s1"].role is Role.PROMOTING
+
+
+@pytest.mark.parametrize("behind_seconds", [0, 60, -60])
+def test_a_request_covers_the_last_deliveries_by_the_clock_of_either_node(node, behind_seconds):
+    nodes, seats, began, their_time = node.service.membership, node.service.seats, node.now, node.now + behind_seconds
+    node.table.states = {"s1": State(Role.REPLICA, (1, "b"), filled=True, complete_until=their_time, floor="f")}
+    seats._publish()
+    nodes._record(node.link.member, nodes.report | {"instance": "b", "time": their_time}, began, began)
+    for tick in range(1, 60):
+        node.now = nodes._witnessed_at = began + tick / 20
+        seats._vrrp = {"s1": ("MASTER", 1.0) if tick >= 30 else ("BACKUP", 0.0)}
+        seats._tick(node.now)
+    (request,) = node.service.replays.requests
+    assert request["since"] < min(began, their_time) and request["until"] > max(began, their_time)
+    assert request["until"] - request["since"] < 2 * abs(behind_seconds) + 25

@@ -215,6 +215,15 @@ class Membership:
         since = now - SILENCE_SECONDS - delay_seconds
         return {name: member for name, member in self.members.items() if member.heard_at > since}
 
+    def clocks(self) -> list[float]:
+        """The wall clock of this node, and what those of the others show now according to their last reports."""
+        with self._lock:
+            return [time.time()] + [
+                member.report["time"] + time.monotonic() - member.heard_at
+                for member in self.members.values()
+                if "time" in member.report  # an earlier release does not tell
+            ]
+
     def silent(self, now: float) -> frozenset[str]:
         """The nodes of which nothing was heard, although this one was listening."""
         listening_since = max(self.awake_since, self._reconnecting_until)

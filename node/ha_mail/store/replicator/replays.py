@@ -30,8 +30,8 @@ class Replays:
         self.digest, self._published, self._saved = 0, -1, -1
         self.merge(disk.read_json(durable_path) or [])
 
-    def add(self, name: str, seat: str, since: float, mailbox: str = "") -> None:
-        """Ask for the deliveries to a seat, or to one of its mailboxes, from a time until now."""
+    def add(self, name: str, seat: str, since: float, mailbox: str = "", *, until: float = 0) -> None:
+        """Ask for the deliveries to a seat, or to one of its mailboxes, from a time until now or a later time."""
         self.merge(
             [
                 {
@@ -39,7 +39,7 @@ class Replays:
                     "seat": seat,
                     **({"mailbox": mailbox} if mailbox else {}),
                     "since": max(0, int(since) - MARGIN_SECONDS),
-                    "until": int(time.time()) + MARGIN_SECONDS,
+                    "until": int(max(until, time.time())) + MARGIN_SECONDS,
                 }
             ]
         )

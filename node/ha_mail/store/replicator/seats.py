@@ -258,7 +258,10 @@ class Seats:
             and old.epoch != NO_EPOCH
             and seat not in self.awaiting_restore
         ):
-            self._replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, old.complete_until)
+            # Each node dates its copies by its own clock, which is behind after a virtual machine was paused.
+            clocks = self.membership.clocks()
+            since = old.complete_until - (max(clocks) - min(clocks))
+            self._replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, since, until=max(clocks))
         if (new.epoch, new.filled, new.promotions) != (old.epoch, old.filled, old.promotions):
             self._save_now.set()
         tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
@@ -311,6 +314,7 @@ class Seats:
             {
                 "instance": self._instance,
                 "number": self._report_number,
+                "time": time.time(),
                 "replays": self._replays.digest,
                 "seats": {seat: membership.encode(state) for seat, state in self.table.states.items()},
                 "copies": copies,
