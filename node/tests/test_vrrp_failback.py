@@ -198,6 +198,16 @@ def test_an_isolated_backup_displaces_no_master(site):
     assert site.run(1) == ON_A and not site.checkers["a"].state.is_held
 
 
+def test_a_preferred_node_whose_link_flaps_stays_held_down(site):
+    site.pause("a", 2)
+    for _flap in range(4):
+        site.run(17)
+        site.isolated.add("a")
+        site.run(3)
+        site.isolated.clear()
+        assert site.run(1) == ON_B and site.checkers["a"].state.is_held
+
+
 def test_a_request_ends_the_hold_down_and_the_status_tells_how_long_it_takes(site):
     site.pause("a", 2)
     site.run(20)

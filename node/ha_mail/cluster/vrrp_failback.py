@@ -154,40 +154,38 @@ class Failback:
                 terms[instance.name] = known if known and known.since == since else Term(since, now)
         self.terms = terms
 
-    def _probe(self, instances: list[Instance]) -> dict[str, bool]:
-        """Whether each one's successor is running, or, where this node is not preferred, any node can be reached."""
+    def _probe(self) -> tuple[bool, set[str]]:
+        """Whether any other node can be reached, and those that do not run."""
         port = self.settings.witness_port
-        targets = {one.name: [one.successor] if one.is_preferred else self.settings.witnesses for one in instances}
-        hosts = {host for its_hosts in targets.values() for host in its_hosts if host and port}
+        hosts = {*self.settings.witnesses, *(one.successor for one in self.settings.instances)} - {""} if port else ()
         answers = sockets.ask_all([(host, port) for host in hosts], b"status\n", PROBE_TIMEOUT_SECONDS)
-        results = {}
-        for one in instances:
-            # The kernel of a frozen node still accepts connections.
-            found = [answers.get((host, port)) for host in targets[one.name] if host in hosts]
-            results[one.name] = not found or any(bool(text) if one.is_preferred else text is not None for text in found)
-        return results
+        # The kernel of a frozen node still accepts connections.
+        return bool(answers) or not hosts, {host for host in hosts if not answers.get((host, port))}
 
     def _decide_claims(self, now: float) -> None:
         """After two answers in a row, the other holders have heard this node's adverts.
 
-        Until then the preferred node keeps its claim, against a former master that resumes with its own. Another node
-        gives up its claim while it is isolated, so that it displaces no working master when the partition ends.
+        Until then the preferred node keeps its claim, against a former master that resumes with its own. A node gives
+        up its claim while it is isolated, so that it displaces no working master when the partition ends.
         """
         due = [
             one
             for one in self.settings.instances
             if (term := self.terms.get(one.name)) and not term.is_decided and now - term.probed_at >= PROBE_SECONDS
         ]
-        answers = self._probe(due) if due else {}
+        if not due:
+            return
+        is_connected, silent = self._probe()
         for instance in due:
-            term, has_answer = self.terms[instance.name], answers[instance.name]
+            term = self.terms[instance.name]
+            has_answer = is_connected and not (instance.is_preferred and instance.successor in silent)
             term.is_decided = has_answer and term.has_answer
             term.probed_at, term.has_answer = now, has_answer
             if transition(instance.name) != ("MASTER", term.since):
                 continue
             if term.is_decided:
                 set_claim(instance.name, not instance.is_preferred)
-            elif not has_answer and not instance.is_preferred:
+            elif not is_connected:
                 set_claim(instance.name, False)
 
     def _addresses(self, now: float, in_maintenance: bool) -> dict[str, hold_down.Address]:
