@@ -97,7 +97,7 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
-  keepalived: [node/ha_mail/keepalived.py,
+  keepalived: [node/ha_mail/keepalived.py, node/ha_mail/netlink.py,
                'node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay, node/ha_mail/cluster/overlay.py,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/test_overlay.py]

@@ -14,8 +14,8 @@ from ansible_collections.mail.ha.plugins.module_utils._health import asking
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import etcd as etcd_check
 from ansible_collections.mail.ha.plugins.module_utils._health.checks import node
 from ansible_collections.mail.ha.plugins.module_utils._store import mail_store
-from ha_mail import database, etcd
-from ha_mail.monitoring.health import netlink, programs, shortcuts
+from ha_mail import database, etcd, netlink
+from ha_mail.monitoring.health import programs, shortcuts
 from ha_mail.monitoring.health.shortcuts import Shortcut, Shortcuts
 
 WIRING = pathlib.Path(__file__).resolve().parents[2] / "playbooks/group_vars/all/wiring"
@@ -195,7 +195,7 @@ def test_changes_of_addresses_and_rules_are_seen():
     script = f"""
 import subprocess, sys
 sys.path[:0] = {sys.path!r}
-from ha_mail.monitoring.health.netlink import addresses, ruleset_generation
+from ha_mail.netlink import addresses, ruleset_generation
 for read, change in ((addresses, "ip address add 192.0.2.1/32 dev lo"), (ruleset_generation, "nft add table inet a")):
     before = read()
     assert read() == before

@@ -1,5 +1,6 @@
 """A node that pauses for 2 s loses its addresses once, and gets them back after the hold-down. Default settings."""
 
+import concurrent.futures
 import itertools
 import json
 import re
@@ -10,7 +11,7 @@ import pytest
 from tests.support import nodes
 from tests.support.lab import BALANCERS, MAILSERVERS
 from tests.support.lab.cluster import REJOIN_SECONDS, check_health, fail_back
-from tests.support.lab.replication import all_same
+from tests.support.lab.replication import all_same, seats
 from tests.support.nodes import on
 from tests.support.waiting import wait_for
 from tests.torture.lab import Lab
@@ -18,6 +19,13 @@ from tests.torture.stalls import Stalls
 
 HOLD_DOWN_SECONDS = 60
 ADDRESSES, MAINTENANCE = "/usr/local/lib/ha-mail/vrrp-addresses", "/usr/local/lib/ha-mail/maintenance"
+WAIT_FOR_RESET = """
+import select, socket, sys, time
+peers = {socket.create_connection((address, 993)): address for address in sys.argv[1:]}
+select.select(peers, [], [], 8)
+time.sleep(1)
+print(*(peers[peer] for peer in select.select(peers, [], [], 0)[0]))
+"""
 
 
 def status(node):
@@ -73,10 +81,21 @@ def test_a_node_that_is_held_down_takes_over_from_one_that_pauses_and_keeps_the_
     assert sorted(move[1:] for move in takeovers(began)) == [(name, "lb1") for name in sorted(everything)]
 
 
+def test_a_third_node_learns_at_once_that_its_connection_to_a_seat_has_ended(pause):
+    """Without TCP keepalive, which would hide the absence of a reset."""
+    name = next(name for name, holders in seats().items() if holders == ["mail2", "mail3"])
+    addresses = status("mail2")[name]["address"], status("mail3")[min(held_by("mail3"))]["address"]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(on, "mail1", "python3", "-c", WAIT_FOR_RESET, *addresses)
+        wait_for(lambda: "python3" in on("mail1", "ss", "-Htnp", "dst", addresses[1]), 10, "mail1 has connected")
+        pause("mail2")
+        assert waiting.result().split() == [addresses[0]]
+
+
 def test_leaving_maintenance_does_not_wait(pause):
-    seats = held_by("mail2")
+    names = held_by("mail2")
     pause("mail2")
-    wait_for(lambda: sum("hold_down" in entry for entry in status("mail2").values()) == len(seats), 40, "held down")
+    wait_for(lambda: sum("hold_down" in entry for entry in status("mail2").values()) == len(names), 40, "held down")
     try:
         on("mail2", MAINTENANCE, "enter", "drain")
         refusal = nodes.run("mail2", ADDRESSES, "failback", code=1)
@@ -84,4 +103,4 @@ def test_leaving_maintenance_does_not_wait(pause):
         wait_for(lambda: not any("hold_down" in entry for entry in status("mail2").values()), 5, "no hold-down")
     finally:
         on("mail2", MAINTENANCE, "exit")
-    wait_for(lambda: held_by("mail2") == seats, HOLD_DOWN_SECONDS / 2, "the seats are back")
+    wait_for(lambda: held_by("mail2") == names, HOLD_DOWN_SECONDS / 2, "the seats are back")

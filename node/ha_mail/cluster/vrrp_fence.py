@@ -11,7 +11,8 @@ message again, and then all connections are closed (ss --kill). Milliseconds mat
 LMTP processes are spared: the auth process of Dovecot 2.4.1 crashes when a client disconnects before its reply.
 
 A node that takes a VIP may have connections to the old master. Their resets now come from a local address, so the
-kernel drops them and a session or delivery would wait for seconds. These connections are closed too.
+kernel drops them and a session or delivery would wait for seconds. These connections are closed too. Those of
+the other nodes are left to vrrp_tickle.py, which runs in a thread of `follow`.
 
 A frozen machine resumes its deliveries long before keepalived notices the new master. `follow` wakes ten times a
 second, and kills all deliveries in progress after a gap as long as the takeover time. It leaves the connections open
@@ -28,10 +29,12 @@ import signal
 import subprocess
 import sys
 import syslog
+import threading
 import time
 from collections.abc import Iterator
 
 from ha_mail import keepalived, processes
+from ha_mail.cluster import vrrp_tickle
 
 LEFT, TAKEN = ("BACKUP", "FAULT", "STOP"), "MASTER"
 LISTEN, ESTABLISHED = "0A", "01"
@@ -162,6 +165,7 @@ def follow(fifo: str, store: str) -> None:
     hasten(os.getppid())
     with contextlib.suppress(PermissionError):
         os.setpriority(os.PRIO_PROCESS, 0, -15)
+    threading.Thread(target=vrrp_tickle.follow, daemon=True).start()
     # Opened for writing too, it never ends; keepalived stops this program itself.
     for event in watch(os.open(fifo, os.O_RDWR), keepalived.takeover(keepalived.configuration()), store):
         heard(event, store)

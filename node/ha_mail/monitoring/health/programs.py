@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._store.mail_store import STAT_FORMAT
-from ha_mail import Problem, database, files, keepalived, sockets, tls
+from ha_mail import Problem, database, files, keepalived, netlink, sockets, tls
 from ha_mail.cluster import check_clock, vrrp_addresses, vrrp_failback
 from ha_mail.internet.unbound import check as check_unbound
-from ha_mail.monitoring.health import etcdctl, http_api, netlink
+from ha_mail.monitoring.health import etcdctl, http_api
 from ha_mail.monitoring.health.shortcuts import Environment, Shortcut
 from ha_mail.postfix import check as check_postfix
 from ha_mail.postfix.tls_policy import check as check_tls_policy

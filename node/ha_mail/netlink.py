@@ -1,4 +1,4 @@
-"""Tells whether the kernel's network configuration has changed. The values are only for comparison (netlink(7))."""
+"""Tells whether the kernel's network configuration has changed (netlink(7))."""
 
 import socket
 import struct
@@ -8,6 +8,7 @@ NETLINK_NETFILTER = 12
 NLMSG_ERROR, NLMSG_DONE, NLM_F_REQUEST, NLM_F_DUMP = 2, 3, 1, 0x300
 RTM_GETLINK, RTM_GETADDR, NFT_GETGEN = 18, 22, 10 << 8 | 16
 IFLA_ADDRESS, IFLA_IFNAME, IFA_CACHEINFO, NFTA_GEN_ID = 1, 3, 6, 1
+RTMGRP_NEIGH, RTM_NEWNEIGH, NDA_DST, NDA_LLADDR, NDMSG_BYTES = 4, 28, 1, 2, 12
 HEADER = struct.Struct("=IHHII")
 TIMEOUT_SECONDS = 2
 # The fixed part of a message, and its attributes by type.
@@ -40,7 +41,7 @@ def _ask(protocol: int, request: int, flags: int, fixed_bytes: int) -> Iterator[
 
 
 def addresses() -> object:
-    """All interfaces and their addresses, without counters and remaining lifetimes."""
+    """All interfaces and their addresses, without counters and remaining lifetimes. Only for comparison."""
     links = _ask(socket.NETLINK_ROUTE, RTM_GETLINK, NLM_F_DUMP, 16)
     entries = _ask(socket.NETLINK_ROUTE, RTM_GETADDR, NLM_F_DUMP, 8)
     return (
@@ -53,3 +54,18 @@ def ruleset_generation() -> bytes:
     """A number that every change of the nftables ruleset raises. Needs root."""
     ((_fixed, attributes),) = _ask(NETLINK_NETFILTER, NFT_GETGEN, 0, 4)
     return attributes[NFTA_GEN_ID]
+
+
+def neighbour_events() -> socket.socket:
+    """A socket for ``neighbours``."""
+    kernel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
+    kernel.bind((0, RTMGRP_NEIGH))
+    return kernel
+
+
+def neighbours(events: socket.socket) -> Iterator[tuple[bytes, bytes]]:
+    """The IP and MAC addresses in the next event of the neighbour table. An entry that is gone has no MAC address."""
+    for kind, payload in _split(events.recv(65536), HEADER):
+        attributes = dict(_split(payload[NDMSG_BYTES:], struct.Struct("=HH")))
+        if payload[0] in (socket.AF_INET, socket.AF_INET6) and NDA_DST in attributes:
+            yield attributes[NDA_DST], attributes.get(NDA_LLADDR, b"") if kind == RTM_NEWNEIGH else b""
