@@ -145,6 +145,7 @@ def overload_failover(site):
     @contextlib.contextmanager
     def lose_node():
         time.sleep(POWER_OFF_AFTER_SECONDS)
+        times["lost"] = time.time()
         with power_off(site.lab, node):
             yield
 
@@ -155,13 +156,16 @@ def overload_failover(site):
         site.lab.wait_for_replays(WAIT_SECONDS)
 
     rate = OVERLOAD_FACTOR * capacity
-    outcomes, _ended, delivered = send(site, "flood", rate, LONG_OVERLOAD_SECONDS, fault=lose_node, recover=recover)
-    drain = _drain(delivered, times["back"])
+    outcomes, ended, delivered = send(site, "flood", rate, LONG_OVERLOAD_SECONDS, fault=lose_node, recover=recover)
+    # Under overload the backlog stays with the senders, so the rate of the two survivors says how fast it drains.
+    seconds = LONG_OVERLOAD_SECONDS - POWER_OFF_AFTER_SECONDS
+    degraded_rate = sum(0 < written - times["lost"] <= seconds for written in delivered) / seconds
     wait_until_settled(site.lab)
     return {
         "capacity_per_second": round(capacity, 1),
         **outcomes,
         "redundant_seconds": round(times["redundant"] - times["back"]),
-        **drain,
-        "drained_percent": round(100 * drain["drained_per_second"] / capacity) if drain["backlog"] else None,
+        "degraded_percent": round(100 * degraded_rate / capacity),
+        **_drain(delivered, ended),
+        "last_delivery_seconds": round(delivered[-1] - times["back"]),
     }
