@@ -130,6 +130,21 @@ def test_an_index_that_dovecot_rebuilt_does_not_replace_that_of_the_replica(fill
     assert primary.view() == replica.view() == {"INBOX": (guid, uidvalidity, messages | {salvaged: (M2, 0, [])})}
 
 
+@pytest.mark.parametrize("side", [0, 1])
+def test_a_folder_whose_guid_dsync_has_changed_is_not_damaged(pair, side):
+    primary, replica = pair
+    primary.others, replica.others = [replica], [primary]
+    primary.create("Work")
+    primary.sync(replica)
+    with open(f"{primary.home.folder('Work')}/{index.LOG}", "ab") as file:
+        file.write(index_writer.new_log(M3, 4711)[40:])
+    primary.append("Work", M2, flags=8)
+    expected = primary.view()
+    primary.sync(replica)
+    pair[side].open("second").sync(pair[1 - side], compare=True)
+    assert primary.view() == replica.view() == expected
+
+
 def test_a_replica_that_is_behind_does_not_undo_flags_that_a_rebuild_kept(filled):
     primary, replica = filled
     guid, uidvalidity, messages = primary.view()["INBOX"]

@@ -202,6 +202,12 @@ class _Pass:
         known = self.before[guid]
         if guid in self.folders or not known.position.offset or guid in self.home.deleted_folders():
             return False
+        with contextlib.suppress(index.Unreadable):
+            directory = self.home.folder(found.name)
+            files = index.load(directory)
+            index_check.verify_seals(self.catalog, guid, directory)
+            if index_check.has_history(files, known.position):
+                return False  # the GUID was changed on purpose, as dsync does to a folder that both sides have
         if found.uidvalidity == known.uidvalidity:
             return True
         for uid in sorted(self.catalog.uids(guid) & self.home.uids(found.name))[:3]:
