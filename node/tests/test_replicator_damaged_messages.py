@@ -195,3 +195,16 @@ def test_a_lost_file_requests_one_replay_of_its_mailbox(pair):
         assert [call.args[1:] for call in node.replays.add.call_args_list] == [("seat01", 0, NAME)] * requests
         sync.mailbox.close()
         node.store = Store(own.root)
+
+
+@pytest.mark.parametrize("target", ["Archive", "Work"])
+def test_imported_messages_with_one_guid_keep_their_texts_when_they_are_moved_together(pair, target):
+    primary, replica = pair
+    texts = [b"first text", b"second text"]
+    uids = [primary.append("Imported", M2, body=text) for text in texts]
+    primary.sync(replica)
+    for uid in uids:
+        primary.move("Imported", uid, target)
+    assert primary.scrub(replica) == []
+    for copy in pair:
+        assert all(text in disk.read(copy.home.message(target, uid)) for uid, text in enumerate(texts, 1))

@@ -26,6 +26,10 @@ DELETION_SLACK_SECONDS = 600
 FOLDER, FILE, SUBSCRIPTION, UIDVALIDITY = "folder:", "file:", "subscription:", "uidvalidity"
 
 
+# The messages that left in one observation, which are the sources of moves: by GUID, and then by checksum.
+Buried = dict[str, dict[int | None, Row]]
+
+
 class Busy(Exception):
     """The mailbox changed too fast for a consistent view; the next attempt has less to do."""
 
@@ -58,7 +62,7 @@ def observe(mailbox: Mailbox, authority: Authority, full: bool = False) -> None:
     :param full: read every index and list every folder, instead of only the new records of changed logs
     """
     deadline = time.monotonic() + (SETTLE_SECONDS if authority is Authority.PRIMARY else 0)
-    passes, buried = 0, dict[str, Row]()
+    passes, buried = 0, Buried()
     while passes < MAX_PASSES:
         one = _Pass(mailbox, authority, full, buried, wait=time.monotonic() < deadline)
         try:
@@ -86,8 +90,7 @@ def observe_named(mailbox: Mailbox, named: Named) -> None:
 class _Pass:
     """One scan of the mailbox."""
 
-    def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, buried: dict[str, Row], wait: bool) -> None:
-        """:param buried: by GUID, the messages that left in this observation: the sources of moves"""
+    def __init__(self, mailbox: Mailbox, authority: Authority, full: bool, buried: Buried, wait: bool) -> None:
         self.buried = buried
         self.mailbox, self.catalog, self.home = mailbox, mailbox.catalog, mailbox.home
         self.authority, self.full, self.wait = authority, full, wait
@@ -238,7 +241,8 @@ class _Pass:
     def _remove(self, rows: list[Row], expunged: bool) -> None:
         if not rows:
             return
-        self.buried |= {row.guid: row for row in rows}
+        for row in rows:
+            self.buried.setdefault(row.guid, {})[row.checksum] = row
         if expunged and self.authority is not Authority.REPLICA:
             self.catalog.bury(rows)
             self.deleted = True
@@ -268,10 +272,19 @@ class _Pass:
         # Usually the message was expunged after the index was read, which the next pass sees.
         self.needs_another |= bool(absent) and self.authority is Authority.PRIMARY
 
+    def _original(self, guid: str, checksum: int | None = None) -> Row | None:
+        """The message of which a new file is a copy. Imported messages may differ although they have one GUID."""
+        buried = self.buried.get(guid, {})
+        return (
+            buried.get(checksum)
+            or next(iter(self.catalog.rows("guid = ? AND +checksum = ? LIMIT 1", guid, checksum)), None)
+            or next(iter(buried.values() or self.catalog.rows("guid = ? LIMIT 1", guid)), None)
+        )
+
     def _add_damaged_copy(self, folder: str, uid: int, path: str) -> bool:
         """Dovecot moves a message without reading it. With a row, the other copies link their intact files."""
         guid = message.guid_hint(path)
-        original = self.buried.get(guid) or next(iter(self.catalog.rows("guid = ? LIMIT 1", guid)), None)
+        original = self._original(guid)
         if original:
             self._add(folder, uid, message.Message(guid, "", original.checksum))
         return original is not None
@@ -280,7 +293,7 @@ class _Pass:
         present = self.catalog.row(folder, uid)
         if present and present.guid == found.guid:
             return  # a salvaged message: its row is written first
-        original = self.buried.get(found.guid) or next(iter(self.catalog.rows("guid = ? LIMIT 1", found.guid)), None)
+        original = self._original(found.guid, found.checksum)
         row = Row(folder, uid, found.guid, "", found.checksum)
         if original and original.checksum != found.checksum:
             row = row._replace(checksum=self._source_of(row).checksum)
@@ -315,7 +328,7 @@ class _Pass:
         others = [(other, self._stat(other)) for other in self.catalog.rows("guid = ?", row.guid)]
         linked = [other for other, theirs in others if status and theirs and os.path.samestat(status, theirs)]
         moved = [other for other, theirs in others if not theirs]
-        return linked[0] if linked else self.buried.get(row.guid) or next(iter(moved), row)
+        return next(iter(linked or self.buried.get(row.guid, {}).values() or moved), row)
 
     def _identify(self, row: Row, delivery: str, original: Row | None) -> str:
         if row.key in self.arriving.get("ids", {}):
