@@ -210,11 +210,30 @@ def write_new_stray(copy):
     disk.write(path_of(copy, "u.2"), b"3 a new layout")
 
 
+def rebuild_with(write, sequence=3):
+    """Dovecot silently rebuilds an index of another version, so that is how a new format arrives."""
+
+    def rebuild(copy):
+        guid, uidvalidity, _messages = copy.view()["INBOX"]
+        log = index_writer.new_log(guid, uidvalidity, index_writer.append([(1, 2, [])]))
+        disk.write(path_of(copy), log[:8] + struct.pack("<I", sequence) + log[12:])
+        write(copy)
+
+    return rebuild
+
+
+def write_new_index(copy):
+    disk.write(path_of(copy, index.INDEX), b"\x09" + bytes(range(1, 200)))
+
+
 FORMATS = {
+    "of format 9": rebuild_with(write_new_index),
+    "format 9": rebuild_with(write_new_index, sequence=2),
+    "type 0x400000": rebuild_with(write_new_record),
     "dbox file of version 3": lambda copy: overwrite(copy.home.message("INBOX", copy.append("INBOX")), 0, b"3"),
     "file of version 3": write_new_stray,
     "log of format 3": write_new_log,
-    "index of format 9": lambda copy: disk.write(path_of(copy, index.INDEX), b"\x09" + bytes(range(1, 200))),
+    "index of format 9": write_new_index,
     "record of type 0x400000": write_new_record,
 }
 

@@ -120,6 +120,16 @@ def verify(catalog: Catalog, guid: str, folder: Folder, directory: str, files: F
     return verify_seals(catalog, guid, directory)
 
 
+def rule_out_damage(catalog: Catalog, guid: str, folder: Folder, directory: str, files: Files) -> None:
+    """Raise if the catalog proves that what looks like an unknown format is damage.
+
+    A new index proves nothing: Dovecot rebuilds one of another version, so that is how a new format arrives.
+    """
+    verify_seals(catalog, guid, directory)
+    with contextlib.suppress(Replaced):
+        verify_history(files, folder.position)
+
+
 def forget(catalog: Catalog, guid: str) -> None:
     """Before an index with another history is installed, which must not count as damage after a crash."""
     if folder := catalog.folder(guid):

@@ -191,8 +191,8 @@ class _Pass:
         try:
             state = index.parse(files)
         except index.UnknownFormat:
-            if expected:  # the catalog may prove that it is damage
-                index_check.verify(self.catalog, expected, self.before[expected], directory, files)
+            if expected:
+                index_check.rule_out_damage(self.catalog, expected, self.before[expected], directory, files)
             raise
         if state.guid in self.folders:
             raise index.Unreadable("another folder has the same GUID")
