@@ -61,7 +61,7 @@ def test_the_scrub_restores_a_damaged_log(filled, side, damage):
     assert disk.read(path_of(primary)) == disk.read(path_of(replica)) == good
 
 
-@pytest.mark.parametrize("damage", DAMAGE)
+@pytest.mark.parametrize("damage", [name for name in DAMAGE if name != "version"])
 def test_what_a_session_wrote_after_the_damage_is_kept(filled, damage):
     primary, replica = filled
     path, size = path_of(primary), os.path.getsize(path_of(primary))
@@ -226,7 +226,13 @@ def write_new_index(copy):
     disk.write(path_of(copy, index.INDEX), b"\x09" + bytes(range(1, 200)))
 
 
+def continue_in_new_format(copy):
+    copy.append("INBOX")
+    overwrite(path_of(copy), 0, b"\3")
+
+
 FORMATS = {
+    "transaction log of format 3": continue_in_new_format,
     "of format 9": rebuild_with(write_new_index),
     "format 9": rebuild_with(write_new_index, sequence=2),
     "type 0x400000": rebuild_with(write_new_record),

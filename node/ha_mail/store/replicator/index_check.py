@@ -91,6 +91,8 @@ def has_history(files: Files, position: Position) -> bool:
 
 def has_damaged_header(log: bytes, position: Position) -> bool:
     """Whether a log only seems to have another format or sequence number."""
+    if log[:1] > b"\1" and len(log) > position.offset:
+        return False  # no checksum covers the later records, which may really have that format
     restored = b"\1" + log[1:SEQUENCE_OFFSET] + struct.pack("<I", position.sequence) + log[SEQUENCE_OFFSET + 4 :]
     return restored != log and index.continues(restored, position)
 
