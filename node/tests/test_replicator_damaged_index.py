@@ -157,6 +157,32 @@ def test_a_replica_that_is_behind_does_not_undo_flags_that_a_rebuild_kept(filled
     assert primary.view() == replica.view() == expected
 
 
+def force_resync(copy, messages, modseq, sequence=3):
+    """As Dovecot 2.4.1: the new log starts with the highest modification sequence that it could read."""
+    guid, uidvalidity, _messages = copy.view()["INBOX"]
+    log = index_writer.new_log(guid, uidvalidity, index_writer.append(messages))
+    header = bytearray(disk.read(path_of(copy))[:40])
+    struct.pack_into("<I12xQ", header, 8, sequence, modseq)
+    disk.write(path_of(copy), header + log[40:])
+
+
+@pytest.mark.parametrize("observed", [False, True])
+@pytest.mark.parametrize(
+    ("modseq", "sequence", "flags"),
+    [(4, 3, 0), (3, 3, 8), (2, 3, 8), (4, 4, 8)],
+    ids=["ahead", "level", "cut", "after a corrupted log"],
+)
+def test_force_resync_keeps_changes_of_flags_that_the_replica_lacks(pair, observed, modseq, sequence, flags):
+    primary, replica = pair
+    with index_writer.locked(primary.home.folder("INBOX")) as locked:
+        locked.commit(index_writer._record(index.FLAG_UPDATE, struct.pack("<IIBB2x", 1, 1, 0, 8)))
+    if observed:
+        primary.observe()
+    force_resync(primary, [(1, 0, [])], modseq, sequence)
+    primary.sync(replica)
+    assert primary.view() == replica.view() and primary.view()["INBOX"][2][1][1] == flags
+
+
 @pytest.mark.parametrize("rest", [b"", bytes(30)], ids=["short", "zeros"])
 def test_a_torn_tail_that_the_catalog_had_seen_keeps_the_uidvalidity(filled, rest):
     primary, replica = filled

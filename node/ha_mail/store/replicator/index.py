@@ -18,15 +18,16 @@ from typing import NamedTuple
 from ha_mail.store.replicator import disk
 
 INDEX, LOG, OLD_LOG, CACHE = "dovecot.index", "dovecot.index.log", "dovecot.index.log.2", "dovecot.index.cache"
+BACKUP = "dovecot.index.backup"
 
 # Record types. Those of expunges include a pattern that guards against corruption.
 EXPUNGE, EXPUNGE_GUID = 0xCD91, 0xED90
 APPEND, FLAG_UPDATE, HEADER_UPDATE, EXT_INTRO, EXT_HEADER_UPDATE = 0x2, 0x4, 0x20, 0x40, 0x100
 KEYWORD_UPDATE, KEYWORD_RESET, MODSEQ_UPDATE = 0x400, 0x800, 0x8000
-INDEX_DELETED, INDEX_UNDELETED, BOUNDARY = 0x20000, 0x40000, 0x80000
+INDEX_DELETED, INDEX_UNDELETED, BOUNDARY, ATTRIBUTE_UPDATE = 0x20000, 0x40000, 0x80000, 0x100000
 TYPE_MASK, EXTERNAL = 0x0FFFFFFF, 0x10000000
 # These change neither messages nor flags: resets, records, increments and large headers of extensions; attributes.
-IGNORED_TYPES = (0x80, 0x200, 0x1000, 0x10000, 0x100000)
+IGNORED_TYPES = (0x80, 0x200, 0x1000, 0x10000, ATTRIBUTE_UPDATE)
 KNOWN_TYPES = frozenset(
     (
         *(EXPUNGE, EXPUNGE_GUID, APPEND, FLAG_UPDATE, HEADER_UPDATE, EXT_INTRO, EXT_HEADER_UPDATE, KEYWORD_UPDATE),
@@ -36,6 +37,7 @@ KNOWN_TYPES = frozenset(
 TRANSACTION_START = re.compile(rb"\x80\x80\x80\x83\x00\x00\x08[\x00\x10\x20\x30]")
 
 LOG_HEADER = struct.Struct("<BBHIIII")
+INITIAL_MODSEQ = slice(24, 32)
 UIDVALIDITY_OFFSET, NEXT_UID_OFFSET = 24, 28
 SYSTEM_FLAGS, DELETED_FLAG = 0x1F, 0x04
 NEW_EXTENSION = 0xFFFFFFFF
@@ -151,6 +153,24 @@ def end_of_rebuild(log: bytes, known: Container[int]) -> int:
             end = max(offset, transaction_end)
         start = offset
     return end
+
+
+def initial_modseq(log: bytes) -> int:
+    """The highest modification sequence that Dovecot knew when it started a log."""
+    return int.from_bytes(log[INITIAL_MODSEQ], "little")
+
+
+def highest_modseq(log: bytes) -> int:
+    """At the end of a log. It may be too high, because Dovecot does not count changes of its internal flags."""
+    modseq = initial_modseq(log)
+    for kind, body, end in records(log, log_header(log).size):
+        if kind == MODSEQ_UPDATE:
+            modseq = max([modseq, *(value for _uid, value in struct.iter_unpack("<IQ", body))])
+        elif kind in (EXPUNGE, EXPUNGE_GUID):
+            modseq += bool(struct.unpack_from("<I", log, end - len(body) - 4)[0] & EXTERNAL)  # else only a request
+        elif kind in (APPEND, FLAG_UPDATE, KEYWORD_UPDATE, KEYWORD_RESET, ATTRIBUTE_UPDATE):
+            modseq += 1
+    return modseq
 
 
 def _check_type(kind: int) -> None:

@@ -84,6 +84,14 @@ def verify_seals(catalog: Catalog, guid: str, directory: str) -> dict[str, Seal]
     return current
 
 
+def has_damaged_backup(catalog: Catalog, guid: str, directory: str) -> bool:
+    """Whether the sealed index file was damaged when Dovecot replaced it, and kept it under another name."""
+    with contextlib.suppress(FileNotFoundError), index.reading(), open(f"{directory}/{index.BACKUP}", "rb") as file:
+        backup = _seal(os.fstat(file.fileno()).st_ino, file.read())
+        return bool(broken_seals(seals_of(catalog, guid), {index.INDEX: backup}))
+    return False
+
+
 def has_history(files: Files, position: Position) -> bool:
     """Whether a log is intact up to a position."""
     return any(index.continues(files.get(name, b""), position) for name in (index.LOG, index.OLD_LOG))

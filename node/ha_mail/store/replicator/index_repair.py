@@ -202,10 +202,25 @@ class _Repair:
             index_check.forget(self.catalog, self.guid)
         index_writer.install(self.directory, files)
 
+    def _has_newer_flags(self) -> bool:
+        """Whether Dovecot made its new index from an intact one that was ahead of the other copy, as force-resync does.
+
+        Before it rebuilds a corrupted log, it starts an empty one, which takes a sequence number.
+        """
+        if not (self.is_replaced and self.ours and self.theirs and index.LOG in self.theirs.files):
+            return False
+        with contextlib.suppress(index.Unreadable):
+            return (
+                (self.ours.guid, self.ours.position.sequence) == (self.guid, self.known.position.sequence + 1)
+                and index.initial_modseq(self.files[index.LOG]) > index.highest_modseq(self.theirs.files[index.LOG])
+                and not index_check.has_damaged_backup(self.catalog, self.guid, self.directory)
+            )
+        return False
+
     def _best_state(self) -> Index:
         """The flags of the other copy and our later changes; or, if that copy is behind, what either one has."""
         ours = self.ours or Index()
-        if not self.theirs:
+        if not self.theirs or self._has_newer_flags():
             return ours
         state, content = self.theirs.state, self.files.get(index.LOG, b"")
         if self.is_level:
@@ -241,7 +256,7 @@ class _Repair:
             return
         log.warning(
             f"{self.mailbox.name}: the index of {self.name!r} is damaged and is rebuilt, "
-            + ("with the flags of the replica" if self.theirs else "and lacks flags until another copy answers")
+            + ("with the newest flags of any copy" if self.theirs else "and lacks flags until another copy answers")
         )
         known, files = self.catalog.uids(self.guid), self.mailbox.home.uids(self.name)
         unused_from = max(self.theirs.state.next_uid if self.theirs else 0, max(known, default=0) + 1)
