@@ -61,7 +61,7 @@ def test_the_scrub_restores_a_damaged_log(filled, side, damage):
     assert disk.read(path_of(primary)) == disk.read(path_of(replica)) == good
 
 
-@pytest.mark.parametrize("damage", DAMAGE)
+@pytest.mark.parametrize("damage", [name for name in DAMAGE if name != "version"])
 def test_what_a_session_wrote_after_the_damage_is_kept(filled, damage):
     primary, replica = filled
     path, size = path_of(primary), os.path.getsize(path_of(primary))
@@ -130,6 +130,21 @@ def test_an_index_that_dovecot_rebuilt_does_not_replace_that_of_the_replica(fill
     assert primary.view() == replica.view() == {"INBOX": (guid, uidvalidity, messages | {salvaged: (M2, 0, [])})}
 
 
+@pytest.mark.parametrize("side", [0, 1])
+def test_a_folder_whose_guid_dsync_has_changed_is_not_damaged(pair, side):
+    primary, replica = pair
+    primary.others, replica.others = [replica], [primary]
+    primary.create("Work")
+    primary.sync(replica)
+    with open(f"{primary.home.folder('Work')}/{index.LOG}", "ab") as file:
+        file.write(index_writer.new_log(M3, 4711)[40:])
+    primary.append("Work", M2, flags=8)
+    expected = primary.view()
+    primary.sync(replica)
+    pair[side].open("second").sync(pair[1 - side], compare=True)
+    assert primary.view() == replica.view() == expected
+
+
 def test_a_replica_that_is_behind_does_not_undo_flags_that_a_rebuild_kept(filled):
     primary, replica = filled
     guid, uidvalidity, messages = primary.view()["INBOX"]
@@ -140,6 +155,32 @@ def test_a_replica_that_is_behind_does_not_undo_flags_that_a_rebuild_kept(filled
     expected = primary.view()
     primary.sync(replica)
     assert primary.view() == replica.view() == expected
+
+
+def force_resync(copy, messages, modseq, sequence=3):
+    """As Dovecot 2.4.1: the new log starts with the highest modification sequence that it could read."""
+    guid, uidvalidity, _messages = copy.view()["INBOX"]
+    log = index_writer.new_log(guid, uidvalidity, index_writer.append(messages))
+    header = bytearray(disk.read(path_of(copy))[:40])
+    struct.pack_into("<I12xQ", header, 8, sequence, modseq)
+    disk.write(path_of(copy), header + log[40:])
+
+
+@pytest.mark.parametrize("observed", [False, True])
+@pytest.mark.parametrize(
+    ("modseq", "sequence", "flags"),
+    [(4, 3, 0), (3, 3, 8), (2, 3, 8), (4, 4, 8)],
+    ids=["ahead", "level", "cut", "after a corrupted log"],
+)
+def test_force_resync_keeps_changes_of_flags_that_the_replica_lacks(pair, observed, modseq, sequence, flags):
+    primary, replica = pair
+    with index_writer.locked(primary.home.folder("INBOX")) as locked:
+        locked.commit(index_writer._record(index.FLAG_UPDATE, struct.pack("<IIBB2x", 1, 1, 0, 8)))
+    if observed:
+        primary.observe()
+    force_resync(primary, [(1, 0, [])], modseq, sequence)
+    primary.sync(replica)
+    assert primary.view() == replica.view() and primary.view()["INBOX"][2][1][1] == flags
 
 
 @pytest.mark.parametrize("rest", [b"", bytes(30)], ids=["short", "zeros"])
@@ -195,11 +236,36 @@ def write_new_stray(copy):
     disk.write(path_of(copy, "u.2"), b"3 a new layout")
 
 
+def rebuild_with(write, sequence=3):
+    """Dovecot silently rebuilds an index of another version, so that is how a new format arrives."""
+
+    def rebuild(copy):
+        guid, uidvalidity, _messages = copy.view()["INBOX"]
+        log = index_writer.new_log(guid, uidvalidity, index_writer.append([(1, 2, [])]))
+        disk.write(path_of(copy), log[:8] + struct.pack("<I", sequence) + log[12:])
+        write(copy)
+
+    return rebuild
+
+
+def write_new_index(copy):
+    disk.write(path_of(copy, index.INDEX), b"\x09" + bytes(range(1, 200)))
+
+
+def continue_in_new_format(copy):
+    copy.append("INBOX")
+    overwrite(path_of(copy), 0, b"\3")
+
+
 FORMATS = {
+    "transaction log of format 3": continue_in_new_format,
+    "of format 9": rebuild_with(write_new_index),
+    "format 9": rebuild_with(write_new_index, sequence=2),
+    "type 0x400000": rebuild_with(write_new_record),
     "dbox file of version 3": lambda copy: overwrite(copy.home.message("INBOX", copy.append("INBOX")), 0, b"3"),
     "file of version 3": write_new_stray,
     "log of format 3": write_new_log,
-    "index of format 9": lambda copy: disk.write(path_of(copy, index.INDEX), b"\x09" + bytes(range(1, 200))),
+    "index of format 9": write_new_index,
     "record of type 0x400000": write_new_record,
 }
 

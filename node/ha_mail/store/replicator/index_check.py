@@ -84,6 +84,14 @@ def verify_seals(catalog: Catalog, guid: str, directory: str) -> dict[str, Seal]
     return current
 
 
+def has_damaged_backup(catalog: Catalog, guid: str, directory: str) -> bool:
+    """Whether the sealed index file was damaged when Dovecot replaced it, and kept it under another name."""
+    with contextlib.suppress(FileNotFoundError), index.reading(), open(f"{directory}/{index.BACKUP}", "rb") as file:
+        backup = _seal(os.fstat(file.fileno()).st_ino, file.read())
+        return bool(broken_seals(seals_of(catalog, guid), {index.INDEX: backup}))
+    return False
+
+
 def has_history(files: Files, position: Position) -> bool:
     """Whether a log is intact up to a position."""
     return any(index.continues(files.get(name, b""), position) for name in (index.LOG, index.OLD_LOG))
@@ -91,6 +99,8 @@ def has_history(files: Files, position: Position) -> bool:
 
 def has_damaged_header(log: bytes, position: Position) -> bool:
     """Whether a log only seems to have another format or sequence number."""
+    if log[:1] > b"\1" and len(log) > position.offset:
+        return False  # no checksum covers the later records, which may really have that format
     restored = b"\1" + log[1:SEQUENCE_OFFSET] + struct.pack("<I", position.sequence) + log[SEQUENCE_OFFSET + 4 :]
     return restored != log and index.continues(restored, position)
 
@@ -118,6 +128,16 @@ def verify(catalog: Catalog, guid: str, folder: Folder, directory: str, files: F
     """Raise if the files of a folder are damaged, and otherwise return their seals."""
     verify_history(files, folder.position)
     return verify_seals(catalog, guid, directory)
+
+
+def rule_out_damage(catalog: Catalog, guid: str, folder: Folder, directory: str, files: Files) -> None:
+    """Raise if the catalog proves that what looks like an unknown format is damage.
+
+    A new index proves nothing: Dovecot rebuilds one of another version, so that is how a new format arrives.
+    """
+    verify_seals(catalog, guid, directory)
+    with contextlib.suppress(Replaced):
+        verify_history(files, folder.position)
 
 
 def forget(catalog: Catalog, guid: str) -> None:
