@@ -284,6 +284,13 @@ def test_a_replica_that_is_behind_has_the_lowest_priority():
     assert election.step(State(epoch=(5, "a"), filled=True), inputs).weight == BEHIND
 
 
+@pytest.mark.parametrize(("floor", "theirs", "expected"), [("6.a", 1, 2), ("6.a", 2, 2), ("5.b", 1, 1)])
+def test_a_promotion_that_missed_an_earlier_one_is_counted_as_the_next(floor, theirs, expected):
+    primary = State(role=Role.PRIMARY, epoch=(6, "a"), floor=floor, promotions=theirs)
+    inputs = Inputs("b", HOLDERS, 10, 10, {"a": View(primary)})
+    assert election.step(State(epoch=(5, "b"), floor="5.b", promotions=1), inputs).promotions == expected
+
+
 def test_a_node_that_no_longer_keeps_a_seat_forgets_that_it_was_filled():
     views = {node: View(State(filled=True)) for node in HOLDERS}
     inputs = Inputs("w", HOLDERS, 10, 10, views, keeper=False)

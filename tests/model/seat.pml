@@ -258,6 +258,7 @@ proctype Pair(byte p; byte r) {
   do
   :: STEP(newer(p, r), ("%c follows the epoch of %c\n", 'A' + r, 'A' + p),  /* election._follow_epoch */
           REQUIRE(S4, !(current == r + 1 && p < 2 && displaces(p, r))); demote(r);
+          WHEN(UIDS && disk[r].floor != disk[p].floor, disk[r].promotions++);
           disk[r].epoch = disk[p].epoch; disk[r].floor = disk[p].floor; disk[r].own = 0;
           count_promotions(disk[r], disk[p]); node[r].handed_over = 0; node[r].intact = 0)
   /* election._close. Link.is_in_sync and Link.is_idle leave a bad mailbox out, and the floor is then given up. */

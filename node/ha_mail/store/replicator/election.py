@@ -168,6 +168,9 @@ def _enter(state: State, role: Role, inputs: Inputs) -> State:
 def _follow_epoch(state: State, inputs: Inputs) -> State:
     highest = max((view.state for view in inputs.views.values()), key=lambda other: other.epoch, default=state)
     promotions = max((view.state.promotions for view in inputs.views.values()), default=0)
+    if highest.epoch > state.epoch and highest.floor != state.floor:
+        # If that node had not heard of our last promotion, a handover would lead back into the same block of UIDs.
+        promotions = max(promotions, state.promotions + 1)
     if promotions > state.promotions:
         state = replace(state, promotions=promotions)
     if highest.epoch <= state.epoch:
