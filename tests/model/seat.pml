@@ -21,7 +21,6 @@
 #define STRICT_MOVE      4096  /* demand S1 even if the new file of a moved message is lost before a sync */
 #define STRICT_RANK      8192  /* demand S4 even for a holder whose keepalived is stopped */
 #define NO_RELAY         16384 /* no third mail server relays reports while the link is cut */
-#define WITNESS_COUNTS   2097152 /* a third mail server tells a reinstalled node the count of promotions */
 /* Mutations that make UIDs collide. */
 #define STAY_INTACT      32768  /* a node that names a successor stays intact */
 #define ANY_PROCESS      65536  /* the successor is a node, not a process */
@@ -338,7 +337,7 @@ proctype Machine(byte i) {
   :: FAULT(eligible(i), ("keepalived stops on %c\n", 'A' + i), node[i].ineligible = 1; lose_address(i))
   :: FAULT(true, ("%c gets an empty mail disk\n", 'A' + i), replace_disk(i))
   :: FAULT(true, ("%c is reinstalled\n", 'A' + i), replace_disk(i); disk[i].epoch = 0;
-           WHEN(!ON(WITNESS_COUNTS), disk[i].promotions = 0))
+           disk[i].promotions = 0)
   :: FAULT(!snapshot_of, ("snapshot of %c\n", 'A' + i), snapshot_of = i + 1; copy_disk(snapshot, disk[i]))
   :: STEP(snapshot_of == i + 1, ("%c is rolled back\n", 'A' + i),
           WHEN(snapshot.epoch > disk[i].epoch, mislead());  /* a reinstalled node has denied this epoch */

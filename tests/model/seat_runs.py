@@ -64,7 +64,6 @@ DEEP = [
     Run("all-3-1", "", ALL, 3, 1, holds=True),
     Run("all-1-3", "", ALL, 1, 3, holds=True),
     Run("hold-down-2-1", "HOLD_DOWN", ALL, 2, 1, holds=True),
-    Run("uids-3-2", "WITNESS_COUNTS NO_MISTAKES", "S6", 3, 2, holds=True),
     Run("count-lost", "NO_MISTAKES", "S6", 3, 2),
     Run("uids-2-2", "BAD_MAILBOX", "S6", 2, 2, holds=True),
     Run("no-relay-uids-2-2", "NO_RELAY NO_MISTAKES", "S6", 2, 2, holds=True),
