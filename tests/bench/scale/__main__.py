@@ -18,6 +18,7 @@ STEPS = {
     "alias": traffic.alias,
     "overload": traffic.overload,
     "overload-failover": traffic.overload_failover,
+    "backlog": traffic.backlog,
     "pause": pauses.once,
     "pauses": pauses.repeatedly,
     "login-storm": traffic.login_storm,

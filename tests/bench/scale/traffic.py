@@ -1,6 +1,7 @@
 """Steps that send mail. Each one fails unless every accepted message is on both holders, once."""
 
 import collections
+import concurrent.futures
 import contextlib
 import pathlib
 import re
@@ -10,7 +11,7 @@ import time
 
 from tests.bench.failover.faults import power_off
 from tests.bench.settling import WAIT_SECONDS, wait_until_redundant, wait_until_settled
-from tests.torture.lab import LabError
+from tests.torture.lab import LabError, wait_until
 
 from .site import LARGE, MANY_FOLDERS, ORDINARY, SOURCE_HOSTS, ask
 
@@ -18,6 +19,8 @@ APPENDS = 20
 USERS, STEADY_MESSAGES = 30, 300
 OVERLOAD_FACTOR, OVERLOAD_SECONDS = 3, 60
 LONG_OVERLOAD_SECONDS, POWER_OFF_AFTER_SECONDS = 120, 40
+BACKLOG_MESSAGES, FAILOVER_SECONDS = 1500, 5
+TUNNEL, JOURNAL = "ha-mail-lmtp-tunnel", "/usr/local/lib/ha-mail/queue-journal"
 POLL_SECONDS = 3
 MIN_ACCEPTED_SHARE = 0.1
 STORM_PER_SECOND, STORM_SECONDS = 20, 30
@@ -169,3 +172,31 @@ def overload_failover(site):
         **_drain(delivered, ended),
         "last_delivery_seconds": round(delivered[-1] - times["back"]),
     }
+
+
+def backlog(site):
+    """All queues have mail when a mail server loses power. The others deliver theirs, and replay that of the node."""
+    capacity, node, times = _capacity(site), site.holders(ORDINARY)[0], {}
+    survivors = [other for other in site.lab.mailservers if other is not node]
+
+    def drain():
+        with power_off(site.lab, node):
+            time.sleep(FAILOVER_SECONDS)
+            times["began"] = time.time()
+            for other in survivors:
+                other.run("sh", "-ec", f"systemctl start {TUNNEL}; postqueue -f")
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                list(pool.map(lambda other: other.run(JOURNAL, "replay", node.name, timeout=WAIT_SECONDS), survivors))
+            wait_until(
+                lambda: not any(other.run("postqueue", "-j") for other in survivors), WAIT_SECONDS, "empty queues"
+            )
+
+    try:
+        for other in site.lab.mailservers:
+            other.run("systemctl", "stop", TUNNEL)
+        _outcomes, _ended, delivered = send(site, "steady", BACKLOG_MESSAGES, recover=drain)
+    finally:
+        for other in site.lab.mailservers:
+            other.run("systemctl", "start", TUNNEL)
+    wait_until_settled(site.lab)
+    return {"capacity_per_second": round(capacity, 1), **_drain(delivered, times["began"])}
