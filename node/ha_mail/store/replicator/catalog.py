@@ -59,6 +59,8 @@ FILED = "filed:"
 ARRIVING = "arriving"
 # With a folder's GUID, the setting with the checksums of its index file and its previous log.
 SEALS = "seals "
+# With a folder's GUID, the setting that describes an index that Dovecot has rebuilt, until that is repaired.
+REBUILT = "rebuilt "
 
 
 class Row(NamedTuple):
@@ -231,6 +233,10 @@ class Catalog:
         """Store such a value."""
         self.database.execute("INSERT OR REPLACE INTO settings VALUES (?, ?)", (key, json.dumps(value)))
 
+    def unset(self, key: str) -> None:
+        """Remove such a value."""
+        self.database.execute("DELETE FROM settings WHERE key = ?", (key,))
+
     def base(self, peer: str) -> dict[str, Any]:
         """The ``token``, ``digest`` and ``serial`` of the last sync with a peer; empty if a delta is impossible.
 
@@ -301,7 +307,9 @@ class Catalog:
         self.database.executemany("DELETE FROM folders WHERE copy = ? AND guid = ?", ((copy, guid) for guid in gone))
         if gone and copy == HERE:
             self.set(FOLDER_REMOVED, self.serial)
-            self.database.executemany("DELETE FROM settings WHERE key = ?", ((SEALS + guid,) for guid in gone))
+            for guid in gone:
+                self.unset(SEALS + guid)
+                self.unset(REBUILT + guid)
         changed = {guid: one for guid, one in folders.items() if before.get(guid) != one}
         in_place = {guid: one for guid, one in changed.items() if guid in before and before[guid].name == one.name}
         self.advance_folders(in_place, copy)

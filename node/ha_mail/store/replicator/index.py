@@ -97,6 +97,7 @@ class Index:
     keywords: dict[str, set[int]] = dataclasses.field(default_factory=dict)
     expunged: set[int] = dataclasses.field(default_factory=set)  # UIDs with an expunge record in the logs
     marked_deleted: bool = False
+    rebuilds: int = 0  # Dovecot counts them
     position: Position = START
     extensions: list[bytes] = dataclasses.field(default_factory=list)
 
@@ -222,6 +223,16 @@ def _update_header(index: Index, body: bytes) -> None:
             index.next_uid = max(index.next_uid, struct.unpack_from("<I", data, NEXT_UID_OFFSET - start)[0])
 
 
+def _set_sdbox_header(index: Index, data: bytes) -> None:
+    index.rebuilds, index.guid = int.from_bytes(data[:4], "little"), data[4:20].hex()
+
+
+def _update_sdbox_header(index: Index, body: bytes) -> None:
+    for start, data in _updates(body):
+        if not start:
+            _set_sdbox_header(index, data)
+
+
 def _update_keywords(index: Index, body: bytes) -> None:
     remove, size = struct.unpack_from("<BxH", body)
     if KEYWORDS_EXTENSION not in index.extensions:
@@ -274,7 +285,7 @@ def replay(index: Index, log: bytes, offset: int, expunges_only_until: int = 0) 
             elif kind == EXT_INTRO:
                 extension = _introduce(index, body)
             elif kind == EXT_HEADER_UPDATE and extension == SDBOX_EXTENSION:
-                index.guid = next((data[4:20].hex() for start, data in _updates(body) if not start), index.guid)
+                _update_sdbox_header(index, body)
             elif kind in (INDEX_DELETED, INDEX_UNDELETED):
                 index.marked_deleted = kind == INDEX_DELETED
             else:
@@ -314,7 +325,7 @@ def _snapshot(content: bytes) -> Index:
         offset += size + -size % 8
         index.extensions.append(name)
         if name == SDBOX_EXTENSION:
-            index.guid = data[4:20].hex()
+            _set_sdbox_header(index, data)
         elif name == KEYWORDS_EXTENSION and data:
             known = int.from_bytes(data[:4], "little")
             for number in range(min(known, 8 * field_size)):

@@ -13,7 +13,7 @@ import zlib
 from typing import NamedTuple
 
 from ha_mail.store.replicator import index
-from ha_mail.store.replicator.catalog import SEALS, Catalog, Folder
+from ha_mail.store.replicator.catalog import REBUILT, SEALS, Catalog, Folder
 from ha_mail.store.replicator.index import Files, Position
 
 SEALED_FILES = (index.INDEX, index.OLD_LOG)
@@ -57,7 +57,8 @@ def current_seals(directory: str) -> dict[str, Seal]:
 
 
 def store_seals(catalog: Catalog, guid: str, seals: dict[str, Seal]) -> None:
-    """Needs a transaction."""
+    """Accept the files as the folder's index. Needs a transaction."""
+    catalog.unset(REBUILT + guid)
     if seals != seals_of(catalog, guid):
         catalog.set(SEALS + guid, seals)
 
@@ -126,6 +127,8 @@ def verify_history(files: Files, position: Position) -> None:
 
 def verify(catalog: Catalog, guid: str, folder: Folder, directory: str, files: Files) -> dict[str, Seal]:
     """Raise if the files of a folder are damaged, and otherwise return their seals."""
+    if catalog.get(REBUILT + guid) and not has_history(files, folder.position):
+        raise Replaced("Dovecot has rebuilt the index")  # after a rotation, the logs no longer show that
     verify_history(files, folder.position)
     return verify_seals(catalog, guid, directory)
 

@@ -13,7 +13,17 @@ import zlib
 from collections.abc import Callable, Iterable, Iterator
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, index_check, index_writer, message, uid_blocks, wire
+from ha_mail.store.replicator import (
+    disk,
+    index,
+    index_check,
+    index_rebuilt,
+    index_writer,
+    message,
+    quarantine,
+    uid_blocks,
+    wire,
+)
 from ha_mail.store.replicator.catalog import Folder
 from ha_mail.store.replicator.index import Files, Index, Position
 from ha_mail.store.replicator.mailbox import Mailbox
@@ -102,8 +112,13 @@ class _Repair:
             with contextlib.suppress(index.Unreadable):
                 self.files |= index.load(self.directory, [file])
         self.ours = _parse(self.files)
-        self.is_replaced = self._is_replaced()
-        self.is_level = theirs is not None and theirs.state.position == self.known.position
+        self.rebuilt = index_rebuilt.load(self.catalog, guid)
+        self.is_replaced = self.rebuilt is not None or self._is_replaced()
+        self.is_level = (
+            theirs is not None
+            and theirs.state.position == self.known.position
+            and (not self.rebuilt or self.rebuilt.has_all_changes_in_log(theirs.files))
+        )
         self.is_torn = not self.is_replaced and _is_torn(self.files, self.known.position)
 
     def _is_replaced(self) -> bool:
@@ -203,19 +218,10 @@ class _Repair:
         index_writer.install(self.directory, files)
 
     def _has_newer_flags(self) -> bool:
-        """Whether Dovecot made its new index from an intact one that was ahead of the other copy, as force-resync does.
-
-        Before it rebuilds a corrupted log, it starts an empty one, which takes a sequence number.
-        """
-        if not (self.is_replaced and self.ours and self.theirs and index.LOG in self.theirs.files):
+        """Whether Dovecot made its new index from an intact one that was ahead of the other copy."""
+        if not (self.rebuilt and self.ours and self.theirs):
             return False
-        with contextlib.suppress(index.Unreadable):
-            return (
-                (self.ours.guid, self.ours.position.sequence) == (self.guid, self.known.position.sequence + 1)
-                and index.initial_modseq(self.files[index.LOG]) > index.highest_modseq(self.theirs.files[index.LOG])
-                and not index_check.has_damaged_backup(self.catalog, self.guid, self.directory)
-            )
-        return False
+        return self.ours.position == self.rebuilt.position and self.rebuilt.is_ahead_of(self.theirs.files)
 
     def _best_state(self) -> Index:
         """The flags of the other copy and our later changes; or, if that copy is behind, what either one has."""
@@ -242,7 +248,7 @@ class _Repair:
     def _is_reused(self, uid: int, unused_from: int) -> bool:
         """Whether Dovecot's new index gave a UID to a second message. Its file is then salvaged under a new one."""
         row = self.catalog.row(self.guid, uid)
-        if not row:
+        if not row or (self.rebuilt and uid in self.rebuilt.added):
             return uid < unused_from
         with contextlib.suppress(message.Damaged):
             found = message.read(self.mailbox.home.message(self.name, uid))
@@ -259,12 +265,13 @@ class _Repair:
             + ("with the newest flags of any copy" if self.theirs else "and lacks flags until another copy answers")
         )
         known, files = self.catalog.uids(self.guid), self.mailbox.home.uids(self.name)
-        unused_from = max(self.theirs.state.next_uid if self.theirs else 0, max(known, default=0) + 1)
+        unused_from = self.rebuilt.unused_from if self.rebuilt else max(known, default=0) + 1
+        unused_from = max(unused_from, self.theirs.state.next_uid if self.theirs else 0)
         state = self._best_state()
         uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from)))
         leftovers = {uid for uid in uids if uid not in known and self._was_expunged(uid)}
         messages = [(uid, state.flags.get(uid, 0), state.keywords_of(uid)) for uid in uids if uid not in leftovers]
-        next_uid = max(state.next_uid, unused_from, max(files, default=0) + 1)
+        next_uid = max(state.next_uid, unused_from, max(files | known, default=0) + 1)
         if not (self.is_replaced and self.ours and self.is_level):  # otherwise every UID that was given out is known
             next_uid = uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0))
         # Unless only the end of the log is lost, it takes another copy to know which UIDs were given out.
@@ -272,8 +279,16 @@ class _Repair:
         records = index_writer.append(messages) + index_writer.expunge((known & state.expunged) - files)
         records += index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
         uidvalidity = kept or set_uidvalidity_counter(self.mailbox)
+        if self.rebuilt:
+            self._set_aside(files.intersection(self.rebuilt.added).difference(uids))
         self._owe_flags()
         self._install({index.LOG: index_writer.new_log(self.guid or os.urandom(16).hex(), uidvalidity, records)})
+
+    def _set_aside(self, uids: set[int]) -> None:
+        """While they have their rows, so that the salvage keeps their ids."""
+        quarantine.keep(self.mailbox, self.guid, self.name, uids)
+        for uid in uids:
+            disk.remove(self.mailbox.home.message(self.name, uid))
 
     def _was_expunged(self, uid: int) -> bool:
         """Whether a file is one that Dovecot had yet to remove."""

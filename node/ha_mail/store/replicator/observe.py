@@ -12,7 +12,7 @@ import hashlib
 import os
 import time
 
-from ha_mail.store.replicator import disk, index, index_check, index_writer, message
+from ha_mail.store.replicator import disk, index, index_check, index_rebuilt, index_writer, message
 from ha_mail.store.replicator.catalog import ARRIVING, RESTORED, Folder, Register, Row
 from ha_mail.store.replicator.home import SUBSCRIPTIONS, Listing, Named, has_same_index_file
 from ha_mail.store.replicator.mailbox import Mailbox
@@ -36,6 +36,12 @@ class Busy(Exception):
 
 class _Unsettled(Exception):
     pass
+
+
+class _Rebuilt(index.Unreadable):
+    def __init__(self, guid: str) -> None:
+        super().__init__("Dovecot has rebuilt the index")
+        self.guid = guid
 
 
 class Authority(enum.Enum):
@@ -102,6 +108,7 @@ class _Pass:
         self.folders: dict[str, Folder] = {}
         self.unreadable: dict[str, str] = {}
         self.seals: dict[str, dict[str, index_check.Seal]] = {}
+        self.rebuilt: dict[str, index_rebuilt.Rebuilt] = {}
         self.added: set[str] = set()  # keys
         self.deleted = self.lost = self.needs_another = False
 
@@ -123,6 +130,8 @@ class _Pass:
                     self._update_registers(listing, deletions)
                 self.catalog.set_folders(self.folders)
                 self._store_seals()
+                for guid, rebuilt in self.rebuilt.items():
+                    index_rebuilt.store(self.catalog, guid, rebuilt)
                 self.catalog.set("files", listing.files)
                 self.catalog.set("observed", time.time())
                 if self.lost:
@@ -132,6 +141,7 @@ class _Pass:
     def _read_folders(self, listing: Listing) -> dict[str, tuple[index.Index, bool]]:
         """``{GUID: (index, whether it is the whole index or only its changes)}`` of the folders that changed."""
         by_name, changed = {folder.name: guid for guid, folder in self.before.items()}, {}
+        rebuilt: set[str] = set()  # names
         for name, stamp in sorted(listing.folders.items(), key=lambda item: item[0] not in by_name):
             guid, directory = by_name.get(name, ""), self.home.folder(name)
             known = None if self.full else self.before.get(guid)
@@ -145,6 +155,10 @@ class _Pass:
                 continue
             try:
                 state = self._read_whole(directory, guid)
+            except _Rebuilt as error:
+                self.unreadable[name] = error.guid
+                rebuilt.add(name)
+                continue
             except index.Unreadable:
                 if guid or self.home.uids(name):
                     self.unreadable[name] = guid
@@ -156,11 +170,32 @@ class _Pass:
             self.mailbox.next_uids[state.guid], changed[state.guid] = state.next_uid, (state, True)
         for guid in changed.keys() - self.before.keys():
             name = self.folders[guid].name
-            if name in by_name and self._has_lost_its_guid(by_name[name], self.folders[guid]):
+            if name in by_name and self._has_lost_its_guid(by_name[name], self.folders[guid], guid):
                 self.unreadable[name] = by_name[name]
+                rebuilt.add(name)
                 del self.folders[guid], changed[guid]
         self._settle_unreadable()
+        for name in rebuilt if self.authority is not Authority.REPLICA else ():
+            if (guid := self.unreadable.get(name, "")) and (state := self._read_rebuilt(guid, name)):
+                changed[guid] = (state, True)
         return changed
+
+    def _read_rebuilt(self, guid: str, name: str) -> index.Index | None:
+        """The folder stays unreadable, so that it replaces no other copy's index. None if there is nothing new."""
+        before = index_rebuilt.load(self.catalog, guid)
+        try:
+            rebuilt, state = index_rebuilt.follow(self.catalog, guid, self.before[guid], self.home.folder(name))
+        except index.Unreadable:
+            return None
+        if state.guid != guid and self.before[guid].name != name:
+            return None  # another folder has just taken the name
+        if rebuilt == before and not self.full and name == self.before[guid].name:
+            return None
+        self.rebuilt[guid], self.mailbox.next_uids[guid] = rebuilt, state.next_uid
+        # The repair lists these files again.
+        unlisted = (self.catalog.uids(guid) & self.home.uids(name)) - state.flags.keys() - state.expunged
+        state.flags |= dict.fromkeys(unlisted, 0)
+        return state
 
     def _settle_unreadable(self) -> None:
         for name, guid in list(self.unreadable.items()):
@@ -171,7 +206,8 @@ class _Pass:
             elif guid in self.folders:
                 self.unreadable[name] = ""
             elif guid:
-                self.folders[guid] = self.before[guid]._replace(stamp="")  # the position is what a repair goes by
+                # The position is what a repair goes by.
+                self.folders[guid] = self.before[guid]._replace(name=name, stamp="")
 
     def _read_changes(self, guid: str, known: Folder, stamp: str) -> index.Index | None:
         """None if the whole index has to be read."""
@@ -197,14 +233,19 @@ class _Pass:
         if state.guid in self.folders:
             raise index.Unreadable("another folder has the same GUID")
         known = self.before.get(state.guid, Folder("", 0, index.START, ""))
-        self.seals[state.guid] = index_check.verify(self.catalog, state.guid, known, directory, files)
+        try:
+            self.seals[state.guid] = index_check.verify(self.catalog, state.guid, known, directory, files)
+        except index_check.Replaced as error:
+            raise _Rebuilt(state.guid) from error
         return state
 
-    def _has_lost_its_guid(self, guid: str, found: Folder) -> bool:
+    def _has_lost_its_guid(self, guid: str, found: Folder, new_guid: str) -> bool:
         """Whether what looks like a new folder is the one that had its name, with a damaged or rebuilt index."""
         known = self.before[guid]
         if guid in self.folders or not known.position.offset or guid in self.home.deleted_folders():
             return False
+        if (rebuilt := index_rebuilt.load(self.catalog, guid)) and rebuilt.guid == new_guid:
+            return True
         with contextlib.suppress(index.Unreadable):
             directory = self.home.folder(found.name)
             files = index.load(directory)

@@ -1,0 +1,120 @@
+"""Users keep working in a folder whose index Dovecot has rebuilt while the replica is down."""
+
+# ruff: noqa: F811  (the fixtures are imported)
+
+import os
+import struct
+
+import pytest
+from replicator_fixtures import M1, M2, M3, pair, quick  # noqa: F401 - fixtures
+
+from ha_mail.store.replicator import disk, index, index_writer
+
+ANSWERED, FLAGGED, SEEN = 1, 2, 8
+
+
+def log_of(copy):
+    return f"{copy.home.folder('INBOX')}/{index.LOG}"
+
+
+def change_flags(copy, uid, add=0, remove=0):
+    with index_writer.locked(copy.home.folder("INBOX")) as locked:
+        locked.commit(index_writer._record(index.FLAG_UPDATE, struct.pack("<IIBB2x", uid, uid, add, remove)))
+
+
+def flags_of(copy):
+    return {guid: flags for guid, flags, _keywords in copy.view()["INBOX"][2].values()}
+
+
+def rebuild(copy, damaged=False, guid=None):
+    """As Dovecot 2.4.1. If it meets damage, it uses two sequence numbers, and loses the flags and UIDNEXT."""
+    state, old = index.read(copy.home.folder("INBOX")), disk.read(log_of(copy))
+    records = index_writer.append([(uid, 0 if damaged else flags, []) for uid, flags in state.flags.items()])
+    records += b"" if damaged else index_writer.set_next_uid(state.next_uid)
+    guid = guid or state.guid
+    log = bytearray(index_writer.new_log(guid, state.uidvalidity, records))
+    struct.pack_into("<I12xQ", log, 8, state.position.sequence + 1 + damaged, index.highest_modseq(old))
+    struct.pack_into("<I", log, log.index(bytes.fromhex(guid)) - 4, state.rebuilds + 1)
+    disk.write(log_of(copy), bytes(log))
+
+
+@pytest.fixture
+def flagged(pair):
+    primary, replica = pair
+    change_flags(primary, 1, add=SEEN)
+    primary.append("INBOX", M2, flags=FLAGGED)
+    primary.sync(replica)
+    return pair
+
+
+@pytest.mark.parametrize("fails_over", [False, True])
+@pytest.mark.parametrize("observed", [False, True])
+@pytest.mark.parametrize("how", [{}, {"damaged": True}, {"damaged": True, "guid": "ab" * 16}], ids=str)
+def test_expunges_and_moves_after_a_rebuild_last(flagged, how, observed, fails_over):
+    primary, replica = flagged
+    primary.append("Archive", M3)
+    primary.sync(replica)
+    rebuild(primary, **how)
+    primary.expunge("INBOX", 1)
+    primary.move("INBOX", 2, "Archive")
+    primary.move("Archive", 1, "INBOX")
+    if observed:
+        primary.observe()
+        primary.restart()
+    if fails_over:
+        replica.open("second").sync(primary)
+    else:
+        primary.sync(replica)
+    assert primary.view() == replica.view()
+    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M3], [M2])
+
+
+def test_a_delivery_after_a_rebuild_gets_its_id_and_its_tombstone(flagged):
+    primary, _replica = flagged
+    rebuild(primary)
+    uid = primary.append("INBOX", M3, queue_id="4Abc")
+    primary.observe()
+    (row,) = primary.mailbox.catalog.rows("guid = ?", M3)
+    assert "4Abc" in row.delivery
+    primary.expunge("INBOX", uid)
+    primary.observe()
+    assert primary.mailbox.catalog.has_tombstone(row.delivery)
+
+
+def test_a_message_that_is_moved_back_under_its_old_uid_survives(flagged):
+    primary, replica = flagged
+    primary.move("INBOX", 2, "Archive")
+    primary.sync(replica)
+    rebuild(primary, damaged=True)
+    primary.move("Archive", 1, "INBOX")
+    assert primary.contents()["INBOX"][2] == M2
+    primary.sync(replica)
+    assert primary.view() == replica.view() and replica.guids() == replica.guids("INBOX") == [M1, M2]
+    assert 2 not in replica.contents()["INBOX"]
+
+
+def test_a_rebuilt_folder_can_be_renamed(flagged):
+    primary, replica = flagged
+    rebuild(primary, damaged=True)
+    primary.observe()
+    primary.home.rename_folder("INBOX", "Old")
+    primary.sync(replica)
+    assert primary.view() == replica.view()
+    assert replica.view()["Old"][2] == {1: (M1, SEEN, ["$Label1"]), 2: (M2, FLAGGED, [])}
+
+
+@pytest.mark.parametrize("observed", [False, True])
+@pytest.mark.parametrize(
+    ("damaged", "expected"),
+    [(None, {M1: 0, M2: FLAGGED | ANSWERED}), (0, {M1: SEEN, M2: ANSWERED}), (1, {M1: SEEN, M2: FLAGGED})],
+)
+def test_a_second_rebuild_keeps_the_flags_that_any_copy_has(flagged, observed, damaged, expected):
+    primary, replica = flagged
+    rebuild(primary, damaged == 0)
+    if observed:
+        primary.observe()
+    change_flags(primary, 1, remove=SEEN)
+    change_flags(primary, 2, add=ANSWERED)
+    rebuild(primary, damaged == 1)
+    primary.sync(replica)
+    assert flags_of(primary) == flags_of(replica) == expected
