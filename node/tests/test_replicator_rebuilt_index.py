@@ -118,3 +118,29 @@ def test_a_second_rebuild_keeps_the_flags_that_any_copy_has(flagged, observed, d
     rebuild(primary, damaged == 1)
     primary.sync(replica)
     assert flags_of(primary) == flags_of(replica) == expected
+
+
+@pytest.mark.parametrize("damaged", [False, True])
+def test_flags_that_return_with_the_peer_spare_those_that_were_cleared(flagged, damaged):
+    primary, replica = flagged
+    rebuild(primary, damaged)
+    primary.open("second")
+    change_flags(primary, 1, add=SEEN)
+    change_flags(primary, 1, remove=SEEN)
+    primary.sync(replica)
+    assert flags_of(primary) == flags_of(replica) == {M1: 0, M2: FLAGGED}
+
+
+@pytest.mark.parametrize("loss", ["none", "torn tail"])
+def test_no_flags_are_taken_from_a_peer_that_is_only_behind(flagged, loss):
+    primary, replica = flagged
+    change_flags(primary, 1, remove=SEEN)
+    if loss == "none":
+        rebuild(primary)
+    else:
+        size = os.path.getsize(log_of(primary))
+        change_flags(primary, 2, add=ANSWERED)
+        primary.observe()
+        os.truncate(log_of(primary), size)
+    primary.open("second").sync(replica)
+    assert flags_of(primary) == flags_of(replica) == {M1: 0, M2: FLAGGED}

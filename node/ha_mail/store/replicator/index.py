@@ -295,6 +295,17 @@ def replay(index: Index, log: bytes, offset: int, expunges_only_until: int = 0) 
     return offset
 
 
+def replay_flags(index: Index, files: Files, sequence: int, offset: int) -> None:
+    """Apply only the changes of flags and keywords, from a place in the logs on, as far as those still exist."""
+    for log in (files.get(OLD_LOG, b""), files.get(LOG, b"")):
+        with contextlib.suppress(Unreadable, UnknownFormat, struct.error):
+            header = log_header(log)
+            if header.sequence >= sequence:
+                for kind, body, end in records(log, header.size):
+                    if (header.sequence, end) > (sequence, offset):
+                        _update_flags(index, kind, body)
+
+
 def snapshot_position(content: bytes) -> SnapshotPosition:
     """Read it from the header of an index file."""
     if len(content) < 72:

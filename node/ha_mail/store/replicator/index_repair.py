@@ -11,6 +11,7 @@ import dataclasses
 import os
 import zlib
 from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 
 from ha_mail import log
 from ha_mail.store.replicator import (
@@ -30,7 +31,8 @@ from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.salvage import Editor, set_uidvalidity_counter
 from ha_mail.store.replicator.transfer import Call
 
-# The setting with the GUIDs of folders that were rebuilt while no other copy could tell their flags.
+# The setting with the folders that were repaired while no other copy could tell their flags. By GUID: where in the logs
+# the later changes of users begin, and the note about a rebuild by Dovecot if that index was kept.
 FLAGS_OWED = "flags owed"
 SECTOR_BYTES = 512
 CRC_POLYNOMIAL = 0xEDB88320
@@ -198,14 +200,20 @@ class _Repair:
 
     def _keep_as_it_is(self) -> None:
         log.warning(f"{self.mailbox.name}: the index of {self.name!r} may have lost its last changes of flags")
+        sequence, offset, _checksum = self.ours.position if self.ours else index.START
+        if self.rebuilt:
+            self._owe_flags((self.rebuilt.first_sequence, 0), dataclasses.asdict(self.rebuilt))
+        else:
+            self._owe_flags((sequence, 0 if self.is_replaced else offset))
         index_check.forget(self.catalog, self.guid)
-        self._owe_flags()
         with self.catalog.transaction():
             self.mailbox.forget_peers()
 
-    def _owe_flags(self) -> None:
+    def _owe_flags(self, since: tuple[int, int] = (0, 0), rebuilt: dict[str, Any] | None = None) -> None:
         if self.guid and not self.theirs:
-            self.catalog.set(FLAGS_OWED, sorted({self.guid, *self.catalog.get(FLAGS_OWED, [])}))
+            owed = self.catalog.get(FLAGS_OWED, {})
+            # A rebuild from an intact index does not bring back what an earlier repair has lost.
+            self.catalog.set(FLAGS_OWED, owed | {self.guid: (since, None if self.guid in owed else rebuilt)})
 
     def _install(self, files: Files) -> None:
         for name, content in self.files.items():
@@ -310,19 +318,30 @@ def repair(mailbox: Mailbox, ask_replica: AskReplica, only_known: bool = False) 
                 one.rebuild()
 
 
+def _add_flags(editor: Editor, name: str, theirs: Theirs, since: tuple[int, int]) -> None:
+    with editor.locked(name) as locked:
+        files = index.load(editor.home.folder(name), (index.LOG, index.OLD_LOG))
+        if index_check.has_history(files, theirs.state.position):
+            return  # our logs continue theirs
+        index.replay_flags(theirs.state, files, *since)
+        added = [
+            (uid, flags & ~index.DELETED_FLAG, theirs.state.keywords_of(uid))
+            for uid, flags in sorted(theirs.state.flags.items())
+            if uid in locked.index.flags
+        ]
+        locked.commit(index_writer.add_flags(added))
+
+
 def add_owed_flags(editor: Editor, ask_replica: AskReplica) -> None:
-    """Before an index that was repaired without another copy replaces that copy's, take over its flags."""
-    owed, names = editor.catalog.get(FLAGS_OWED, []), editor.names()
-    for guid in list(owed):
-        theirs = ask_replica(guid) if guid in names else None
-        if theirs:
-            with editor.locked(names[guid]) as locked:
-                added = [
-                    (uid, flags & ~index.DELETED_FLAG, theirs.state.keywords_of(uid))
-                    for uid, flags in sorted(theirs.state.flags.items())
-                    if uid in locked.index.flags
-                ]
-                locked.commit(index_writer.add_flags(added))
+    """Before an index that was repaired without another copy replaces that copy's, take over its flags.
+
+    Those that a user has cleared since the repair stay cleared.
+    """
+    owed, names = editor.catalog.get(FLAGS_OWED, {}), editor.names()
+    for guid, (since, note) in list(owed.items()):
+        theirs, rebuilt = ask_replica(guid) if guid in names else None, index_rebuilt.from_json(note)
+        if theirs and not (rebuilt and rebuilt.is_ahead_of(theirs.files)):
+            _add_flags(editor, names[guid], theirs, since)
         if theirs or guid not in names:
-            owed.remove(guid)
+            del owed[guid]
             editor.catalog.set(FLAGS_OWED, owed)
