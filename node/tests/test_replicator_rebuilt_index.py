@@ -144,3 +144,12 @@ def test_no_flags_are_taken_from_a_peer_that_is_only_behind(flagged, loss):
         os.truncate(log_of(primary), size)
     primary.open("second").sync(replica)
     assert flags_of(primary) == flags_of(replica) == {M1: 0, M2: FLAGGED}
+
+
+def test_a_rotation_that_a_crash_interrupted_is_no_damage(flagged):
+    primary, replica = flagged
+    os.link(log_of(primary), f"{primary.home.folder('INBOX')}/{index.OLD_LOG}")
+    primary.sync(replica, compare=True)
+    primary.append("INBOX", M3)
+    assert primary.scrub(replica) == [] and primary.view() == replica.view()
+    assert disk.names(f"{primary.home.state}/removed") == []

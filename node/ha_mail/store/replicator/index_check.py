@@ -49,10 +49,15 @@ def seals_of(catalog: Catalog, guid: str) -> dict[str, Seal]:
 
 def current_seals(directory: str) -> dict[str, Seal]:
     """Of the files as they are now."""
-    seals = {}
+    seals, log = {}, None
+    with contextlib.suppress(FileNotFoundError), index.reading():
+        log = os.stat(f"{directory}/{index.LOG}")
     for name in SEALED_FILES:
         with contextlib.suppress(FileNotFoundError), index.reading(), open(f"{directory}/{name}", "rb") as file:
-            seals[name] = _seal(os.fstat(file.fileno()).st_ino, file.read())
+            status = os.fstat(file.fileno())
+            # A crash during a rotation leaves the previous log as a link to the current one, which still grows.
+            if not (log and os.path.samestat(status, log)):
+                seals[name] = _seal(status.st_ino, file.read())
     return seals
 
 
@@ -121,7 +126,7 @@ def verify_history(files: Files, position: Position) -> None:
         raise Replaced("Dovecot has rebuilt the index")
     if is_successor and header.previous_offset < position.offset:
         raise Replaced("Dovecot has dropped the end of the log")
-    if is_successor and index.OLD_LOG in files:
+    if is_successor and files.get(index.OLD_LOG, log)[: header.size] != log[: header.size]:  # not a link to the log
         raise index.Unreadable("the previous log has changed on the disk")
 
 
