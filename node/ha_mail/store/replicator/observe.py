@@ -176,8 +176,8 @@ class _Pass:
                 del self.folders[guid], changed[guid]
         self._settle_unreadable()
         for name in rebuilt if self.authority is not Authority.REPLICA else ():
-            if (guid := self.unreadable.get(name, "")) and (state := self._read_rebuilt(guid, name)):
-                changed[guid] = (state, True)
+            if (guid := self.unreadable.get(name, "")) and (found := self._read_rebuilt(guid, name)):
+                changed[guid] = (found, True)
         return changed
 
     def _read_rebuilt(self, guid: str, name: str) -> index.Index | None:
