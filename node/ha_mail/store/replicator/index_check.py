@@ -13,7 +13,7 @@ import zlib
 from typing import NamedTuple
 
 from ha_mail.store.replicator import index
-from ha_mail.store.replicator.catalog import SEALS, Catalog, Folder
+from ha_mail.store.replicator.catalog import REBUILT, SEALS, Catalog, Folder
 from ha_mail.store.replicator.index import Files, Position
 
 SEALED_FILES = (index.INDEX, index.OLD_LOG)
@@ -49,15 +49,21 @@ def seals_of(catalog: Catalog, guid: str) -> dict[str, Seal]:
 
 def current_seals(directory: str) -> dict[str, Seal]:
     """Of the files as they are now."""
-    seals = {}
+    seals, log = {}, None
+    with contextlib.suppress(FileNotFoundError), index.reading():
+        log = os.stat(f"{directory}/{index.LOG}")
     for name in SEALED_FILES:
         with contextlib.suppress(FileNotFoundError), index.reading(), open(f"{directory}/{name}", "rb") as file:
-            seals[name] = _seal(os.fstat(file.fileno()).st_ino, file.read())
+            status = os.fstat(file.fileno())
+            # A crash during a rotation leaves the previous log as a link to the current one, which still grows.
+            if not (log and os.path.samestat(status, log)):
+                seals[name] = _seal(status.st_ino, file.read())
     return seals
 
 
 def store_seals(catalog: Catalog, guid: str, seals: dict[str, Seal]) -> None:
-    """Needs a transaction."""
+    """Accept the files as the folder's index. Needs a transaction."""
+    catalog.unset(REBUILT + guid)
     if seals != seals_of(catalog, guid):
         catalog.set(SEALS + guid, seals)
 
@@ -120,12 +126,14 @@ def verify_history(files: Files, position: Position) -> None:
         raise Replaced("Dovecot has rebuilt the index")
     if is_successor and header.previous_offset < position.offset:
         raise Replaced("Dovecot has dropped the end of the log")
-    if is_successor and index.OLD_LOG in files:
+    if is_successor and files.get(index.OLD_LOG, log)[: header.size] != log[: header.size]:  # not a link to the log
         raise index.Unreadable("the previous log has changed on the disk")
 
 
 def verify(catalog: Catalog, guid: str, folder: Folder, directory: str, files: Files) -> dict[str, Seal]:
     """Raise if the files of a folder are damaged, and otherwise return their seals."""
+    if catalog.get(REBUILT + guid) and not has_history(files, folder.position):
+        raise Replaced("Dovecot has rebuilt the index")  # after a rotation, the logs no longer show that
     verify_history(files, folder.position)
     return verify_seals(catalog, guid, directory)
 

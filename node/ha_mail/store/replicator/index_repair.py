@@ -11,16 +11,28 @@ import dataclasses
 import os
 import zlib
 from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 
 from ha_mail import log
-from ha_mail.store.replicator import disk, index, index_check, index_writer, message, uid_blocks, wire
+from ha_mail.store.replicator import (
+    disk,
+    index,
+    index_check,
+    index_rebuilt,
+    index_writer,
+    message,
+    quarantine,
+    uid_blocks,
+    wire,
+)
 from ha_mail.store.replicator.catalog import Folder
 from ha_mail.store.replicator.index import Files, Index, Position
 from ha_mail.store.replicator.mailbox import Mailbox
 from ha_mail.store.replicator.salvage import Editor, set_uidvalidity_counter
 from ha_mail.store.replicator.transfer import Call
 
-# The setting with the GUIDs of folders that were rebuilt while no other copy could tell their flags.
+# The setting with the folders that were repaired while no other copy could tell their flags. By GUID: where in the logs
+# the later changes of users begin, and the note about a rebuild by Dovecot if that index was kept.
 FLAGS_OWED = "flags owed"
 SECTOR_BYTES = 512
 CRC_POLYNOMIAL = 0xEDB88320
@@ -102,8 +114,13 @@ class _Repair:
             with contextlib.suppress(index.Unreadable):
                 self.files |= index.load(self.directory, [file])
         self.ours = _parse(self.files)
-        self.is_replaced = self._is_replaced()
-        self.is_level = theirs is not None and theirs.state.position == self.known.position
+        self.rebuilt = index_rebuilt.load(self.catalog, guid)
+        self.is_replaced = self.rebuilt is not None or self._is_replaced()
+        self.is_level = (
+            theirs is not None
+            and theirs.state.position == self.known.position
+            and (not self.rebuilt or self.rebuilt.has_all_changes_in_log(theirs.files))
+        )
         self.is_torn = not self.is_replaced and _is_torn(self.files, self.known.position)
 
     def _is_replaced(self) -> bool:
@@ -183,14 +200,20 @@ class _Repair:
 
     def _keep_as_it_is(self) -> None:
         log.warning(f"{self.mailbox.name}: the index of {self.name!r} may have lost its last changes of flags")
+        sequence, offset, _checksum = self.ours.position if self.ours else index.START
+        if self.rebuilt:
+            self._owe_flags((self.rebuilt.first_sequence, 0), dataclasses.asdict(self.rebuilt))
+        else:
+            self._owe_flags((sequence, 0 if self.is_replaced else offset))
         index_check.forget(self.catalog, self.guid)
-        self._owe_flags()
         with self.catalog.transaction():
             self.mailbox.forget_peers()
 
-    def _owe_flags(self) -> None:
+    def _owe_flags(self, since: tuple[int, int] = (0, 0), rebuilt: dict[str, Any] | None = None) -> None:
         if self.guid and not self.theirs:
-            self.catalog.set(FLAGS_OWED, sorted({self.guid, *self.catalog.get(FLAGS_OWED, [])}))
+            owed = self.catalog.get(FLAGS_OWED, {})
+            # A rebuild from an intact index does not bring back what an earlier repair has lost.
+            self.catalog.set(FLAGS_OWED, owed | {self.guid: (since, None if self.guid in owed else rebuilt)})
 
     def _install(self, files: Files) -> None:
         for name, content in self.files.items():
@@ -203,19 +226,10 @@ class _Repair:
         index_writer.install(self.directory, files)
 
     def _has_newer_flags(self) -> bool:
-        """Whether Dovecot made its new index from an intact one that was ahead of the other copy, as force-resync does.
-
-        Before it rebuilds a corrupted log, it starts an empty one, which takes a sequence number.
-        """
-        if not (self.is_replaced and self.ours and self.theirs and index.LOG in self.theirs.files):
+        """Whether Dovecot made its new index from an intact one that was ahead of the other copy."""
+        if not (self.rebuilt and self.ours and self.theirs):
             return False
-        with contextlib.suppress(index.Unreadable):
-            return (
-                (self.ours.guid, self.ours.position.sequence) == (self.guid, self.known.position.sequence + 1)
-                and index.initial_modseq(self.files[index.LOG]) > index.highest_modseq(self.theirs.files[index.LOG])
-                and not index_check.has_damaged_backup(self.catalog, self.guid, self.directory)
-            )
-        return False
+        return self.ours.position == self.rebuilt.position and self.rebuilt.is_ahead_of(self.theirs.files)
 
     def _best_state(self) -> Index:
         """The flags of the other copy and our later changes; or, if that copy is behind, what either one has."""
@@ -242,7 +256,7 @@ class _Repair:
     def _is_reused(self, uid: int, unused_from: int) -> bool:
         """Whether Dovecot's new index gave a UID to a second message. Its file is then salvaged under a new one."""
         row = self.catalog.row(self.guid, uid)
-        if not row:
+        if not row or (self.rebuilt and uid in self.rebuilt.added):
             return uid < unused_from
         with contextlib.suppress(message.Damaged):
             found = message.read(self.mailbox.home.message(self.name, uid))
@@ -259,12 +273,13 @@ class _Repair:
             + ("with the newest flags of any copy" if self.theirs else "and lacks flags until another copy answers")
         )
         known, files = self.catalog.uids(self.guid), self.mailbox.home.uids(self.name)
-        unused_from = max(self.theirs.state.next_uid if self.theirs else 0, max(known, default=0) + 1)
+        unused_from = self.rebuilt.unused_from if self.rebuilt else max(known, default=0) + 1
+        unused_from = max(unused_from, self.theirs.state.next_uid if self.theirs else 0)
         state = self._best_state()
         uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from)))
         leftovers = {uid for uid in uids if uid not in known and self._was_expunged(uid)}
         messages = [(uid, state.flags.get(uid, 0), state.keywords_of(uid)) for uid in uids if uid not in leftovers]
-        next_uid = max(state.next_uid, unused_from, max(files, default=0) + 1)
+        next_uid = max(state.next_uid, unused_from, max(files | known, default=0) + 1)
         if not (self.is_replaced and self.ours and self.is_level):  # otherwise every UID that was given out is known
             next_uid = uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0))
         # Unless only the end of the log is lost, it takes another copy to know which UIDs were given out.
@@ -272,8 +287,16 @@ class _Repair:
         records = index_writer.append(messages) + index_writer.expunge((known & state.expunged) - files)
         records += index_writer.set_next_uid(next_uid) + index_writer.raise_modseq()
         uidvalidity = kept or set_uidvalidity_counter(self.mailbox)
+        if self.rebuilt:
+            self._set_aside(files.intersection(self.rebuilt.added).difference(uids))
         self._owe_flags()
         self._install({index.LOG: index_writer.new_log(self.guid or os.urandom(16).hex(), uidvalidity, records)})
+
+    def _set_aside(self, uids: set[int]) -> None:
+        """While they have their rows, so that the salvage keeps their ids."""
+        quarantine.keep(self.mailbox, self.guid, self.name, uids)
+        for uid in uids:
+            disk.remove(self.mailbox.home.message(self.name, uid))
 
     def _was_expunged(self, uid: int) -> bool:
         """Whether a file is one that Dovecot had yet to remove."""
@@ -295,19 +318,30 @@ def repair(mailbox: Mailbox, ask_replica: AskReplica, only_known: bool = False) 
                 one.rebuild()
 
 
+def _add_flags(editor: Editor, name: str, theirs: Theirs, since: tuple[int, int]) -> None:
+    with editor.locked(name) as locked:
+        files = index.load(editor.home.folder(name), (index.LOG, index.OLD_LOG))
+        if index_check.has_history(files, theirs.state.position):
+            return  # our logs continue theirs
+        index.replay_flags(theirs.state, files, *since)
+        added = [
+            (uid, flags & ~index.DELETED_FLAG, theirs.state.keywords_of(uid))
+            for uid, flags in sorted(theirs.state.flags.items())
+            if uid in locked.index.flags
+        ]
+        locked.commit(index_writer.add_flags(added))
+
+
 def add_owed_flags(editor: Editor, ask_replica: AskReplica) -> None:
-    """Before an index that was repaired without another copy replaces that copy's, take over its flags."""
-    owed, names = editor.catalog.get(FLAGS_OWED, []), editor.names()
-    for guid in list(owed):
-        theirs = ask_replica(guid) if guid in names else None
-        if theirs:
-            with editor.locked(names[guid]) as locked:
-                added = [
-                    (uid, flags & ~index.DELETED_FLAG, theirs.state.keywords_of(uid))
-                    for uid, flags in sorted(theirs.state.flags.items())
-                    if uid in locked.index.flags
-                ]
-                locked.commit(index_writer.add_flags(added))
+    """Before an index that was repaired without another copy replaces that copy's, take over its flags.
+
+    Those that a user has cleared since the repair stay cleared.
+    """
+    owed, names = editor.catalog.get(FLAGS_OWED, {}), editor.names()
+    for guid, (since, note) in list(owed.items()):
+        theirs, rebuilt = ask_replica(guid) if guid in names else None, index_rebuilt.from_json(note)
+        if theirs and not (rebuilt and rebuilt.is_ahead_of(theirs.files)):
+            _add_flags(editor, names[guid], theirs, since)
         if theirs or guid not in names:
-            owed.remove(guid)
+            del owed[guid]
             editor.catalog.set(FLAGS_OWED, owed)
