@@ -19,7 +19,9 @@ APPENDS = 20
 USERS, STEADY_MESSAGES = 30, 300
 OVERLOAD_FACTOR, OVERLOAD_SECONDS = 3, 60
 LONG_OVERLOAD_SECONDS, POWER_OFF_AFTER_SECONDS = 120, 40
-BACKLOG_MESSAGES, FAILOVER_SECONDS = 1500, 5
+# The queue journal replays no node that it has heard more recently.
+SILENT_SECONDS = 25
+BACKLOG_MESSAGES = 1500
 TUNNEL, JOURNAL = "ha-mail-lmtp-tunnel", "/usr/local/lib/ha-mail/queue-journal"
 POLL_SECONDS = 3
 MIN_ACCEPTED_SHARE = 0.1
@@ -181,7 +183,7 @@ def backlog(site):
 
     def drain():
         with power_off(site.lab, node):
-            time.sleep(FAILOVER_SECONDS)
+            time.sleep(SILENT_SECONDS)
             times["began"] = time.time()
             for other in survivors:
                 other.run("sh", "-ec", f"systemctl start {TUNNEL}; postqueue -f")
