@@ -6,6 +6,9 @@ __drill_own_runs: "{{ __drill_done | default([]) | selectattr('fault', 'equalto'
 # For a budget of 1 s. One probe a second cannot show whether it was kept, so each of the two addresses gets one every 0.7 s. A login costs as much as a
 # message, so there are fewer messages.
 __drill_for_a_second: {rate: 1, probe_interval: {submission: 0.35, imap: 0.35}}
+# When a mail server is lost, submission has 1 s. A probe that is on that node is lost, and the next one may wait for the
+# connect timeout. That fits into the budget only if each of three addresses gets a probe every 0.5 s.
+__drill_for_submission: {rate: 1, probe_interval: {submission: 0.17}}
 __drill_means: >-
   {{ 'power' if __drill_break in ['kill', 'off', 'pause'] else 'switchover' if __drill_break == 'switchover'
      else 'member' if __drill_where == 'firewall' else 'node' }}
