@@ -59,7 +59,7 @@ def test_without_monitoring_the_hosts_that_answer_make_the_timeline(tmp_path):
 def test_there_is_a_draft_when_every_node_is_down(tmp_path):
     receivers = [{"name": "desk", "type": "webhook", "url": "https://alerts.example.net/"}]
     run, text = draft(Site("lab", tmp_path), {}, mail_monitoring=True, mail_alert_receivers=receivers)
-    assert run.returncode == 0 and text.count("nothing could be read") == text.count("ssh") == 8, text
+    assert run.returncode == 0 and text.count("nothing could be read") == text.lower().count("ssh") == 8, text
     assert "no Prometheus answered" in text and "Not measured" in text
 
 
