@@ -82,6 +82,7 @@ areas:
                'plugins/*/seat_changes.py', playbooks/promote-seat.yml, 'roles/dovecot/templates/replicator.*',
                tests/e2e/test_copies_under_load.py]
   mail_store: ['node/bin/mail-store-*', 'node/ha_mail/store/[_dlpsu]*', node/ha_mail/store/reserve.py,
+               node/ha_mail/tcp_table.py,
                'plugins/*/gluster*', 'plugins/*/mail_store*', 'tests/layouts/shared/*']
   drill: ['plugins/*/drill*', playbooks/drill.yml, playbooks/collect-journals.yml, tests/drills,
           'playbooks/drill?site*', 'playbooks/tasks/drill-site-*',
@@ -97,7 +98,7 @@ areas:
                  'plugins/module_utils/_health/maintenance.py', 'plugins/module_utils/_health/served_certificate.py']
   haproxy: ['plugins/*/haproxy.py', 'plugins/*/haproxy_limits.py', 'plugins/*/haproxy_info.py',
             'plugins/*/haproxy_server.py', playbooks/group_vars/all/wiring/web.yml]
-  keepalived: [node/ha_mail/keepalived.py, node/ha_mail/netlink.py,
+  keepalived: [node/ha_mail/keepalived.py, node/ha_mail/netlink.py, node/ha_mail/tcp_table.py,
                'node/bin/vrrp-*', 'node/ha_mail/cluster/vrrp_*', 'plugins/*/vrrp*']
   overlay: [node/bin/overlay, node/ha_mail/cluster/overlay.py,
             'plugins/*/overlay.py', 'tests/layouts/hoster/*', tests/e2e/test_overlay.py]

@@ -233,7 +233,7 @@ def test_two_disks_that_hang_at_once_do_not_both_go(load):
 
 def test_connections_are_read_as_the_kernel_writes_them(load):
     program = load(PROGRAM)
-    assert program.as_kernel("127.0.0.1") == ("0100007F" if sys.byteorder == "little" else "7F000001")
+    assert program.tcp_table.prefix("127.0.0.1") == ("0100007F:" if sys.byteorder == "little" else "7F000001:")
     with socket.create_server(("::1", 0), family=socket.AF_INET6) as other:
         port = other.getsockname()[1]
         assert program.connected(["::1"], port, port) == set()

@@ -60,11 +60,9 @@ def test_a_connection_without_its_other_end_was_for_the_last_holder(fence, monke
         server.accept()[0],
     ):
         assert not {one.getsockname()[1], other.getsockname()[1]} & fence.stranded("127.0.0.1")
-        begins, rows = fence.connections("127.0.0.1")
+        rows = fence.tcp_table.read("127.0.0.1")
         port = f":{one.getsockname()[1]:04X}"
-        monkeypatch.setattr(
-            fence, "connections", lambda address: (begins, [row for row in rows if not row[2].endswith(port)])
-        )
+        monkeypatch.setattr(fence.tcp_table, "read", lambda _: [row for row in rows if not row.remote.endswith(port)])
         assert one.getsockname()[1] in fence.stranded("127.0.0.1") and other.getsockname()[1] not in fence.stranded(
             "127.0.0.1"
         )

@@ -22,7 +22,6 @@ It also gives its parent, keepalived, real-time priority: a late advert on a bus
 """
 
 import contextlib
-import ipaddress
 import os
 import select
 import signal
@@ -33,39 +32,30 @@ import threading
 import time
 from collections.abc import Iterator
 
-from ha_mail import keepalived, processes
+from ha_mail import keepalived, processes, tcp_table
 from ha_mail.cluster import vrrp_tickle
 
 LEFT, TAKEN = ("BACKUP", "FAULT", "STOP"), "MASTER"
-LISTEN, ESTABLISHED = "0A", "01"
 # Seconds between two looks at the clock.
 TICK = 0.1
 # Any SCHED_RR priority preempts ordinary processes. Kernel threads, which may deliver the adverts, have 50.
 REAL_TIME = 10
 
 
-def connections(address: str) -> tuple[str, list[list[str]]]:
-    """The address as /proc/net/tcp prints it (32-bit words in host byte order), and the rows of that table."""
-    packed = ipaddress.ip_address(address).packed
-    begins = "".join(packed[at : at + 4][::-1].hex().upper() for at in range(0, len(packed), 4)) + ":"
-    with open("/proc/net/tcp" if len(packed) == 4 else "/proc/net/tcp6", encoding="ascii") as table:
-        return begins, [line.split() for line in table][1:]
-
-
 def sockets(address: str) -> set[str]:
     """Inodes of the connections whose local end is at an address."""
-    begins, rows = connections(address)
-    return {row[9] for row in rows if row[1].startswith(begins) and row[3] != LISTEN}
+    prefix, rows = tcp_table.prefix(address), tcp_table.read(address)
+    return {row.inode for row in rows if row.local.startswith(prefix) and row.state != tcp_table.LISTEN}
 
 
 def stranded(address: str) -> set[int]:
     """Local ports of the connections to an address of this node whose other end is not here."""
-    begins, rows = connections(address)
-    here = {(row[1], row[2]) for row in rows}
+    prefix, rows = tcp_table.prefix(address), tcp_table.read(address)
+    here = {(row.local, row.remote) for row in rows}
     return {
-        int(row[1].rpartition(":")[2], 16)
+        tcp_table.decode(row.local)[1]
         for row in rows
-        if row[3] == ESTABLISHED and row[2].startswith(begins) and (row[2], row[1]) not in here
+        if row.state == tcp_table.ESTABLISHED and row.remote.startswith(prefix) and (row.remote, row.local) not in here
     }
 
 

@@ -15,29 +15,20 @@ import syslog
 import time
 from collections.abc import Iterator
 
-from ha_mail import netlink
+from ha_mail import netlink, tcp_table
 
-ESTABLISHED, ACK = "01", 0x10
+ACK = 0x10
 # A former master that resumes announces the address once more, and the new one corrects that.
 SETTLE_SECONDS = 0.1
 Endpoint = tuple[bytes, int]
 
 
-def _endpoint(text: str) -> Endpoint:
-    """/proc/net/tcp prints an address as 32-bit words in host byte order."""
-    words, _, port = text.partition(":")
-    packed = b"".join(struct.pack("=I", int(words[at : at + 8], 16)) for at in range(0, len(words), 8))
-    return packed, int(port, 16)
-
-
 def connections(peers: set[bytes]) -> Iterator[tuple[Endpoint, Endpoint]]:
     """The local and the remote end of each connection to one of these addresses."""
-    for name in {"tcp" if len(peer) == 4 else "tcp6" for peer in peers}:
-        with open(f"/proc/net/{name}", encoding="ascii") as table:
-            rows = [line.split(maxsplit=4) for line in table]
-        for _number, local, remote, state, _rest in rows:
-            if state == ESTABLISHED and (peer := _endpoint(remote))[0] in peers:
-                yield _endpoint(local), peer
+    prefixes = tuple(map(tcp_table.prefix, peers))
+    for row in tcp_table.read(*peers):
+        if row.state == tcp_table.ESTABLISHED and row.remote.startswith(prefixes):
+            yield tcp_table.decode(row.local), tcp_table.decode(row.remote)
 
 
 def packet(source: Endpoint, destination: Endpoint) -> bytes:

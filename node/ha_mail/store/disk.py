@@ -16,12 +16,11 @@ import os
 import select
 import signal
 import socket
-import struct
 import subprocess
 import sys
 import time
 
-from ha_mail import files
+from ha_mail import files, tcp_table
 from ha_mail.store import settings
 
 CONFIGURATION = "/etc/ha-mail/mail-store.conf"
@@ -35,7 +34,6 @@ TURN = 0.1  # seconds for each node, see until_turn
 STEADY, LONGEST_STEADY, HOUR = 10.0, 600.0, 3600.0
 MINUTE = 60.0  # for which ports that the copy has left are kept, once it is served elsewhere
 
-ESTABLISHED = "01"  # in /proc/net/tcp
 PIDFD_GETFD = 438  # system call, the same number on every architecture of Debian's
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -73,23 +71,14 @@ def until_turn(place: int, places: int, now: float) -> float:
     return (place * TURN - now) % (places * TURN)
 
 
-def as_kernel(address: str) -> str:
-    """An address as /proc/net/tcp writes it."""
-    packed = socket.inet_pton(socket.AF_INET6 if ":" in address else socket.AF_INET, address)
-    return "".join(f"{word:08X}" for word in struct.unpack(f"={len(packed) // 4}I", packed))
-
-
 def connected(addresses: list[str], first: int, last: int) -> set[str]:
     """The addresses connected at a port from ``first`` to ``last``. Starts no program: it may be on the hung disk."""
-    wanted, found = {as_kernel(address): address for address in addresses}, set()
-    for table in ("tcp", "tcp6"):
-        with contextlib.suppress(FileNotFoundError), open(f"/proc/net/{table}", encoding="utf-8") as rows:
-            for row in itertools.islice(rows, 1, None):
-                remote, state = row.split()[2:4]
-                address, port = remote.split(":")
-                if state == ESTABLISHED and address in wanted and first <= int(port, 16) <= last:
-                    found.add(wanted[address])
-    return found
+    ends = {row.remote for row in tcp_table.read(*addresses) if row.state == tcp_table.ESTABLISHED}
+    return {
+        address
+        for address, prefix in zip(addresses, map(tcp_table.prefix, addresses), strict=True)
+        if any(end.startswith(prefix) and first <= tcp_table.decode(end)[1] <= last for end in ends)
+    }
 
 
 def disconnect(process: int) -> None:
