@@ -69,11 +69,22 @@ def install_debians_version(node, package):
     wait_for_health(120, *INVENTORY, timeout=None)
 
 
+def roll_back(node):
+    """With the command of roles/upgrade/README.md."""
+    publish(node, "--remove")
+    (command,) = (
+        line.strip()
+        for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines()
+        if line.startswith("    xargs ")
+    )
+    bash(node, f"apt-get update --quiet=2 && {command}")
+
+
 @pytest.fixture(name="archives", autouse=True)
 def fixture_archives():
     """No newer packages are left."""
     yield
-    for node in ("lb2", "ops1"):
+    for node in ("lb2", "ops1", "mail2", "mail3"):
         publish(node, "--remove")
 
 
@@ -113,13 +124,24 @@ def test_a_package_that_breaks_its_daemon():
     assert "The upgrade stopped at lb2" in said and reason.search(said)
     assert bash("lb2", "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
     assert reason.search(upgrade("lb2", code=2)), "called again without a repair, it says the same"
-    publish("lb2", "--remove")
-    # The command of roles/upgrade/README.md.
-    (command,) = (
-        line.strip()
-        for line in (ROOT / "roles/upgrade/README.md").read_text(encoding="utf-8").splitlines()
-        if line.startswith("    xargs ")
-    )
-    bash("lb2", f"apt-get update --quiet=2 && {command}")
+    roll_back("lb2")
     upgrade("lb2")
     assert bash("lb2", "cat /etc/ha-mail/maintenance").strip() == "ready"
+
+
+def test_a_dovecot_that_fails_the_canary():
+    """It could start, but not deliver. The second mail server keeps its packages."""
+    nodes = ("mail2", "mail3")
+    version = "dpkg-query --show --showformat='${Version}' dovecot-lmtpd"
+    for node in nodes:
+        install_debians_version(node, "dovecot-lmtpd")
+        publish(node, "dovecot-lmtpd", broken="/usr/lib/dovecot/lmtp")
+    said = upgrade(",".join(nodes), code=2)
+    (broken,) = (node for node in nodes if "+newer" in bash(node, version))
+    assert f"The upgrade stopped at {broken}" in said and "canary" in said and "rollback" in said, said[-3000:]
+    assert bash(broken, "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
+    for node in nodes:
+        publish(node, "--remove")
+    roll_back(broken)
+    upgrade(broken)
+    assert bash(broken, "cat /etc/ha-mail/maintenance").strip() == "ready"
