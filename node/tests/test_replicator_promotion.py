@@ -13,8 +13,8 @@ import pytest
 from replicator_copies import Copy
 from replicator_fixtures import M1, M2, pair, quick  # noqa: F401 - fixtures
 
-from ha_mail.store.replicator import index, index_writer, uid_blocks
-from ha_mail.store.replicator.election import State
+from ha_mail.store.replicator import election, index, index_writer, uid_blocks
+from ha_mail.store.replicator.election import Inputs, Role, State, View
 from ha_mail.store.replicator.seat_store import SeatStore
 
 
@@ -96,6 +96,16 @@ def test_the_count_survives_the_loss_of_the_mail_disk_and_the_previous_release_r
     assert sorted(stored["seats"]["s1"]) == ["complete_until", "epoch", "filled", "floor", "own"]
     shutil.rmtree(settings.root)
     assert SeatStore(settings, "new disk").load()["s1"].promotions == 7
+
+
+def test_a_promotion_that_a_rollback_hid_and_the_primary_missed_does_not_keep_its_row(tmp_path):
+    settings = types.SimpleNamespace(root=f"{tmp_path}/mail", state=str(tmp_path), seats={"s1": ["a", "b"]})
+    store = SeatStore(settings, "disk")
+    store.save({"s1": State(epoch=(5, "a"), floor="5.a", promotions=1)})
+    store.save_epochs({"s1": State(epoch=(6, "b"), floor="6.b", promotions=2)})
+    resumed = State(role=Role.PRIMARY, epoch=(7, "a"), floor="5.a", promotions=1)
+    inputs = Inputs("b", ("a", "b"), 10, 10, {"a": View(resumed)})
+    assert election.step(store.load()["s1"], inputs).promotions == 3
 
 
 def test_the_jump_and_a_delivery_reach_the_former_primary_without_a_comparison(pair):

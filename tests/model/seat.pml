@@ -177,6 +177,7 @@ inline wipe(d) {
 inline copy_disk(d, s) {
   d.box = s.box; d.kept = s.kept; d.tomb = s.tomb; d.floor = s.floor; d.jumped = s.jumped;
   d.uidnext = s.uidnext; d.logged = s.logged; d.filled = s.filled; d.blank = s.blank;
+  WHEN(s.epoch < d.epoch, d.floor = 0);
   d.own = s.own && s.epoch >= d.epoch; WHEN(s.epoch > d.epoch, d.epoch = s.epoch);
   count_promotions(d, s)
 }

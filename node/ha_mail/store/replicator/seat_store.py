@@ -50,6 +50,9 @@ class SeatStore:
             values = seats.get(seat, {"filled": seat in filled})
             epoch, known = tuple(values.get("epoch", NO_EPOCH)), tuple(epochs.get(seat, NO_EPOCH))
             own = values.get("own", False) and epoch >= known
+            if epoch < known:
+                # A rollback may hide a promotion, so the old floor must not pass for that of the known epoch.
+                values["floor"] = ""
             promotions = max(source.get(PROMOTIONS, {}).get(seat, 0) for source in (stored or {}, epochs))
             states[seat] = State(**{**values, "epoch": max(epoch, known), "own": own, "promotions": promotions})
         return states
