@@ -33,7 +33,12 @@ with server.accept()[0] as end:
 assert is_reset_at("02:00:00:00:00:01 nud stale", 0.3) == []
 assert is_reset_at("02:00:00:00:00:02", 10) == [forgotten]
 good.send(b"x")
-assert server.accept()[0].recv(10) == b"x"
+with server.accept()[0] as end:
+    assert end.recv(10) == b"x"
+    time.sleep(0.1)  # for the ACK
+    end.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
+forgotten = good
+assert good in is_reset_at("02:00:00:00:00:03", 10), "the kernel ignores a tickle that closely follows another"
 """
 
 

@@ -20,6 +20,8 @@ from ha_mail import netlink, tcp_table
 ACK = 0x10
 # A former master that resumes announces the address once more, and the new one corrects that.
 SETTLE_SECONDS = 0.1
+# A connection answers only one tickle in 0.5 s (net.ipv4.tcp_invalid_ratelimit).
+RATE_LIMIT_SECONDS = 0.55
 Endpoint = tuple[bytes, int]
 
 
@@ -70,10 +72,18 @@ def _moved(events: socket.socket, known: dict[bytes, bytes]) -> set[bytes]:
 def follow() -> None:
     """For ever. Needs CAP_NET_RAW."""
     known: dict[bytes, bytes] = {}
+    tickled_at: dict[bytes, float] = {}
     with netlink.neighbour_events() as events:
         while True:
             try:
-                tickle(_moved(events, known))
+                moved = _moved(events, known)
+                since = time.monotonic() - RATE_LIMIT_SECONDS
+                tickled_at = {address: at for address, at in tickled_at.items() if at > since}
+                tickle(moved)
+                if again := moved & tickled_at.keys():
+                    time.sleep(RATE_LIMIT_SECONDS)
+                    tickle(again)
+                tickled_at |= dict.fromkeys(moved, time.monotonic())
             except OSError as error:
                 syslog.syslog(f"connections to a former master may have to wait for TCP keepalive: {error}")
                 known.clear()
