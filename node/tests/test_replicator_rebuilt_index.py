@@ -153,3 +153,20 @@ def test_a_rotation_that_a_crash_interrupted_is_no_damage(flagged):
     primary.append("INBOX", M3)
     assert primary.scrub(replica) == [] and primary.view() == replica.view()
     assert disk.names(f"{primary.home.state}/removed") == []
+
+
+@pytest.mark.parametrize("fails_over", [False, True])
+@pytest.mark.parametrize("how", [{}, {"guid": "ab" * 16}], ids=str)
+def test_a_message_under_the_uid_of_a_lost_file_does_not_give_that_one_a_tombstone(flagged, how, fails_over):
+    primary, replica = flagged
+    primary.expunge("INBOX", 2)  # the rebuild discards the record, so that only the file is gone
+    rebuild(primary, damaged=True, **how)
+    assert primary.append("INBOX", M3) == 2
+    primary.observe()
+    primary.move("INBOX", 2, "Archive")
+    if fails_over:
+        replica.open("second").sync(primary)
+    else:
+        primary.sync(replica)
+    assert primary.view() == replica.view()
+    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M1, M2], [M3])

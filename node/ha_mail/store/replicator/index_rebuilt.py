@@ -10,9 +10,10 @@ import contextlib
 import dataclasses
 from typing import Any
 
-from ha_mail.store.replicator import index, index_check
-from ha_mail.store.replicator.catalog import REBUILT, Catalog, Folder
+from ha_mail.store.replicator import index, index_check, message
+from ha_mail.store.replicator.catalog import REBUILT, Catalog, Folder, Row
 from ha_mail.store.replicator.index import Files, Index, Position
+from ha_mail.store.replicator.mailbox import Mailbox
 
 
 @dataclasses.dataclass
@@ -67,11 +68,19 @@ def store(catalog: Catalog, guid: str, rebuilt: Rebuilt) -> None:
     catalog.set(REBUILT + guid, dataclasses.asdict(rebuilt))
 
 
-def follow(catalog: Catalog, guid: str, known: Folder, directory: str) -> tuple[Rebuilt, Index]:
-    """Read a rebuilt index.
+def is_another_message(row: Row, path: str) -> bool:
+    """Whether an intact file is not that of the row. Damage would change only the GUID or only the checksum."""
+    with contextlib.suppress(message.Damaged):
+        return message.read(path, checksum=False).guid != row.guid and message.read(path).checksum != row.checksum
+    return False
+
+
+def follow(mailbox: Mailbox, guid: str, known: Folder, name: str) -> tuple[Rebuilt, Index, list[Row]]:
+    """Read a rebuilt index. The rows are those of lost files whose UIDs Dovecot has given to other messages.
 
     :raises index.Unreadable: it is damaged too
     """
+    catalog, directory = mailbox.catalog, mailbox.home.folder(name)
     files, before, uids = index.load(directory), load(catalog, guid), catalog.uids(guid)
     state, log = index.parse(files), files[index.LOG]
     now = before or Rebuilt(max(uids, default=0) + 1, state.position.sequence, index.initial_modseq(log))
@@ -93,7 +102,10 @@ def follow(catalog: Catalog, guid: str, known: Folder, directory: str) -> tuple[
             raise
     if state.guid != guid:
         now.source_modseq = 0
+    rows = [] if index_check.has_history(files, last) else catalog.rows("folder = ?", guid)
+    displaced = [row for row in rows if is_another_message(row, mailbox.home.message(name, row.uid))]
+    uids -= {row.uid for row in displaced}
     now.added = sorted(state.flags.keys() - uids | uids.intersection(now.added))
     now.guid, now.position, now.rebuilds = state.guid, state.position, state.rebuilds
     now.modseq = index.highest_modseq(log)
-    return now, state
+    return now, state, displaced

@@ -258,10 +258,7 @@ class _Repair:
         row = self.catalog.row(self.guid, uid)
         if not row or (self.rebuilt and uid in self.rebuilt.added):
             return uid < unused_from
-        with contextlib.suppress(message.Damaged):
-            found = message.read(self.mailbox.home.message(self.name, uid))
-            return found.guid != row.guid and found.checksum != row.checksum
-        return False
+        return index_rebuilt.is_another_message(row, self.mailbox.home.message(self.name, uid))
 
     def rebuild(self) -> None:
         """Write a new index for the files. Dovecot would do that too, but lose the flags and the GUID."""

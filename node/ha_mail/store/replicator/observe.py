@@ -109,6 +109,7 @@ class _Pass:
         self.unreadable: dict[str, str] = {}
         self.seals: dict[str, dict[str, index_check.Seal]] = {}
         self.rebuilt: dict[str, index_rebuilt.Rebuilt] = {}
+        self.displaced: list[Row] = []  # a rebuilt index has given their UIDs to other messages
         self.added: set[str] = set()  # keys
         self.deleted = self.lost = self.needs_another = False
 
@@ -120,6 +121,7 @@ class _Pass:
         if changed or gone or self.full or self.first or listing.files != self.catalog.get("files", {}):
             with self.catalog.transaction():
                 # Removals first, and INBOX next, so that every copy gives a delivery id to the same message.
+                self._remove(self.displaced, expunged=False)
                 for guid in gone:
                     self._remove(self.catalog.rows("folder = ?", guid), guid in deletions)
                     self.mailbox.missing -= {entry for entry in self.mailbox.missing if entry[0] == guid}
@@ -184,7 +186,7 @@ class _Pass:
         """The folder stays unreadable, so that it replaces no other copy's index. None if there is nothing new."""
         before = index_rebuilt.load(self.catalog, guid)
         try:
-            rebuilt, state = index_rebuilt.follow(self.catalog, guid, self.before[guid], self.home.folder(name))
+            rebuilt, state, displaced = index_rebuilt.follow(self.mailbox, guid, self.before[guid], name)
         except index.Unreadable:
             return None
         if state.guid != guid and self.before[guid].name != name:
@@ -192,6 +194,7 @@ class _Pass:
         if rebuilt == before and not self.full and name == self.before[guid].name:
             return None
         self.rebuilt[guid], self.mailbox.next_uids[guid] = rebuilt, state.next_uid
+        self.displaced += displaced
         # The repair lists these files again.
         unlisted = (self.catalog.uids(guid) & self.home.uids(name)) - state.flags.keys() - state.expunged
         state.flags |= dict.fromkeys(unlisted, 0)
