@@ -170,3 +170,20 @@ def test_a_message_under_the_uid_of_a_lost_file_does_not_give_that_one_a_tombsto
         primary.sync(replica)
     assert primary.view() == replica.view()
     assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M1, M2], [M3])
+
+
+@pytest.mark.parametrize("after_force_resync", [False, True])
+def test_the_uid_of_a_message_that_the_replica_never_had_is_not_used_again(flagged, after_force_resync):
+    primary, replica = flagged
+    uidvalidity = primary.view()["INBOX"][1]
+    if after_force_resync:
+        rebuild(primary)
+    uid = primary.append("INBOX")
+    primary.observe()
+    primary.expunge("INBOX", uid)
+    primary.observe()
+    rebuild(primary, damaged=True, guid="ab" * 16)
+    assert primary.append("INBOX", M3) == uid
+    primary.sync(replica)
+    assert primary.view() == replica.view() and replica.view()["INBOX"][1] == uidvalidity
+    assert replica.guids() == [M1, M2, M3] and uid not in replica.contents()["INBOX"]

@@ -367,6 +367,11 @@ class Catalog:
         """Whether there is one for an id or a key."""
         return self.database.execute("SELECT 1 FROM tombstones WHERE id = ?", (name,)).fetchone() is not None
 
+    def deleted_uids(self, folder: str) -> frozenset[int]:
+        """The UIDs that the keys among the tombstones had in a folder."""
+        found = self.database.execute("SELECT id FROM tombstones WHERE id > ? AND id < ?", (f"{folder}.", f"{folder}/"))
+        return frozenset(int(key.split(".")[1]) for (key,) in found)
+
     def is_deleted(self, row: Row) -> bool:
         """Whether a tombstone covers a message."""
         return self.has_tombstone(row.id) or (not row.id.startswith(RESTORED) and self.has_tombstone(row.key))

@@ -253,11 +253,11 @@ class _Repair:
         state.next_uid = max(state.next_uid, ours.next_uid)
         return state
 
-    def _is_reused(self, uid: int, unused_from: int) -> bool:
+    def _is_reused(self, uid: int, unused_from: int, deleted: frozenset[int]) -> bool:
         """Whether Dovecot's new index gave a UID to a second message. Its file is then salvaged under a new one."""
         row = self.catalog.row(self.guid, uid)
         if not row or (self.rebuilt and uid in self.rebuilt.added):
-            return uid < unused_from
+            return uid < unused_from or uid in deleted
         return index_rebuilt.is_another_message(row, self.mailbox.home.message(self.name, uid))
 
     def rebuild(self) -> None:
@@ -272,11 +272,11 @@ class _Repair:
         known, files = self.catalog.uids(self.guid), self.mailbox.home.uids(self.name)
         unused_from = self.rebuilt.unused_from if self.rebuilt else max(known, default=0) + 1
         unused_from = max(unused_from, self.theirs.state.next_uid if self.theirs else 0)
-        state = self._best_state()
-        uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from)))
+        state, deleted = self._best_state(), self.catalog.deleted_uids(self.guid)
+        uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from, deleted)))
         leftovers = {uid for uid in uids if uid not in known and self._was_expunged(uid)}
         messages = [(uid, state.flags.get(uid, 0), state.keywords_of(uid)) for uid in uids if uid not in leftovers]
-        next_uid = max(state.next_uid, unused_from, max(files | known, default=0) + 1)
+        next_uid = max(state.next_uid, unused_from, max(files | known | deleted, default=0) + 1)
         if not (self.is_replaced and self.ours and self.is_level):  # otherwise every UID that was given out is known
             next_uid = uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0))
         # Unless only the end of the log is lost, it takes another copy to know which UIDs were given out.
