@@ -187,3 +187,21 @@ def test_the_uid_of_a_message_that_the_replica_never_had_is_not_used_again(flagg
     primary.sync(replica)
     assert primary.view() == replica.view() and replica.view()["INBOX"][1] == uidvalidity
     assert replica.guids() == [M1, M2, M3] and uid not in replica.contents()["INBOX"]
+
+
+@pytest.mark.parametrize(
+    ("guid", "resyncs"), [(None, False), ("ab" * 16, False), ("ab" * 16, True)], ids=["log", "index", "twice"]
+)
+def test_reading_a_message_whose_flags_a_rebuild_lost_keeps_those_of_a_replica_that_is_behind(flagged, guid, resyncs):
+    primary, replica = flagged
+    primary.append("INBOX", M3)
+    primary.observe()
+    rebuild(primary, damaged=True, guid=guid)
+    change_flags(primary, 2, add=SEEN)
+    if resyncs:
+        rebuild(primary)
+    change_flags(primary, 1, add=SEEN | ANSWERED)
+    change_flags(primary, 1, remove=SEEN)
+    primary.sync(replica)
+    assert flags_of(primary) == flags_of(replica) == {M1: ANSWERED, M2: FLAGGED | SEEN, M3: 0}
+    assert replica.view()["INBOX"][2][1][2] == ["$Label1"]

@@ -231,24 +231,36 @@ class _Repair:
             return False
         return self.ours.position == self.rebuilt.position and self.rebuilt.is_ahead_of(self.theirs.files)
 
+    def _with_own_flags(self, ours: Index, theirs: Index) -> set[int]:
+        """The UIDs that have flags in our index which are not just what users have set since Dovecot lost them."""
+        listed, content = Index() if self.is_replaced else ours, self.files.get(index.LOG, b"")
+        if self.is_replaced and ours.guid == self.guid:  # under another GUID, Dovecot has started from nothing
+            with contextlib.suppress(index.Unreadable, index.UnknownFormat):
+                end = index.end_of_rebuild(content, theirs.flags)
+                index.replay(listed, content[:end], index.log_header(content).size)
+        return {uid for uid, flags in listed.flags.items() if flags}.union(*listed.keywords.values())
+
     def _best_state(self) -> Index:
         """The flags of the other copy and our later changes; or, if that copy is behind, what either one has."""
         ours = self.ours or Index()
         if not self.theirs or self._has_newer_flags():
             return ours
         state, content = self.theirs.state, self.files.get(index.LOG, b"")
-        if self.is_level:
+        own = set() if self.is_level else self._with_own_flags(ours, state)
+        if self.is_level or self.is_replaced:
             with contextlib.suppress(index.Unreadable, index.UnknownFormat):
                 start = index.end_of_rebuild(content, state.flags) if self.is_replaced else state.position.offset
                 index.replay(state, content, start)
         for uid, flags in ours.flags.items():
-            if uid not in state.flags or (not self.is_level and (flags or ours.keywords_of(uid))):
+            if uid not in state.flags or uid in own:
                 state.flags[uid] = flags
                 for keyword in state.keywords.keys() | ours.keywords.keys():
                     holders = state.keywords.setdefault(keyword, set())
                     (holders.add if uid in ours.keywords.get(keyword, ()) else holders.discard)(uid)
             elif not self.is_level:
-                state.flags[uid] &= ~index.DELETED_FLAG  # the user may have undone that
+                state.flags[uid] = state.flags[uid] & ~index.DELETED_FLAG | flags  # the user may have undeleted it
+                for keyword in ours.keywords_of(uid):
+                    state.keywords.setdefault(keyword, set()).add(uid)
         state.expunged |= ours.expunged
         state.next_uid = max(state.next_uid, ours.next_uid)
         return state
