@@ -115,8 +115,7 @@ def test_an_index_that_dovecot_rebuilt_does_not_replace_that_of_the_replica(fill
     primary.sync(replica)
     guid, uidvalidity, messages = primary.view()["INBOX"]
     identity = (guid, uidvalidity) if keeps_guid else (os.urandom(16).hex(), uidvalidity + 1)
-    log = index_writer.new_log(*identity)
-    log += index_writer.transaction(index_writer.append([(uid, 0, []) for uid in sorted(messages)]))
+    log = index_writer.new_log(*identity, index_writer.append([(uid, 0, []) for uid in sorted(messages)]))
     disk.write(path_of(primary), log[:8] + struct.pack("<I", 3) + log[12:])
     assert primary.append("INBOX", M2) == 20
     primary.expunge("INBOX", 3)

@@ -8,7 +8,7 @@ import struct
 import pytest
 from replicator_fixtures import M1, M2, M3, pair, quick  # noqa: F401 - fixtures
 
-from ha_mail.store.replicator import disk, index, index_writer
+from ha_mail.store.replicator import disk, index, index_check, index_writer
 
 ANSWERED, FLAGGED, SEEN = 1, 2, 8
 
@@ -205,3 +205,53 @@ def test_reading_a_message_whose_flags_a_rebuild_lost_keeps_those_of_a_replica_t
     primary.sync(replica)
     assert flags_of(primary) == flags_of(replica) == {M1: ANSWERED, M2: FLAGGED | SEEN, M3: 0}
     assert replica.view()["INBOX"][2][1][2] == ["$Label1"]
+
+
+def force_resync(copy):
+    """Dovecot records the modification sequences of the messages that it takes over, but not under their UIDs."""
+    rebuild(copy)
+    with index_writer.locked(copy.home.folder("INBOX")) as locked:
+        locked.commit(index_writer._record(index.MODSEQ_UPDATE, struct.pack("<IQ", 1, 2)))
+
+
+@pytest.mark.parametrize("fails_over", [False, True])
+@pytest.mark.parametrize("resyncs", [False, True])
+@pytest.mark.parametrize("how", [{}, {"guid": "ab" * 16}], ids=str)
+def test_a_lost_file_gets_no_tombstone_from_a_message_that_came_and_went_unobserved(flagged, how, resyncs, fails_over):
+    primary, replica = flagged
+    primary.expunge("INBOX", 2)  # the rebuild discards the record, so that only the file is gone
+    rebuild(primary, damaged=True, **how)
+    assert primary.append("INBOX", M3) == 2
+    if resyncs:
+        force_resync(primary)
+    else:
+        primary.expunge("INBOX", 1)
+    primary.move("INBOX", 2, "Archive")
+    if fails_over:
+        replica.open("second").sync(primary)
+    else:
+        primary.sync(replica)
+    assert primary.view() == replica.view()
+    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M1, M2] if resyncs else [M2], [M3])
+
+
+def test_an_expunge_right_after_a_force_resync_lasts(flagged):
+    primary, replica = flagged
+    force_resync(primary)
+    primary.expunge("INBOX", 2)
+    primary.sync(replica)
+    assert primary.view() == replica.view() and replica.guids() == [M1]
+
+
+def test_the_index_file_vouches_for_its_uids_after_several_rebuilds(flagged):
+    primary, replica = flagged
+    catalog, guid = primary.mailbox.catalog, primary.view()["INBOX"][0]
+    head = struct.pack("<28xI40x", 2)  # written before the second message came
+    with catalog.transaction():
+        index_check.store_seals(catalog, guid, {index.INDEX: index_check.Seal(0, head.hex(), 0)})
+    force_resync(primary)
+    force_resync(primary)
+    primary.expunge("INBOX", 1)
+    primary.expunge("INBOX", 2)
+    primary.sync(replica)
+    assert primary.view() == replica.view() and replica.guids() == [M2]

@@ -156,6 +156,30 @@ def end_of_rebuild(log: bytes, known: Container[int]) -> int:
     return end
 
 
+def new_uids(log: bytes) -> set[int]:
+    """Those that a log gives to new messages. A rebuild lists old ones, in the transaction with the UIDVALIDITY."""
+    given: set[int] = set()
+    start, transaction_end, rebuild_end = log_header(log).size, 0, 0
+    for kind, body, end in records(log, start):
+        if kind == BOUNDARY:
+            transaction_end = start + int.from_bytes(body[:4], "little")
+        elif kind == HEADER_UPDATE and int.from_bytes(body[:2], "little") == UIDVALIDITY_OFFSET:
+            rebuild_end = transaction_end
+        elif kind == APPEND and end > rebuild_end:
+            given.update(int.from_bytes(body[at : at + 4], "little") for at in range(0, len(body), 8))
+        start = end
+    return given
+
+
+def inherits_messages(log: bytes) -> bool:
+    """Whether a log continues another one, or is of a rebuild that took over messages from another index.
+
+    A rebuild copies their modification sequences. Dovecot 2.4.1 records those under wrong UIDs, so they name none.
+    """
+    header = log_header(log)
+    return bool(header.previous_sequence) or any(kind == MODSEQ_UPDATE for kind, _, _ in records(log, header.size))
+
+
 def initial_modseq(log: bytes) -> int:
     """The highest modification sequence that Dovecot knew when it started a log."""
     return int.from_bytes(log[INITIAL_MODSEQ], "little")

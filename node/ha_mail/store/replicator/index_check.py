@@ -47,6 +47,12 @@ def seals_of(catalog: Catalog, guid: str) -> dict[str, Seal]:
     return {name: Seal(*seal) for name, seal in catalog.get(SEALS + guid, {}).items()}
 
 
+def sealed_next_uid(catalog: Catalog, guid: str) -> int:
+    """The UIDNEXT in the sealed index file; 0 without one."""
+    seal = seals_of(catalog, guid).get(index.INDEX)
+    return int.from_bytes(bytes.fromhex(seal.head if seal else "")[index.NEXT_UID_OFFSET :][:4], "little")
+
+
 def current_seals(directory: str) -> dict[str, Seal]:
     """Of the files as they are now."""
     seals, log = {}, None

@@ -75,8 +75,24 @@ def is_another_message(row: Row, path: str) -> bool:
     return False
 
 
+def _displaced(mailbox: Mailbox, guid: str, name: str, state: Index, log: bytes, *, is_next: bool) -> list[Row]:
+    """The rows whose UIDs belong to other messages now, or may have when they were expunged.
+
+    :param is_next: no index can have given out UIDs between the last log that was read and this one
+    """
+    rows, doubtful = mailbox.catalog.rows("folder = ?", guid), index.new_uids(log)
+    if is_next:
+        rows = [row for row in rows if row.uid in doubtful]
+    elif index.inherits_messages(log):
+        # Without its log, Dovecot continues from the index file. Without that too, the folder gets another GUID.
+        lowest = index_check.sealed_next_uid(mailbox.catalog, guid) if state.guid == guid else 0
+        doubtful |= {uid for uid in state.expunged if uid >= lowest}
+    doubtful &= state.expunged
+    return [row for row in rows if row.uid in doubtful or is_another_message(row, mailbox.home.message(name, row.uid))]
+
+
 def follow(mailbox: Mailbox, guid: str, known: Folder, name: str) -> tuple[Rebuilt, Index, list[Row]]:
-    """Read a rebuilt index. The rows are those of lost files whose UIDs Dovecot has given to other messages.
+    """Read a rebuilt index. The rows are those of lost files whose UIDs Dovecot may have given to others.
 
     :raises index.Unreadable: it is damaged too
     """
@@ -102,8 +118,9 @@ def follow(mailbox: Mailbox, guid: str, known: Folder, name: str) -> tuple[Rebui
             raise
     if state.guid != guid:
         now.source_modseq = 0
-    rows = [] if index_check.has_history(files, last) else catalog.rows("folder = ?", guid)
-    displaced = [row for row in rows if is_another_message(row, mailbox.home.message(name, row.uid))]
+    is_next = state.guid == (now.guid or guid) and state.position.sequence == last.sequence + 1
+    is_known = index_check.has_history(files, last)
+    displaced = [] if is_known else _displaced(mailbox, guid, name, state, log, is_next=is_next)
     uids -= {row.uid for row in displaced}
     now.added = sorted(state.flags.keys() - uids | uids.intersection(now.added))
     now.guid, now.position, now.rebuilds = state.guid, state.position, state.rebuilds

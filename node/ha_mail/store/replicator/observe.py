@@ -109,7 +109,7 @@ class _Pass:
         self.unreadable: dict[str, str] = {}
         self.seals: dict[str, dict[str, index_check.Seal]] = {}
         self.rebuilt: dict[str, index_rebuilt.Rebuilt] = {}
-        self.displaced: list[Row] = []  # a rebuilt index has given their UIDs to other messages
+        self.displaced: list[Row] = []  # a rebuilt index may have given their UIDs to other messages
         self.added: set[str] = set()  # keys
         self.deleted = self.lost = self.needs_another = False
 
