@@ -10,9 +10,10 @@ import contextlib
 import dataclasses
 from typing import Any
 
-from ha_mail.store.replicator import index, index_check
-from ha_mail.store.replicator.catalog import REBUILT, Catalog, Folder
+from ha_mail.store.replicator import index, index_check, message
+from ha_mail.store.replicator.catalog import REBUILT, Catalog, Folder, Row
 from ha_mail.store.replicator.index import Files, Index, Position
+from ha_mail.store.replicator.mailbox import Mailbox
 
 
 @dataclasses.dataclass
@@ -67,11 +68,35 @@ def store(catalog: Catalog, guid: str, rebuilt: Rebuilt) -> None:
     catalog.set(REBUILT + guid, dataclasses.asdict(rebuilt))
 
 
-def follow(catalog: Catalog, guid: str, known: Folder, directory: str) -> tuple[Rebuilt, Index]:
-    """Read a rebuilt index.
+def is_another_message(row: Row, path: str) -> bool:
+    """Whether an intact file is not that of the row. Damage would change only the GUID or only the checksum."""
+    with contextlib.suppress(message.Damaged):
+        return message.read(path, checksum=False).guid != row.guid and message.read(path).checksum != row.checksum
+    return False
+
+
+def _displaced(mailbox: Mailbox, guid: str, name: str, state: Index, log: bytes, *, is_next: bool) -> list[Row]:
+    """The rows whose UIDs belong to other messages now, or may have when they were expunged.
+
+    :param is_next: no index can have given out UIDs between the last log that was read and this one
+    """
+    rows, doubtful = mailbox.catalog.rows("folder = ?", guid), index.new_uids(log)
+    if is_next:
+        rows = [row for row in rows if row.uid in doubtful]
+    elif index.inherits_messages(log):
+        # Without its log, Dovecot continues from the index file. Without that too, the folder gets another GUID.
+        lowest = index_check.sealed_next_uid(mailbox.catalog, guid) if state.guid == guid else 0
+        doubtful |= {uid for uid in state.expunged if uid >= lowest}
+    doubtful &= state.expunged
+    return [row for row in rows if row.uid in doubtful or is_another_message(row, mailbox.home.message(name, row.uid))]
+
+
+def follow(mailbox: Mailbox, guid: str, known: Folder, name: str) -> tuple[Rebuilt, Index, list[Row]]:
+    """Read a rebuilt index. The rows are those of lost files whose UIDs Dovecot may have given to others.
 
     :raises index.Unreadable: it is damaged too
     """
+    catalog, directory = mailbox.catalog, mailbox.home.folder(name)
     files, before, uids = index.load(directory), load(catalog, guid), catalog.uids(guid)
     state, log = index.parse(files), files[index.LOG]
     now = before or Rebuilt(max(uids, default=0) + 1, state.position.sequence, index.initial_modseq(log))
@@ -93,7 +118,11 @@ def follow(catalog: Catalog, guid: str, known: Folder, directory: str) -> tuple[
             raise
     if state.guid != guid:
         now.source_modseq = 0
+    is_next = state.guid == (now.guid or guid) and state.position.sequence == last.sequence + 1
+    is_known = index_check.has_history(files, last)
+    displaced = [] if is_known else _displaced(mailbox, guid, name, state, log, is_next=is_next)
+    uids -= {row.uid for row in displaced}
     now.added = sorted(state.flags.keys() - uids | uids.intersection(now.added))
     now.guid, now.position, now.rebuilds = state.guid, state.position, state.rebuilds
     now.modseq = index.highest_modseq(log)
-    return now, state
+    return now, state, displaced

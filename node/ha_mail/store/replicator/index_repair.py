@@ -231,37 +231,46 @@ class _Repair:
             return False
         return self.ours.position == self.rebuilt.position and self.rebuilt.is_ahead_of(self.theirs.files)
 
+    def _with_own_flags(self, ours: Index, theirs: Index) -> set[int]:
+        """The UIDs that have flags in our index which are not just what users have set since Dovecot lost them."""
+        listed, content = Index() if self.is_replaced else ours, self.files.get(index.LOG, b"")
+        if self.is_replaced and ours.guid == self.guid:  # under another GUID, Dovecot has started from nothing
+            with contextlib.suppress(index.Unreadable, index.UnknownFormat):
+                end = index.end_of_rebuild(content, theirs.flags)
+                index.replay(listed, content[:end], index.log_header(content).size)
+        return {uid for uid, flags in listed.flags.items() if flags}.union(*listed.keywords.values())
+
     def _best_state(self) -> Index:
         """The flags of the other copy and our later changes; or, if that copy is behind, what either one has."""
         ours = self.ours or Index()
         if not self.theirs or self._has_newer_flags():
             return ours
         state, content = self.theirs.state, self.files.get(index.LOG, b"")
-        if self.is_level:
+        own = set() if self.is_level else self._with_own_flags(ours, state)
+        if self.is_level or self.is_replaced:
             with contextlib.suppress(index.Unreadable, index.UnknownFormat):
                 start = index.end_of_rebuild(content, state.flags) if self.is_replaced else state.position.offset
                 index.replay(state, content, start)
         for uid, flags in ours.flags.items():
-            if uid not in state.flags or (not self.is_level and (flags or ours.keywords_of(uid))):
+            if uid not in state.flags or uid in own:
                 state.flags[uid] = flags
                 for keyword in state.keywords.keys() | ours.keywords.keys():
                     holders = state.keywords.setdefault(keyword, set())
                     (holders.add if uid in ours.keywords.get(keyword, ()) else holders.discard)(uid)
             elif not self.is_level:
-                state.flags[uid] &= ~index.DELETED_FLAG  # the user may have undone that
+                state.flags[uid] = state.flags[uid] & ~index.DELETED_FLAG | flags  # the user may have undeleted it
+                for keyword in ours.keywords_of(uid):
+                    state.keywords.setdefault(keyword, set()).add(uid)
         state.expunged |= ours.expunged
         state.next_uid = max(state.next_uid, ours.next_uid)
         return state
 
-    def _is_reused(self, uid: int, unused_from: int) -> bool:
+    def _is_reused(self, uid: int, unused_from: int, deleted: frozenset[int]) -> bool:
         """Whether Dovecot's new index gave a UID to a second message. Its file is then salvaged under a new one."""
         row = self.catalog.row(self.guid, uid)
         if not row or (self.rebuilt and uid in self.rebuilt.added):
-            return uid < unused_from
-        with contextlib.suppress(message.Damaged):
-            found = message.read(self.mailbox.home.message(self.name, uid))
-            return found.guid != row.guid and found.checksum != row.checksum
-        return False
+            return uid < unused_from or uid in deleted
+        return index_rebuilt.is_another_message(row, self.mailbox.home.message(self.name, uid))
 
     def rebuild(self) -> None:
         """Write a new index for the files. Dovecot would do that too, but lose the flags and the GUID."""
@@ -275,11 +284,11 @@ class _Repair:
         known, files = self.catalog.uids(self.guid), self.mailbox.home.uids(self.name)
         unused_from = self.rebuilt.unused_from if self.rebuilt else max(known, default=0) + 1
         unused_from = max(unused_from, self.theirs.state.next_uid if self.theirs else 0)
-        state = self._best_state()
-        uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from)))
+        state, deleted = self._best_state(), self.catalog.deleted_uids(self.guid)
+        uids = sorted(uid for uid in files if not (self.is_replaced and self._is_reused(uid, unused_from, deleted)))
         leftovers = {uid for uid in uids if uid not in known and self._was_expunged(uid)}
         messages = [(uid, state.flags.get(uid, 0), state.keywords_of(uid)) for uid in uids if uid not in leftovers]
-        next_uid = max(state.next_uid, unused_from, max(files | known, default=0) + 1)
+        next_uid = max(state.next_uid, unused_from, max(files | known | deleted, default=0) + 1)
         if not (self.is_replaced and self.ours and self.is_level):  # otherwise every UID that was given out is known
             next_uid = uid_blocks.jump(next_uid, self.catalog.get(uid_blocks.OFFSET, 0))
         # Unless only the end of the log is lost, it takes another copy to know which UIDs were given out.
