@@ -20,7 +20,7 @@ SELF, PEER = '<self>', '<peer>'
 CLOCK_TOLERANCE = 0.5
 _LONGEST = 70
 _CLOCK = 'clock'
-_SEAT = re.compile(r'(?:vrrp_instance |track_file copy_)(\S+) / ')
+_SEAT = re.compile(r'(?:vrrp_instance |track_file (?:copy|claim)_)(\S+) / ')
 _SERVING = 'mailservers'
 _REMEDIES = {
     'packages': 'upgrade {odd} to the same versions',

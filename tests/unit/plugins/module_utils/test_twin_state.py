@@ -103,12 +103,15 @@ def test_who_does_not_hold_an_address_needs_no_settings_for_it():
         found[name].update(
             {'vrrp_instance seat01 / unicast_peer / ': peer, 'track_file copy_seat01 / file': '/run/copies/seat01'}
         )
+        weight = 2 if name == 'mail1' else 40
+        found[name].update(twin_state.keepalived(f'track_file claim_seat01 {{\n  file /run/a\n  weight {weight}\n}}\n'))
     assert not differences('keepalived', **found)
     found['mail2'] = {}
     lacks = differences('keepalived', **found)
     assert {item['setting'].partition(' / ')[0] for item in lacks} == {
         'vrrp_instance seat01',
         'track_file copy_seat01',
+        'track_file claim_seat01',
     }, 'its peer says so'
     assert all(item['values']['mail2'] is None and 'mail3' not in item['values'] for item in lacks)
 
