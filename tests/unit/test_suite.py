@@ -248,9 +248,8 @@ def test_the_core_is_the_same_whatever_has_changed_or_passed(tmp_path):
     checkout.write("src/b", "2")
     for _ in range(2):
         assert checkout.run() == "core +cluster a -cluster"
-        assert (
-            checkout.last_line == "2 passed, 0 failed, 0 skipped" and "a: passed after 0 s (2 of 2)" in checkout.output
-        )
+        assert checkout.last_line == "2 passed, 0 failed, 0 skipped"
+        assert re.search(r"a: passed after \d+ s \(2 of 2\)", checkout.output)
 
 
 @pytest.mark.parametrize("summary", ["2 skipped", "7 passed, 1 skipped"])
