@@ -155,23 +155,6 @@ def test_a_rotation_that_a_crash_interrupted_is_no_damage(flagged):
     assert disk.names(f"{primary.home.state}/removed") == []
 
 
-@pytest.mark.parametrize("fails_over", [False, True])
-@pytest.mark.parametrize("how", [{}, {"guid": "ab" * 16}], ids=str)
-def test_a_message_under_the_uid_of_a_lost_file_does_not_give_that_one_a_tombstone(flagged, how, fails_over):
-    primary, replica = flagged
-    primary.expunge("INBOX", 2)  # the rebuild discards the record, so that only the file is gone
-    rebuild(primary, damaged=True, **how)
-    assert primary.append("INBOX", M3) == 2
-    primary.observe()
-    primary.move("INBOX", 2, "Archive")
-    if fails_over:
-        replica.open("second").sync(primary)
-    else:
-        primary.sync(replica)
-    assert primary.view() == replica.view()
-    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M1, M2], [M3])
-
-
 @pytest.mark.parametrize("after_force_resync", [False, True])
 def test_the_uid_of_a_message_that_the_replica_never_had_is_not_used_again(flagged, after_force_resync):
     primary, replica = flagged
@@ -215,14 +198,16 @@ def force_resync(copy):
 
 
 @pytest.mark.parametrize("fails_over", [False, True])
-@pytest.mark.parametrize("resyncs", [False, True])
+@pytest.mark.parametrize("meanwhile", ["observe", "force-resync", "expunge"])
 @pytest.mark.parametrize("how", [{}, {"guid": "ab" * 16}], ids=str)
-def test_a_lost_file_gets_no_tombstone_from_a_message_that_came_and_went_unobserved(flagged, how, resyncs, fails_over):
+def test_a_lost_file_gets_no_tombstone_from_another_message_with_its_uid(flagged, how, meanwhile, fails_over):
     primary, replica = flagged
     primary.expunge("INBOX", 2)  # the rebuild discards the record, so that only the file is gone
     rebuild(primary, damaged=True, **how)
     assert primary.append("INBOX", M3) == 2
-    if resyncs:
+    if meanwhile == "observe":
+        primary.observe()
+    elif meanwhile == "force-resync":
         force_resync(primary)
     else:
         primary.expunge("INBOX", 1)
@@ -232,7 +217,7 @@ def test_a_lost_file_gets_no_tombstone_from_a_message_that_came_and_went_unobser
     else:
         primary.sync(replica)
     assert primary.view() == replica.view()
-    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M1, M2] if resyncs else [M2], [M3])
+    assert (replica.guids("INBOX"), replica.guids("Archive")) == ([M2] if meanwhile == "expunge" else [M1, M2], [M3])
 
 
 def test_an_expunge_right_after_a_force_resync_lasts(flagged):
