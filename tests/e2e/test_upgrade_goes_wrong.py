@@ -138,7 +138,8 @@ def test_a_dovecot_that_fails_the_canary():
         publish(node, "dovecot-lmtpd", broken="/usr/lib/dovecot/lmtp")
     said = upgrade(",".join(nodes), code=2)
     (broken,) = (node for node in nodes if "+newer" in bash(node, version))
-    assert f"The upgrade stopped at {broken}" in said and "canary" in said and "rollback" in said, said[-3000:]
+    for expected in (f"The upgrade stopped at {broken}", "has failed the replication canary", "for a rollback"):
+        assert expected in said, said[-3000:]
     assert bash(broken, "cat /etc/ha-mail/maintenance").strip() == "drain", "it stays out of service"
     for node in nodes:
         publish(node, "--remove")
