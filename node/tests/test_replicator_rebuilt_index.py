@@ -240,3 +240,23 @@ def test_the_index_file_vouches_for_its_uids_after_several_rebuilds(flagged):
     primary.expunge("INBOX", 2)
     primary.sync(replica)
     assert primary.view() == replica.view() and replica.guids() == [M2]
+
+
+def reuse_a_uid_and_resync(primary, replica):
+    """A delivery is rolled back with its file. Dovecot does not notice, so the reuse is in the log that it discards."""
+    before = disk.read(log_of(primary))
+    assert primary.append("INBOX", M2) == 2
+    primary.sync(replica)
+    os.truncate(log_of(primary), len(before))
+    os.unlink(primary.home.message("INBOX", 2))
+    assert primary.append("INBOX", M3) == 2
+    force_resync(primary)
+
+
+def test_a_lost_file_gets_no_tombstone_from_a_message_that_a_single_rebuild_lists_under_its_uid(pair):
+    primary, replica = pair
+    reuse_a_uid_and_resync(primary, replica)
+    primary.observe()
+    primary.expunge("INBOX", 2)
+    primary.sync(replica)
+    assert primary.view() == replica.view() and replica.guids() == [M1, M2]

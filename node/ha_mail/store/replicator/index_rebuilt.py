@@ -78,12 +78,11 @@ def is_another_message(row: Row, path: str) -> bool:
 def _displaced(mailbox: Mailbox, guid: str, name: str, state: Index, log: bytes, *, is_next: bool) -> list[Row]:
     """The rows whose UIDs belong to other messages now, or may have when they were expunged.
 
-    :param is_next: no index can have given out UIDs between the last log that was read and this one
+    :param is_next: this log directly follows the last one that was read. That one may still have lost its end and
+        given out UIDs again, so every file is checked.
     """
     rows, doubtful = mailbox.catalog.rows("folder = ?", guid), index.new_uids(log)
-    if is_next:
-        rows = [row for row in rows if row.uid in doubtful]
-    elif index.inherits_messages(log):
+    if not is_next and index.inherits_messages(log):
         # Without its log, Dovecot continues from the index file. Without that too, the folder gets another GUID.
         lowest = index_check.sealed_next_uid(mailbox.catalog, guid) if state.guid == guid else 0
         doubtful |= {uid for uid in state.expunged if uid >= lowest}
