@@ -36,6 +36,7 @@ class Entry:
     node: str
     role: str
     handover: bool
+    new_epoch: bool  # otherwise a suspect primary resumes
 
 
 def parse(log: str, node: str, since: float) -> Iterator[Entry]:
@@ -45,7 +46,8 @@ def parse(log: str, node: str, since: float) -> Iterator[Entry]:
         year = start.tm_year + (start.tm_mon == 12 and line["time"].startswith("Jan"))
         seconds = calendar.timegm(time.strptime(f"{year} {line['time']}", "%Y %b %d %H:%M:%S"))
         if (at := seconds + float(line["fraction"])) >= since:
-            yield Entry(at, line["seat"], node, line["role"], line["how"] == "a handover")
+            how = line["how"]
+            yield Entry(at, line["seat"], node, line["role"], handover=how == "a handover", new_epoch=bool(how))
 
 
 def promotions(entries: Iterable[Entry], primaries: dict[str, str]) -> list[Record]:
@@ -62,6 +64,8 @@ def promotions(entries: Iterable[Entry], primaries: dict[str, str]) -> list[Reco
             if entry.node == primaries[entry.seat]:
                 closed[entry.seat] = entry.time
             continue
+        if not entry.new_epoch and entry.node != primaries[entry.seat]:
+            continue  # a frozen primary that has not heard of its successor yet, which keeps the seat
         since = closed.pop(entry.seat, -math.inf)
         found.append(
             {

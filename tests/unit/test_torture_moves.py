@@ -33,6 +33,18 @@ def test_promotions_follow_from_the_logs_across_a_new_year():
     assert moves.summary(moves.only_moves(found)) == "2 (1 unplanned), at most 2 of one seat"
 
 
+def test_a_frozen_primary_that_resumes_before_it_hears_of_its_successor_is_no_move():
+    logs = {
+        "a": """Jan 01 00:00:06.200000 a replicator[7]: seat01: suspect
+Jan 01 00:00:06.200000 a replicator[7]: seat01: primary
+Jan 01 00:00:06.800000 a replicator[7]: seat01: closing
+""",
+        "b": "Jan 01 00:00:05.000000 b replicator[8]: seat01: primary after an unplanned promotion, epoch 2\n",
+    }
+    entries = [entry for node, log in logs.items() for entry in moves.parse(log, node, MIDNIGHT)]
+    assert [(one["from"], one["to"]) for one in moves.promotions(entries, {"seat01": "a"})] == [("a", "b")]
+
+
 def test_the_replicator_still_logs_these_lines():
     source = "".join(file.read_text() for file in pathlib.Path("node/ha_mail/store/replicator").glob("*.py"))
     assert all(text in source for text in ("{seat}: primary after {how}, epoch", '"a handover"', "{seat}: {new.role}"))
