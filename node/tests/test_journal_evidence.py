@@ -4,6 +4,7 @@ import dataclasses
 import os
 import pathlib
 import time
+import types
 
 import pytest
 from journal_fixtures import (  # noqa: F401 - fixtures
@@ -14,11 +15,12 @@ from journal_fixtures import (  # noqa: F401 - fixtures
     fixture_nodes,
     fixture_site,
     message_file,
+    refilled,
 )
 
 from ha_mail import Problem
-from ha_mail.postfix.journal import postfix_log, queue_file, tending
-from ha_mail.postfix.journal.kept import Kept
+from ha_mail.postfix.journal import departures, postfix_log, queue_file, replay, tending
+from ha_mail.postfix.journal.kept import STORED, Kept
 from ha_mail.postfix.journal.peers import Away
 
 EVERYBODY = [ANNA, BEN, "x@c.test"]
@@ -174,3 +176,51 @@ def test_a_node_without_space_for_its_own_copy_logs_a_warning(site, tmp_path, ca
         kept.keep_own(site.queue, NAME, source, b"")
     assert f"<4>{NAME}: this node cannot keep a journal copy" in capsys.readouterr().out
     assert not os.path.exists(kept.path(site.queue, NAME, "accepted"))
+
+
+def step_after(site, monkeypatch, seconds):
+    """Two rounds, of which the second is so much later."""
+    site.step()
+    later = time.monotonic() + seconds
+    with monkeypatch.context() as patch:
+        patch.setattr(departures, "time", types.SimpleNamespace(monotonic=lambda: later))
+        site.step()
+
+
+@pytest.mark.parametrize("is_power_cut", [True, False], ids=["power cut", "cleanup killed"])
+def test_an_abandoned_queue_file_does_not_keep_a_replay_open(site, monkeypatch, is_power_cut):
+    """A rollback leaves the same file, and then the sender may have had its OK. So the peer's copy is replayed."""
+    site.accept(complete=False)
+    if is_power_cut:
+        site.path.write_bytes(b"")
+        site.restart()
+    step_after(site, monkeypatch, 15 if is_power_cut else 90)
+    assert list(site.peer_kept.lost(site.queue)) == [NAME]
+    assert not refilled(site.theirs)[1].is_complete
+    done, _problems = replay.replay(site.peer_kept, site.queue, lambda *_: STORED, set(), {NAME})
+    site.peer_kept.drop(site.queue, done)
+    assert list(done[NAME]) == EVERYBODY
+    assert refilled(site.theirs)[1].is_complete and refilled(site.ours)[1].is_complete
+    site.restart()
+    step_after(site, monkeypatch, 90)
+    assert not problems(site) and not site.peer_kept.lost(site.queue) and site.path.exists()
+
+
+def test_an_abandoned_queue_file_without_a_copy_raises_no_alert(site, monkeypatch):
+    site.accept(complete=False)
+    site.peer_kept.remove(site.queue, NAME)
+    site.restart()
+    step_after(site, monkeypatch, 15)
+    kept = Kept.of(site.ours)
+    assert not problems(site) and not kept.names(site.queue, "accepted")
+    assert kept.names(site.queue, "refused") == [NAME]
+
+
+@pytest.mark.parametrize(("is_complete", "seconds"), [(False, 60), (True, 3600)], ids=["arriving", "requeued"])
+def test_a_queue_file_that_postfix_still_uses_is_not_abandoned(site, monkeypatch, is_complete, seconds):
+    site.accept(is_complete)
+    if is_complete:
+        (maildrop := site.path.parent.with_name("maildrop")).mkdir()
+        site.path.rename(maildrop / NAME)
+    step_after(site, monkeypatch, seconds)
+    assert not site.peer_kept.lost(site.queue) and Kept.of(site.ours).names(site.queue, "accepted") == [NAME]

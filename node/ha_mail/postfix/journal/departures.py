@@ -3,6 +3,8 @@ rolled back, or the file lost.
 
 The service keeps each queue file open. Once the file is deleted, its last state shows which recipients were delivered.
 For what left while the service was not running there is Postfix's log. A message without either evidence is lost.
+
+A power cut leaves the files of arriving messages incomplete, and Postfix keeps them for at least a week.
 """
 
 from __future__ import annotations
@@ -25,6 +27,10 @@ SPARE_DESCRIPTORS = 512
 REMEMBERED_OUTCOMES = 100_000
 # A line may reach the log after the file is gone.
 LOG_DELAY_SECONDS = 2.0
+# A queue file that is still incomplete after this time is abandoned: Postfix waits 60 s for the milter's answer.
+ARRIVAL_SECONDS = 75.0
+# The same for a file from before the start of the service, whose milter connection has ended.
+EARLIER_ARRIVAL_SECONDS = 10.0
 
 
 class Departures:
@@ -36,6 +42,7 @@ class Departures:
         self.outcomes: dict[str, Outcome] = {}
         self.lost: set[str] = set()
         self.missing_since: dict[str, float] = {}
+        self.abandoned_at: dict[str, float] = {}
         self.unsynced = False
         self.limit = resource.getrlimit(resource.RLIMIT_NOFILE)[0] // 2 - SPARE_DESCRIPTORS
 
@@ -68,6 +75,22 @@ class Departures:
             sent = {recipient.address.lower(): SENT for recipient in recipients if recipient.done}
             self._record(name, {} if all(recipient.done for recipient in recipients) else {**sent, REST: REMOVED})
 
+    def _is_abandoned(self, name: str, descriptor: int) -> bool:
+        if os.fstat(descriptor).st_mode & queue_file.COMPLETE:
+            return False
+        return time.monotonic() >= self.abandoned_at.setdefault(name, time.monotonic() + ARRIVAL_SECONDS)
+
+    def _abandon(self, name: str) -> None:
+        """Have a peer replay its copy: if the disk was rolled back, the sender may have had its OK.
+
+        Without such a copy the file is no sign of a loss, so it gets no record in lost/.
+        """
+        print(f"<4>{name} was not received completely: a peer that has a copy delivers it", flush=True)
+        self.lost.add(name)
+        with contextlib.suppress(OSError):
+            self.kept.set_aside(self.queue, name, "accepted")
+            self.kept.remove(self.queue, name, "accepted")
+
     def collect(self) -> dict[str, str]:
         """Record what has left the queue, watch what is new, and return ``{queue id: path}`` of what waits."""
         waiting = queue_file.waiting(self.spool)
@@ -84,7 +107,10 @@ class Departures:
             if not os.fstat(descriptor).st_nlink:
                 self._final_state(name, descriptor)
             elif path.startswith(stages):
-                continue
+                if not self._is_abandoned(name, descriptor):
+                    continue
+                self._abandon(name)
+            self.abandoned_at.pop(name, None)
             os.close(self.descriptors.pop(name))
         accepted = self.kept.names(self.queue, "accepted")
         self.explain(accepted)
@@ -113,6 +139,8 @@ class Departures:
         for name in unknown:
             if os.path.exists(f"{self.spool}/incoming/{name}"):
                 self.watch(name, f"{self.spool}/incoming/{name}")
+                if name in self.descriptors:
+                    self.abandoned_at[name] = time.monotonic() + EARLIER_ARRIVAL_SECONDS
             elif (outcome := self.kept.departure(self.queue, name)) is not None:
                 self.outcomes[name] = outcome
             elif os.path.exists(self.kept.path(self.queue, name, "delivered")):
