@@ -58,7 +58,8 @@ def dismiss_interrupted_messages() -> None:
     """The journal reports what was arriving at the power cut. The ledger has accounted for its own messages."""
     journal = "/usr/local/lib/ha-mail/queue-journal"
     for path in re.findall(r"Its own copy is (\S+)", nodes.on(SURVIVOR, journal, "status", check=False)):
-        assert "Subject: ledger lost-quorum" in nodes.on(SURVIVOR, "postcat", path, check=False)
+        # The survivor is a monitor too. The file is incomplete, so postcat need not read all of it.
+        nodes.run(SURVIVOR, "grep", "-qaE", "Subject: (ledger lost-quorum|Availability probe)", path)
         nodes.run(SURVIVOR, journal, "dismiss", os.path.basename(path))
 
 
