@@ -16,7 +16,7 @@ from ha_mail.sites import api, database, dns, recopy, status
 from ha_mail.sites.gate import Gate
 from ha_mail.sites.mail import Mail
 from ha_mail.sites.permission import Permission
-from ha_mail.sites.record import Phase
+from ha_mail.sites.record import Phase, newest
 from ha_mail.sites.rules import Status, Statuses
 from ha_mail.sites.settings import Settings
 from ha_mail.sites.store import Store
@@ -96,10 +96,12 @@ class Service:
     def _ask_other_site_before_opening(self) -> None:
         """A site without a standby opens on its own record, and the other one may have been forced open since.
 
+        The witness knows that too if the line is cut, and a round of the gate asks only one of its members.
         An open node does not wait, because its ticket would run out.
         """
-        if not self.permission.state.is_open() and (seen := self._other_store.try_read()):
-            self.permission.other_record = seen.record
+        if not self.permission.state.is_open():
+            answers = [store.try_read() for store in (self._other_store, self._shared()) if store]
+            self.permission.other_record = newest(*(seen.record for seen in answers if seen))
 
     def _count_witness_members(self) -> None:
         """An open port would also count a learner, or a member of another cluster."""
