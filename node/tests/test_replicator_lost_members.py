@@ -14,7 +14,7 @@ from replicator_copies import NAME, Copy
 from test_replicator_service import until
 
 from ha_mail import Problem, daemon
-from ha_mail.store.replicator import backup_api, disk, forcing, moving
+from ha_mail.store.replicator import backup_api, disk, forcing, moving, replays
 from ha_mail.store.replicator.election import Role, State
 from ha_mail.store.replicator.seat_store import SeatStore
 from ha_mail.store.replicator.service import Service
@@ -105,6 +105,31 @@ def test_the_survivor_serves_once_all_others_are_declared_lost_and_after_a_reboo
     time.sleep(1.5)
     rebooted = site.boot("c")
     until(lambda: all(is_primary(rebooted, seat) for seat in SEATS))
+
+
+def test_a_stall_before_the_restore_replays_no_mail_from_before_the_promotion(site, monkeypatch):
+    """That would revive mail that was purged before the backup."""
+    [survivor] = site.services
+    began = time.time()
+    forcing.declare_lost(survivor.seats, ["a", "b"])
+    with monkeypatch.context() as stalled:
+        stalled.setattr(survivor.membership, "is_connected", lambda _now: False)
+        assert forcing.serve_empty(survivor.seats, survivor.placement, force=True) == ["orphan"]
+        until(lambda: survivor.seats.table.states["orphan"].role is Role.SUSPECT)
+    until(lambda: any(request["seat"] == "orphan" for request in survivor.replays.requests))
+    [since] = [request["since"] for request in survivor.replays.requests if request["seat"] == "orphan"]
+    assert since >= began - replays.MARGIN_SECONDS - 1
+
+
+def test_a_survivor_without_an_address_declares_the_others_lost_at_once(site):
+    [survivor] = site.services
+    for seat in SEATS:
+        disk.write(f"{survivor.seats.settings.vrrp}/{seat}", b"FAULT 0 0\n")
+    until(lambda: survivor.seats.table.states["kept"].role is Role.REPLICA and not survivor.seats.connected)
+    began = time.monotonic()
+    forcing.declare_lost(survivor.seats, ["a", "b"])
+    assert survivor.seats.connected
+    assert time.monotonic() - began < forcing.FORCE_SECONDS / 2
 
 
 def test_a_node_that_returns_counts_again_and_its_mail_is_merged_although_it_holds_no_seat(site):

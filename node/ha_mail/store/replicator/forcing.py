@@ -75,7 +75,7 @@ def declare_lost(seats: Seats, names: list[str]) -> bool:
     """Elect without these mail servers until they answer again; whether that is new."""
     is_new = seats.membership.lost.declare(names, seats.membership.heard(time.monotonic()))
     if seats.membership.lost.includes_all(seats.settings.members):
-        # A seat that is forced before then becomes suspect, and its next epoch requests a replay before the restore.
+        # A seat that is forced before then becomes suspect, and begins another epoch with a needless replay.
         with seats.changed:
             seats.changed.wait_for(lambda: seats.connected, FORCE_SECONDS)
     return is_new

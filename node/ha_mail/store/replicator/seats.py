@@ -224,7 +224,10 @@ class Seats:
 
     def _tick(self, now: float) -> None:
         self.site.refresh()
-        self.connected = self.membership.is_connected(now)
+        was_connected, self.connected = self.connected, self.membership.is_connected(now)
+        if self.connected and not was_connected:
+            with self.changed:
+                self.changed.notify_all()
         nodes, delay_seconds = self.membership, self.membership.delay_seconds(now)
         self._contact = Contact(
             nodes.informed_at, delay_seconds, nodes.heard(now, delay_seconds), nodes.silent(now), nodes.witnessed_at()
@@ -236,6 +239,10 @@ class Seats:
                 self.table.draining.add(seat)
         # serve_empty removes its seat as soon as it sees the new state.
         awaiting_restore = self.awaiting_restore.copy()
+        for seat in awaiting_restore:
+            if after[seat].own and after[seat].epoch != before[seat].epoch:
+                # Earlier mail is left to the restore, also if a stall or a reboot begins another epoch at once.
+                after[seat] = election.replace(after[seat], complete_until=time.time())
         self.table.states = after
         if self._is_steady() != self._steady:
             self._steady = not self._steady
