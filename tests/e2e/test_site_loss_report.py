@@ -1,5 +1,6 @@
 """What a switch says about lost mail, on the lab two-sites. Nothing is switched, and site_a stays active."""
 
+import json
 import re
 import time
 import uuid
@@ -13,6 +14,7 @@ MESSAGES = 5
 REPLICATOR = "ha-mail-replicator"
 # How far the promise may stay behind while the standby gets every message.
 MAX_AGE_SECONDS = 30
+STORED_AGE_SECONDS = 10
 # Long enough for the queue journals to find each other again.
 LINE_UP_SECONDS = 15
 SEND = """
@@ -31,6 +33,12 @@ def promised_until() -> float:
     return time.time() - int(found[1])
 
 
+def stored_until() -> float:
+    """What the replicator of far1 would know of its copies after a restart. It stores that every 30 s."""
+    seats = json.loads(nodes.on("far1", "cat", "/srv/mail/.replication/seats.json"))["seats"]
+    return min(seat["complete_until"] for seat in seats.values())
+
+
 def uncopied() -> int:
     return sum(status(name)["mail"]["uncopied"]["messages"] for name in ("mail1", "mail2", "mail3"))
 
@@ -39,6 +47,7 @@ def test_mail_from_a_cut_line_is_not_promised_until_the_mailboxes_have_it() -> N
     subject = uuid.uuid4().hex
     wait_for_modes(site_a="active", site_b="passive")
     wait_for(lambda: promised_until() > time.time() - MAX_AGE_SECONDS, 60, "a recent promise", interval=2)
+    wait_for(lambda: stored_until() > time.time() - STORED_AGE_SECONDS, 90, "a recent stored state", interval=1)
     try:
         link("cut")
         cut_at = time.time()
