@@ -79,7 +79,7 @@ class Cluster(Lab):
 
     def silences(self) -> list[str]:
         """The IDs of the acknowledgements of pages."""
-        return sorted({silence["id"] for silence in self._amtool("silence", "query", "severity=page")})
+        return sorted({silence["id"] for silence in self._amtool("silence", "query", 'severity=~"page|resolved"')})
 
     def run_playbook(self, name: str, **variables: object) -> None:
         """Run a playbook against the lab; its output is shown only if it fails."""

@@ -35,8 +35,11 @@ MAY_BE_ABSENT = {
     "ha_mail_sending_limit_reached_timestamp_seconds": "it appears when an account reaches its limit",
     "ha_mail_site_mode": "the lab has only one site",
 }
-# The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks this value with one.
-EMAIL_ONLY = {("alertmanager_notifications_failed_total", "receiver_name", ".+/failures")}
+# The lab has no e-mail receiver. tests/monitoring/test_alerting.py checks these values with one.
+EMAIL_ONLY = {
+    ("alertmanager_notifications_failed_total", "receiver_name", ".+/failures"),
+    ("alertmanager_notifications_total", "integration", "email"),
+}
 # Rules exclude these values, which belong to features that the lab does not have.
 OTHER_FEATURES = {
     ("ha_mail_command_ok", "command", "archive"),

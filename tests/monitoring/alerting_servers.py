@@ -17,6 +17,7 @@ import bcrypt
 import yaml
 
 from ansible_collections.mail.ha.plugins.module_utils._monitoring import alertmanager_api
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import page_ended
 from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import alertmanager_config
 from tests.support import commands
 from tests.support.ports import free_port
@@ -42,9 +43,12 @@ class Hook(http.server.BaseHTTPRequestHandler):
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         self.path = self.path.partition("?")[0]
         details = {"path": self.path, "login": self.headers["Authorization"], "at": time.monotonic()}
-        self.server.owner.posts.append(body | details)
+        refused = details["at"] < self.server.owner.refuses_until
+        self.server.owner.posts.append(body | details | {"refused": refused})
         if self.path == "/hangs":
             self.rfile.read(1)
+        elif refused:
+            self.answer(429)
         else:
             self.answer(int(self.path[1:]) if self.path[1:].isdigit() else 200)
 
@@ -106,6 +110,11 @@ class Monitor(alertmanager_api.Alertmanager):
         }
         self.api("POST", "alerts", [alert])
 
+    def end(self, name, **labels):
+        """What Prometheus sends when a page ends. test_monitor_pair.py has the real one."""
+        self.fire(name, seconds=0, **labels)
+        self.api("POST", "alerts", [page_ended({"alertname": name, "severity": "page", **labels})])
+
     def suppressed(self, cause="silencedBy"):
         alerts = [alert["labels"] for alert in self.api("GET", "alerts") if alert["status"][cause]]
         return {(labels["alertname"], labels.get("node")) for labels in alerts}
@@ -115,6 +124,7 @@ class Servers(contextlib.ExitStack):
     def __init__(self, directory):
         super().__init__()
         self.directory, self.posts, self.mails = directory, [], []
+        self.refuses_until = 0.0
         command = (
             "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out crt -subj /CN=test "
             f"-addext subjectAltName=IP:{HOST}"

@@ -8,6 +8,7 @@ import pytest
 import yaml
 from alert_rules import RUNBOOK_URL, TEMPLATES, THRESHOLDS, alerts, groups
 
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager import PAGE_LABELS
 from tests.support import commands
 
 FOLDER = Path(__file__).with_name("rule_cases")
@@ -94,6 +95,25 @@ def test_a_seat_outage_does_not_resolve_an_earlier_page_for_deliveries(tmp_path:
     series = {'ha_mail_probe_down_seconds{service="round_trip"}': 300, "ha_mail_probe_seat_down_seconds": "0+60x3"}
     check = expect('group by (service) (ALERTS{alertname="ServiceDown"})', 3, [{"service": "round_trip"}])
     promtool(tmp_path, [{"input_series": input_series(series, 3), "promql_expr_test": [check]}])
+
+
+def test_only_a_seat_that_outlasts_an_outage_of_all_has_its_end_reported(tmp_path: Path) -> None:
+    series = {
+        'ha_mail_probe_down_seconds{service="imap"}': "60 60 0x6",
+        'ha_mail_probe_seat_down_seconds{seat="early"}': "60 60 0x6",
+        'ha_mail_probe_seat_down_seconds{seat="late"}': "60x4 0x3",
+    }
+    ended = 'group by (ended, seat) (max_over_time(ALERTS{alertname="PageEnded"}[1h]))'
+    checks = [
+        expect(ended, 8, [{"ended": "ServiceDown"}, {"ended": "SeatDown", "seat": "late"}]),
+        expect('ALERTS{alertname="PageEnded"}', 8, []),
+    ]
+    promtool(tmp_path, [{"input_series": input_series(series, 8), "promql_expr_test": checks}])
+
+
+def test_an_open_page_inhibits_only_its_own_end() -> None:
+    labels = {label for name in alerts("page") for case in CASES[name] for label in case.get("labels", NODE)}
+    assert {"alertname", *labels} == set(PAGE_LABELS)
 
 
 def test_summaries_name_only_labels_that_the_alert_has() -> None:

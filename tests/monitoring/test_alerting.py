@@ -59,7 +59,7 @@ def test_every_type_gets_a_readable_page_its_end_and_a_test_page(servers):
     assert servers.mails[0]["Subject"] == title
     assert text in servers.mails[0].get_body().get_content().replace("\r", "")
 
-    monitor.fire("DiskFull", seconds=0, node="mail1")
+    monitor.end("DiskFull", node="mail1")
     wait_for(lambda: published(ntfy)[-1]["title"] == "resolved: DiskFull on mail1", 60, interval=NTFY_POLL_SECONDS)
     wait_for(lambda: servers.got("duty")[-1]["event_action"] == "resolve", 60)
     expected = {receiver["name"]: "" for receiver in receivers}
@@ -216,6 +216,7 @@ def test_the_ticket_about_failing_e_mail_takes_the_route_that_its_rule_ignores(s
     metric, ignored = re.search(r'(\w+)\{receiver_name!~"(.*?)"', rules).groups()
     receivers = re.findall(rf'{metric}\{{.*receiver_name="(.*?)"', monitor.metrics())
     assert {name for name in receivers if re.fullmatch(ignored, name)} == {"anna/anna@other.test/failures"}
+    assert 'alertmanager_notifications_total{integration="email",' in monitor.metrics(), "for PagesUndeliverable"
 
 
 def test_the_unit_counts_requests_by_receiver():

@@ -30,6 +30,7 @@ def fixture_read(tmp_path_factory):
         for (name, state), seconds in SAMPLES.items()
         for second in seconds
     ]
+    lines.append(f'ALERTS{{alertname="PageEnded",alertstate="firing",severity="resolved"}} 1 {START + 513}\n')
     web = {
         "tls_server_config": {"cert_file": "crt", "key_file": "key"},
         "basic_auth_users": {"admin": bcrypt.hashpw(b"secret", bcrypt.gensalt(4)).decode()},

@@ -18,6 +18,7 @@ import urllib.request
 import pytest
 import yaml
 
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.acknowledgement import page_ended
 from tests.support import ROOT, commands, playbooks
 from tests.support.ports import free_port
 from tests.support.waiting import wait_for
@@ -35,7 +36,7 @@ ha_mail_probe_time_seconds %f
 
 
 class StandIn(http.server.BaseHTTPRequestHandler):
-    """The nodes' exporters and the receiver of pages."""
+    """The nodes' exporters and the receivers of pages."""
 
     def do_GET(self):
         site = self.server.site
@@ -45,12 +46,16 @@ class StandIn(http.server.BaseHTTPRequestHandler):
             self.wfile.write(site.report)
         elif self.server.server_port == site.ports["node_exporter"]:
             self.wfile.write((METRICS % (max(0, time.monotonic() - site.outage), time.time())).encode())
+            for seat, seconds in site.seats.items():
+                self.wfile.write(f'ha_mail_probe_seat_down_seconds{{seat="{seat}"}} {seconds}\n'.encode())
 
     def do_POST(self):
-        alerts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"]
-        self.server.site.pages += [alert["labels"]["alertname"] for alert in alerts]
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.server.site.pages += [alert["labels"]["alertname"] for alert in body.get("alerts", [])]
+        self.server.site.slack += [message["text"] for message in body.get("attachments", [])]
         self.send_response(200)
         self.end_headers()
+        self.wfile.write(b"ok")
 
     def log_message(self, *_arguments):
         pass
@@ -62,6 +67,7 @@ class Site:
     def __init__(self, directory):
         self.directory, self.outage, self.report = directory, float("inf"), b""
         self.pages, self.servers, self.processes = [], [], {}
+        self.seats, self.slack = {}, []
         names = ["prometheus", "alertmanager", "alertmanager_cluster", "node_exporter", "node_monitor", "receiver"]
         self.ports = {name: free_port() for name in names}
 
@@ -104,7 +110,7 @@ class Site:
             "monitoring_jobs": {"etcd": ["ops2"]},
             "monitoring_rules": [path.name.split(".")[0] for path in (ROLE / "templates/rules").iterdir()],
             "monitoring_thresholds": "{{ {} | mail.ha.objectives | mail.ha.alert_thresholds }}",
-            "monitoring_receivers": [receiver],
+            "monitoring_receivers": [receiver, receiver | {"name": "chat", "type": "slack", "levels": ["page"]}],
             "monitoring_heartbeat_url": "",
         }
         playbook, extra = self.directory / "play.yml", self.directory / "vars.yml"
@@ -225,6 +231,35 @@ def test_cluster_verdict_status(site):
         site.report = report
         result = commands.run(*argv, check=False, timeout=None, env=environment)
         assert result.returncode and "ops2 gave no report" in result.output, result.describe()
+
+
+def test_ends_that_prometheus_resends_do_not_repeat_the_shared_message(site):
+    def change(seat, seconds, text):
+        count, began = len(site.slack), time.monotonic()
+        site.seats = site.seats | {seat: seconds}
+        wait_for(lambda: any(text in message for message in site.slack[count:]), 40, interval=0.3)
+        print(f"{text}: after {time.monotonic() - began:.1f} s")
+
+    def ends_received():
+        metrics = site.get("/metrics", "alertmanager")
+        return float(re.search(r'alerts_received_total{status="resolved",version="v2"} (\d+)', metrics)[1])
+
+    site.seats = {"a": 60, "b": 60}
+    change("c", 60, "mailboxes of c")
+    change("a", 0, "Resolved: SeatDown seat=a")
+    change("b", 0, "Resolved: SeatDown seat=b")
+    expected = page_ended({"alertname": "SeatDown", "severity": "page", "seat": "a"})
+    sent = json.loads(site.get("/api/v2/alerts", "alertmanager"))
+    assert [alert["annotations"]["summary"] for alert in sent if alert["labels"] == expected["labels"]] == [
+        expected["annotations"]["summary"]
+    ]
+
+    count, before = len(site.slack), ends_received()
+    # Both ends from both monitors, and one that the slower monitor may have yet to send for the first time.
+    wait_for(lambda: ends_received() >= before + 5, 150, interval=1)
+    time.sleep(6)  # until both Alertmanagers have flushed the last one
+    assert site.slack[count:] == []
+    change("a", 60, "mailboxes of a")
 
 
 def test_an_outage_pages_within_a_minute_while_the_first_monitor_hangs(site):

@@ -23,7 +23,8 @@ def test_every_alert_links_to_its_section_and_no_section_is_left_over() -> None:
 
 
 @pytest.mark.parametrize(
-    ("heading", "severities"), [("Pages", ["page"]), ("Tickets", ["ticket"]), ("Notes", ["note", "heartbeat"])]
+    ("heading", "severities"),
+    [("Pages", ["page"]), ("Tickets", ["ticket"]), ("Notes", ["note", "resolved", "heartbeat"])],
 )
 def test_alerts_are_listed_under_their_level(heading: str, severities: list[str]) -> None:
     chapters = "".join(chapter for chapter in TEXT.split("\n## ") if chapter.startswith(heading))

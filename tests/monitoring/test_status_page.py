@@ -64,6 +64,7 @@ RULES = [
     {"alert": name, "expr": expr, "labels": {"severity": level}, "annotations": {"summary": text, "runbook_url": url}}
     for name, expr, level, text, url in [
         ("Heartbeat", "ha_mail_test_heartbeat", "heartbeat", "", ""),
+        ("PageEnded", "ha_mail_test_heartbeat", "resolved", "", ""),
         ("NodeDown", "ha_mail_node_answered == 0", "ticket", "The node is unreachable.", "https://docs.test/#nodedown"),
         ("Markup", "ha_mail_test_markup", "page", MARKUP, "javascript:void(0)"),
     ]

@@ -11,6 +11,7 @@ import math
 import typing as t
 
 from ansible_collections.mail.ha.plugins.module_utils._incident.events import Event
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import RESOLVED
 
 # It always fires, so it shows when a monitor was evaluating rules.
 HEARTBEAT = 'Heartbeat'
@@ -39,6 +40,8 @@ def history(response: t.Mapping[str, t.Any], step: int) -> dict[str, t.Any]:
     """The history in Prometheus's response."""
     series: dict[str, Spans] = {}
     for result in response['data']['result']:
+        if result['metric'].get('severity') == RESOLVED:  # the page's own series shows its end
+            continue
         name = _description(result['metric'])
         series[name] = _union([*series.get(name, []), *([time, time] for time, _value in result['values'])], step)
     return {'step': step, 'series': series}

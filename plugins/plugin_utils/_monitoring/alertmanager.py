@@ -7,7 +7,13 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import TEST, TEST_ALERT, receiver_name
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import (
+    PAGE_OR_RESOLVED,
+    RESOLVED,
+    TEST,
+    TEST_ALERT,
+    receiver_name,
+)
 from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_receivers import (
     TYPES,
     Config,
@@ -15,14 +21,20 @@ from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_r
     http_config,
     with_defaults,
 )
-from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_timers import PAGE_INTERVAL, timers
+from ansible_collections.mail.ha.plugins.plugin_utils._monitoring.alertmanager_timers import (
+    PAGE_INTERVAL,
+    shares_message,
+    timers,
+)
 
+# All labels that tell one page from another.
+PAGE_LABELS = ["alertname", "address", "mountpoint", "node", "remedy", "seat", "service"]
 # Source, targets, and labels that must be equal. Without node!="", two alerts that lack the label would count as equal.
 _INHIBITIONS: list[tuple[list[str], list[str], list[str]]] = [
     # No pages: while one about the node is open, another monitor still reaches it.
     (
         ['alertname="NodeDown"', 'node!=""'],
-        ['alertname!~"NodeDown|NodeInMaintenance|MaintenanceTooLong"', 'severity!="page"'],
+        ['alertname!~"NodeDown|NodeInMaintenance|MaintenanceTooLong"', f'severity!~"{PAGE_OR_RESOLVED}"'],
         ["node"],
     ),
     (
@@ -30,7 +42,9 @@ _INHIBITIONS: list[tuple[list[str], list[str], list[str]]] = [
         ['alertname!~"NodeInMaintenance|MaintenanceTooLong|RemedyExhausted|NodeDrainedByRemedy"'],
         ["node"],
     ),
-    (['alertname="ServiceDown"', 'service="imap"'], ['alertname="SeatDown"'], []),
+    (['alertname="ServiceDown"', 'service="imap"', 'severity="page"'], ['alertname="SeatDown"'], []),
+    # The page has returned, or is open on another monitor. A message with both would make its next end no news.
+    (['severity="page"'], [f'severity="{RESOLVED}"'], PAGE_LABELS),
     (['alertname="PagesUndeliverable"'], ['severity="heartbeat"'], []),
 ]
 
@@ -65,6 +79,7 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
     def target(part: Receiver, suffix: str, level: str) -> Config:
         # PagerDuty keeps an incident open until it hears of its end, even for a note.
         resolved = suffix != TEST and (level != "note" or receiver["type"] == "pagerduty")
+        resolved = resolved and not shares_message(receiver, level)
         return {
             "name": receiver_name(part["name"], suffix),
             kind.section: [{**kind.build(part, level, status_url), "send_resolved": resolved}],
@@ -72,7 +87,8 @@ def _branches(receiver: Receiver, status_url: str) -> Iterator[tuple[Config, Con
 
     for part, level in itertools.product(_by_address(receiver) if is_email else [receiver], receiver["levels"]):
         timing = timers(receiver, level)
-        matchers = [f'severity="{level}"', f'alertname!="{TEST_ALERT}"']
+        severity = f'severity=~"{PAGE_OR_RESOLVED}"' if shares_message(receiver, level) else f'severity="{level}"'
+        matchers = [severity, f'alertname!="{TEST_ALERT}"']
         if is_email and level == "ticket":
             # The rule ignores this target. A rejected address would otherwise keep the alert, and its retries, going.
             yield {"matchers": ['alertname="NotificationsFailing"'], **timing}, target(part, "failures", level)

@@ -12,6 +12,8 @@ from urllib.parse import urlencode, urlsplit
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.mail.ha.plugins.module_utils._monitoring.alert_names import RESOLVED
+
 Receiver = Mapping[str, Any]
 Config = dict[str, Any]
 
@@ -19,14 +21,17 @@ PAGERDUTY_URL = "https://events.pagerduty.com/v2/enqueue"
 _IMPLICIT_TLS_PORT = 465
 # ntfy refuses a message of more than 4,096 bytes, and more than 32 KiB of JSON. Each alert carries its rule in a URL.
 _NTFY_MAX_ALERTS = 6
+# Only pages and their ends share a message, and so lack a common severity.
+_LEVEL = '(or .CommonLabels.severity "page")'
 _TITLE = (
-    '{{ if eq .Status "resolved" }}resolved{{ else }}{{ .CommonLabels.severity }}{{ end }}: '
+    '{{ if eq .Status "resolved" }}resolved{{ else }}{{ ' + _LEVEL + " }}{{ end }}: "
     '{{ or .CommonLabels.alertname "several alerts" }}{{ with .CommonLabels.node }} on {{ . }}{{ end }}'
     "{{ with .CommonLabels.site }} at {{ . }}{{ end }}"
 )
 # For a notification about one alert, whose labels and annotations are then the common ones.
 _SUMMARY = "{{ or .CommonAnnotations.summary .CommonLabels.alertname }}"
 _RUNBOOK = "{{ with .CommonAnnotations.runbook_url }}\nRunbook: {{ . }}{{ end }}"
+_SLACK_COLOR = '{{ if or (eq .Status "resolved") (eq ' + _LEVEL + f' "{RESOLVED}")' + " }}good{{ else }}danger{{ end }}"
 _SLACK_ESCAPES = ' | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;"'
 
 
@@ -63,12 +68,11 @@ def _literal(text: object) -> str:
 
 def _paragraphs(escapes: str = "") -> str:
     """A Go template with the summary and the runbook of each alert in a notification."""
-    return (
-        "{{ range $index, $_ := .Alerts }}{{ if $index }}\n\n{{ end }}"
-        '{{ if and (eq .Status "resolved") (gt (len $.Alerts) 1) }}Resolved: {{ end }}'
-        "{{ or .Annotations.summary .Labels.alertname" + escapes + " }}"
-        "{{ with .Annotations.runbook_url }}\nRunbook: {{ . }}{{ end }}{{ end }}"
-    )
+    summary = "{{ or .Annotations.summary .Labels.alertname" + escapes + " }}"
+    runbook = "{{ with .Annotations.runbook_url }}\nRunbook: {{ . }}{{ end }}"
+    has_ended = '{{ if eq .Labels.severity "' + RESOLVED + '" }}'
+    paragraph = has_ended + "Resolved: " + summary + "{{ else }}" + summary + runbook + "{{ end }}"
+    return "{{ range $index, $_ := .Alerts }}{{ if $index }}\n\n{{ end }}" + paragraph + "{{ end }}"
 
 
 def _webhook(receiver: Receiver, _level: str, _status_url: str) -> Config:
@@ -112,6 +116,7 @@ def _slack(receiver: Receiver, _level: str, status_url: str) -> Config:
         "api_url": receiver["url"],
         "title": _TITLE,
         "fallback": _TITLE,
+        "color": _SLACK_COLOR,
         "title_link": _literal(status_url),
         "text": _paragraphs(_SLACK_ESCAPES),
         "http_config": http_config({}),

@@ -21,9 +21,12 @@ _REPEAT = {"page": "10m", "ticket": "24h", "note": "96h"}
 
 # One message for all open pages: 144 repeats a day. Refused, it makes 24 requests a minute, and 20 from the second
 # monitor, which waits 3 s for the first. Behind one NAT address they stay below ntfy.sh's 45.
-_ALL_PAGES_TOGETHER: Config = {"group_by": ["severity"], "group_interval": "2500ms"}
-# At PagerDuty each page needs its own incident, or it would join one that is acknowledged. A group_interval that kept
-# refused pages within its limit would delay a returning outage by a minute, so it has the default.
+# All alerts have the same site, or none. An empty group_by would inherit the default.
+_ALL_PAGES_TOGETHER: Config = {"group_by": ["site"], "group_interval": "2500ms"}
+# At PagerDuty each page needs its own incident, or it would join one that is acknowledged, and an incident is a group.
+# No timer keeps refused groups within its limit: after a 429, Alertmanager's backoff starts at 0.5 s, and starts again
+# after the group_interval or 10 s, whichever is longer. Up to 10 s the rate is thus the same, and beyond it a returning
+# outage is late. Five pages on two monitors would need a minute.
 _PAGES: dict[str, Config] = {"ntfy": _ALL_PAGES_TOGETHER, "slack": _ALL_PAGES_TOGETHER, "pagerduty": PAGE_INTERVAL}
 # A page that joined an older group would skip its delay, so these stay apart and are sent less often.
 # The rule PagesUndeliverable has to look back further than the longest repeat.
@@ -32,6 +35,16 @@ _ESCALATED_PAGES = {
     "slack": {"group_interval": "30s"},
 }
 _HOSTED_TICKETS = {"group_interval": "5m"}
+
+
+def shares_message(receiver: Receiver, level: str) -> bool:
+    """Whether all alerts of this level are one group, which then gets the ends of pages as the alert PageEnded.
+
+    Alertmanager's own notification of ends does not work for such a group. It remembers only the ends in the last
+    message, and Prometheus resends each end on its own schedule, so with two of them every resend is news. Nor can ends
+    be left out or take another route: only a message makes Alertmanager forget a page, and so notice its return.
+    """
+    return "group_by" in timers(receiver, level)
 
 
 def timers(receiver: Receiver, level: str) -> Config:

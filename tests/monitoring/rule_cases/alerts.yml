@@ -95,6 +95,10 @@ CommandFailing:
   - {at: 5, labels: {node: n, command: Postfix}, series: {'ha_mail_command_ok{command="Postfix"}': [0, 1]}}
 Heartbeat:
   - {at: 0, labels: {}, series: {}}
+PageEnded:
+  - at: 2
+    labels: {ended: SeatDown, seat: s}
+    series: {'ha_mail_probe_seat_down_seconds{seat="s"}': [60 0 0, 60]}
 MonitoringBlind:
   - {at: 11, labels: {}, series: {ha_mail_probe_time_seconds: [0, 0+60x11]}}
   - at: 12
@@ -153,9 +157,14 @@ PagesUndeliverable:
   - at: 3
     labels: {}
     series:
-      alertmanager_notifications_total{receiver_name="a/page"}: 0 1x2
+      alertmanager_notifications_total{receiver_name="a/page",integration="email"}: 0 1x2
       alertmanager_notification_requests_failed_total{receiver_name="a/page"}: 0
       alertmanager_notification_requests_total{receiver_name="a/page"}: [0, 0 1x2]
+  - at: 3  # a stalled mail relay, but not a shared message whose last alert has ended
+    labels: {}
+    series:
+      alertmanager_notifications_total{receiver_name="a/page",integration="email"}: [0 1x2, 0]
+      alertmanager_notifications_total{receiver_name="b/page",integration="webhook"}: 0 1x2
   - at: 43  # receiver b repeats hourly, and has accepted the page or not
     labels: {}
     series:

@@ -69,7 +69,7 @@ the only verdict daemon stops while a mail server joins:
     ha_mail_healthy: 0
     ha_mail_node_critical: 1
 one seat is dead for ten minutes:
-  alerts: [Heartbeat, SeatDown, ErrorBudgetBurning]
+  alerts: [Heartbeat, SeatDown, PageEnded, ErrorBudgetBurning]
   series:
     <<: *idle
     ha_mail_probe_seat_down_seconds{seat="seat01"}: 0+60x10 0x49
