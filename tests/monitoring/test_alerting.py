@@ -128,7 +128,8 @@ def test_an_outage_that_returns_after_a_withdrawn_acknowledgement_pages_again(se
     wait_for(lambda: "\nalertmanager_dispatcher_aggregation_groups 1\n" in monitor.metrics(), 60)
     acknowledge(monitor, REQUEST | {"minutes": 0}, check_mode=False)
     wait_for(lambda: servers.posts[-1]["status"] == "resolved", 15)
-    assert [alert["labels"]["alertname"] for alert in monitor.api("GET", "alerts")] == ["Open"]
+    severities = {alert["labels"]["alertname"]: alert["labels"]["severity"] for alert in monitor.api("GET", "alerts")}
+    assert severities == {"Open": "page", "Repaired": "resolved"}
     monitor.fire("Repaired")
     wait_for(lambda: names(servers.posts) == ["Open", "Repaired", "Repaired"], 15)
 
