@@ -87,6 +87,28 @@ def test_other_failures_are_not_retried_and_name_their_cause(order, error, advic
     assert ("port 80" in str(raised.value)) == ("connection" in error or "unauthorized" in error)
 
 
+@pytest.mark.parametrize(
+    ("detail", "expected"),
+    [
+        # Pebble, and Let's Encrypt.
+        ('Get \\"http://autoconfig.a.test:80/.well-known/acme-challenge/t\\": dial tcp', ["autoconfig.a.test"]),
+        ("192.0.2.1: Fetching http://mta-sts.a.test/.well-known/acme-challenge/t: Timeout", ["mta-sts.a.test"]),
+        ("no valid A records found for mta-sts.a.test.", ["mta-sts.a.test"]),
+        ("Fetching http://x.mta-sts.a.test/, then http://mta-sts.a.test.example/", []),
+    ],
+)
+def test_a_failed_validation_says_which_name_failed(order, detail, expected):
+    error = output(f"challenge {URL} failed with status invalid", "connection").replace('the \\"reason\\"', detail)
+    with pytest.raises(Problem) as raised:
+        order(error)
+    assert getattr(raised.value, "names", []) == expected
+
+
+def test_a_name_in_another_error_has_not_failed_its_validation():
+    error = output(f"failed to create new order at {URL}", "rateLimited").replace("reason", "mta-sts.a.test")
+    assert failures.unvalidated_names(error, ["mta-sts.a.test"]) == []
+
+
 def test_scrambled_output_is_described_and_a_rate_limit_is_never_retried():
     generator, words = random.Random(1), " ".join(LOST + TRANSIENT).split()
     for _ in range(500):

@@ -15,6 +15,7 @@ from ha_mail import Problem
 from ha_mail.internet.acme import install, metrics, pem, renewal, schedule, settings, uacme
 
 NAME, NODE_NAME = "mail.example.test", "acme-one.mail.example.test"
+FAR_NAME = "mx-b.example.test"
 
 
 def sign(subject, key, issuer, issuer_key, extension, *, days=45):
@@ -32,7 +33,7 @@ def sign(subject, key, issuer, issuer_key, extension, *, days=45):
 
 class Node:
     def __init__(self, root):
-        self.root, self.orders, self.result = root, [], {}
+        self.root, self.orders, self.result, self.unreachable = root, [], {}, []
         self.ca_keys = {"public": pem.new_key(), "ca": pem.new_key()}
         for name, key in self.ca_keys.items():
             (root / f"{name}.crt").write_bytes(sign(name, key, name, key, x509.BasicConstraints(True, None)))
@@ -53,6 +54,8 @@ class Node:
         self.orders.append(names)
         if isinstance(self.result, Exception):
             raise self.result
+        if failed := [name for name in self.unreachable if name in names]:
+            raise uacme.Unvalidated(f"{failed[0]} does not answer.", failed[:1])
         arguments = {"names": names, "key": certificate.key.read_bytes()} | self.result
         uacme.chain_path(certificate).write_bytes(self.chain(**arguments))
         return True
@@ -110,6 +113,26 @@ def test_the_name_of_a_lost_site_does_not_stop_a_renewal(node):
     assert node.run().error
     node.result = {}
     assert node.run(retry=True).is_public() and node.orders == [[NAME, NODE_NAME, "mx-b.example.test"], [NAME]]
+
+
+def test_a_site_gets_its_certificate_at_once_while_the_other_one_is_not_built(node):
+    node.settings, node.unreachable = dataclasses.replace(node.settings, optional_names=[FAR_NAME]), [FAR_NAME]
+    result = node.run()
+    assert result.is_public() and not result.error and len(result.schedule.issued) == 1
+    node.unreachable = []
+    assert not node.run().changed and node.run(retry=True).changed
+    assert node.orders == [[NAME, NODE_NAME, FAR_NAME], [NAME, NODE_NAME], [NAME, NODE_NAME, FAR_NAME]]
+
+
+@pytest.mark.parametrize(
+    ("unreachable", "node_name", "orders"),
+    [([NAME], NODE_NAME, 1), ([NODE_NAME], NODE_NAME, 1), ([FAR_NAME, NAME], NODE_NAME, 2), ([FAR_NAME], "missing", 1)],
+)
+def test_only_the_other_sites_name_is_dropped_without_a_backoff(node, unreachable, node_name, orders):
+    node.settings = dataclasses.replace(node.settings, optional_names=[FAR_NAME], node_name=node_name)
+    node.unreachable = unreachable
+    assert all("does not answer. Next attempt" in node.run().error for _ in range(2))
+    assert len(node.orders) == orders
 
 
 def test_missing_dns_and_an_unreachable_ca_cost_no_attempt(node):

@@ -32,11 +32,20 @@ def is_transient(output: str) -> bool:
     return bool(_EARLY_STEP.search(output)) and error_type in ("", *_CA_FAULTS)
 
 
+def _detail(output: str) -> str:
+    found = re.search(r'"detail": "((?:[^"\\]|\\.)*)"', output)
+    return found[1].replace('\\"', '"') if found else ""
+
+
+def unvalidated_names(output: str, names: list[str]) -> list[str]:
+    """The names that the CA's report of a failed validation mentions. uacme itself prints only the challenge's URL."""
+    words = {word.strip(".") for word in re.findall(r"[-.\w]+", _detail(output))}
+    return [name for name in names if name in words] if _VALIDATION.search(output) else []
+
+
 def describe(output: str, names: list[str]) -> str:
     """The reason, and what to do about it."""
-    detail = re.search(r'"detail": "((?:[^"\\]|\\.)*)"', output)
-    reason = detail[1].replace('\\"', '"') if detail else output[-400:]
-    return f"the order failed ({reason}). {_advice(output, names)}"
+    return f"the order failed ({_detail(output) or output[-400:]}). {_advice(output, names)}"
 
 
 def _advice(output: str, names: list[str]) -> str:

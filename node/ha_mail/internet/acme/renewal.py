@@ -117,6 +117,17 @@ class Renewal:
             return names
         return [*names, *(name for name in optional if not self.settings.check_dns or resolves(name))]
 
+    def _place_order(self, names: list[str], *, force: bool) -> bool:
+        """Whether a certificate was issued. The other site's name fails while that site is not built, or down."""
+        try:
+            return uacme.order(self.settings, self.certificate, names, force=force)
+        except uacme.Unvalidated as failure:
+            # Without its own name, the node would use a quota that it shares with its neighbours.
+            if not set(failure.names) <= set(self.settings.optional_names) or self.settings.node_name not in names:
+                raise
+            remaining = [name for name in names if name not in failure.names]
+        return uacme.order(self.settings, self.certificate, remaining, force=force)
+
     def _order(self, orders: threading.Semaphore, *, usable: bool, force: bool) -> None:
         names, now, node_count = self._names(), time.time(), self.certificate.node_count
         if not force and not self.schedule.has_quota(now, node_count if names == self.certificate.names else 1):
@@ -134,7 +145,7 @@ class Renewal:
         self.schedule.begin(now, node_count)
         self._save()
         try:
-            if uacme.order(self.settings, self.certificate, names, force=force):
+            if self._place_order(names, force=force):
                 self.schedule.count_issued(now)
             if defect := self._install(self._chain):
                 self.schedule.error = f"the CA's certificate was not installed: {defect}. Check mail_acme_directory."

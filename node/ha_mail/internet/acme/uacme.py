@@ -23,6 +23,14 @@ class Unreachable(Problem):
     """The CA did not answer or served another node, so the attempt counts against none of its limits."""
 
 
+class Unvalidated(Problem):
+    """The CA could not validate `names`. The failure counts against no limit of the order's other names."""
+
+    def __init__(self, message: str, names: list[str]) -> None:
+        super().__init__(message)
+        self.names = names
+
+
 def chain_path(certificate: Certificate) -> Path:
     """Where uacme keeps the last chain that it received."""
     return certificate.workspace / "request-cert.pem"
@@ -80,5 +88,7 @@ def order(settings: Settings, certificate: Certificate, names: list[str], *, for
             output = " ".join(commands.run(*base, "new").stderr.split()) or output
         elif not failures.is_transient(output):
             break
+    if unvalidated := failures.unvalidated_names(output, names):
+        raise Unvalidated(failures.describe(output, names), unvalidated)
     error = Unreachable if failures.is_lost_order(output) else Problem
     raise error(failures.describe(output, names))
