@@ -5,6 +5,7 @@
 # LAYOUT=two-sites builds site_a alone and then adds site_b: QUICK=1 builds site_a as half of a pair at once, SITES=1
 # leaves it single, WITNESS=1 adds the witness, MONITORING=0 leaves monitoring out, and LAB_SITE=site_b chooses that
 # site's inventory. Give SITES, WITNESS and MONITORING to every later command too.
+# LAYOUT=two-clusters builds two sites of three machines each, with Internet mail and without monitoring.
 # ARCHIVE=1 adds the archive to the default lab; give it to every later command too.
 # lab/site-link cuts the link between the sites.
 export LAB ?= $(or $(LAYOUT),lab)

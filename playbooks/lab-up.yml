@@ -1,7 +1,7 @@
 # Starts the lab: image, networks and containers of the nodes, then the host `outside`, which plays the Internet around them.
 #   LAB=name      which lab (each has its own containers and address ranges); by default "lab"
 #   -e lab_only=mail1,mail2   only these nodes
-# In the layout two-sites it starts the hosts of one inventory; lab/make-lab runs it with both.
+# In a layout of two sites it starts the hosts of one inventory; lab/make-lab runs it with both.
 - name: 1. Containers and networks of the lab
   hosts: localhost
   tags: [containers] # lab/snapshot needs no more

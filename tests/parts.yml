@@ -36,6 +36,8 @@ labs:
     environment: {LAB: site-faults-test, LAYOUT: two-sites, MONITORING: "0", QUICK: "1"}
     make: lab/make-lab
     snapshots: true
+  # Two sites of three machines each, with Internet mail.
+  two-clusters: {environment: {LAB: two-clusters-test, LAYOUT: two-clusters}, make: lab/make-lab, snapshots: true}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -967,6 +969,24 @@ parts:
     covers: ['playbooks/drill-site*', plugins/plugin_utils/_reports/drill_site.py, ledger/sites.py]
     alters: true
     lab: site-faults
+
+  # ---- two full clusters with Internet mail ----
+  two-clusters:
+    run: lab/make-lab
+    covers: ['tests/layouts/two-clusters/*', lab/make-lab, lab/templates/internet.yml.j2, playbooks/add-site.yml]
+    lab: two-clusters
+    makes: true
+  # Leaves site_b active.
+  internet-across-switch:
+    run: lab/enter pytest -qs tests/e2e/test_two_clusters.py -k 'not power'
+    covers: [site_agent, acme, postsrsd, rspamd, dns_check]
+    alters: true
+    lab: two-clusters
+  two-clusters-power-loss:
+    run: lab/enter pytest -qs tests/e2e/test_two_clusters.py -k power
+    covers: [site_agent, postgresql, replicator, queue_journal]
+    alters: true
+    lab: two-clusters
 
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----
   layout-split:

@@ -3,7 +3,7 @@
   ansible.builtin.apt:
     name: >-
       {{ lab_outside_packages + (lab_internet_packages if __internet else [])
-         + (lab_site_dns_packages if __lab_sites is defined else []) }}
+         + (lab_site_dns_packages if __lab_site_dns is defined else []) }}
     install_recommends: false
     policy_rc_d: 101
 
@@ -51,7 +51,7 @@
 
 - name: Set up the name server that two sites update
   ansible.builtin.include_tasks: site-dns.yml
-  when: __lab_sites is defined
+  when: __lab_site_dns is defined
 
 - name: Create the user that has the second copy of the archive
   ansible.builtin.user:

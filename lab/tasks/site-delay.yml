@@ -1,4 +1,4 @@
-# On the router, in the layout two-sites.
+# On the router, in the layouts of two sites.
 - name: Install the relay that delays packets between the sites
   ansible.builtin.copy:
     src: ../lab/site_delay.py

@@ -16,16 +16,16 @@ from .operations import TIMEOUT_SECONDS, playbook
 GAP_SECONDS = 30
 
 
-def assert_available(report: dict[str, Any]) -> None:
+def assert_available(report: dict[str, Any], gap_seconds: float = GAP_SECONDS) -> None:
     """The ledger's verdict is about lost and duplicated mail only, so it would pass an outage."""
     assert report["messages"]["accepted"] == report["messages"]["sent"] > 30
     gaps = {probe: row["longest_gap"]["seconds"] for probe, row in report["probes"].items()}
-    assert max(gaps.values()) < GAP_SECONDS, gaps
+    assert max(gaps.values()) < gap_seconds, gaps
 
 
 @contextlib.contextmanager
-def ledger(name: str) -> Iterator[None]:
-    """Send mail during the block. The report must then show no loss, no duplicate and no outage."""
+def ledger(name: str, gap_seconds: float = GAP_SECONDS) -> Iterator[None]:
+    """Send mail during the block. The report must then show no loss, no duplicate and no outage of `gap_seconds`."""
     arguments = ("-e", f"ledger_name={name}")
     nodes.run("outside", "rm", "-rf", f"/var/lib/ha-mail-ledger/{name}", timeout=TIMEOUT_SECONDS)
     playbook("ledger-start", *arguments)
@@ -37,7 +37,7 @@ def ledger(name: str) -> Iterator[None]:
     report = json.loads((ROOT / f".cache/ledger/{name}/report.json").read_text(encoding="utf-8"))
     print(f"\n{name}: {report['messages']['sent']} messages, {json.dumps(report['verdict'])}")
     assert report["verdict"]["ok"]
-    assert_available(report)
+    assert_available(report, gap_seconds)
 
 
 def wait_between_outbound_messages(name: str) -> None:
