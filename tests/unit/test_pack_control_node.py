@@ -65,3 +65,39 @@ def test_what_is_no_key(site):
         "mail_backups.recipients: found 'ssh-ed25519 AAAA anna...', expected a public key"
     )
     assert not (site / "packed.age").exists()
+
+
+def unpack(site, identity, target):
+    target.mkdir()
+    plain = pyrage.decrypt((site / "packed.age").read_bytes(), [identity])
+    subprocess.run(["tar", "x"], input=plain, cwd=target, check=True, timeout=60)
+    return target / site.resolve().relative_to("/")
+
+
+def test_links_work_where_it_is_unpacked(site, tmp_path_factory):
+    for name in ("shared/accounts.yml", "shared/vars/a.yml", "versions/2/key.pem", "ansible.cfg", "unrelated"):
+        (site / name).parent.mkdir(parents=True, exist_ok=True)
+        (site / name).write_text(name, encoding="utf-8")
+    for link, target in {
+        "site/accounts.yml": "../shared/accounts.yml",
+        "site/group_vars": site / "shared/vars",
+        "site/secrets/above": "..",
+        "site/dangling": "nowhere",
+        "site/loop": "loop",
+        "latest": "versions/2",
+        "live": "latest",
+    }.items():
+        (site / link).symlink_to(target)
+    identity = pyrage.x25519.Identity.generate()
+    paths = [site / "site", site / "live/key.pem", site / "ansible.cfg", ""]
+    assert pack(site, str(identity.to_public()), *paths) == (0, "changed")
+    copy = unpack(site, identity, tmp_path_factory.mktemp("new") / "recovered")
+    for name in ("site/accounts.yml", "site/group_vars/a.yml", "live/key.pem", "ansible.cfg"):
+        assert (copy / name).read_bytes() == (site / name).read_bytes()
+        assert (copy / name).resolve().is_relative_to(copy)
+    assert (copy / "site/accounts.yml").is_symlink() and not (copy / "unrelated").exists()
+
+
+def test_it_does_not_pack_itself(site):
+    keys = str(pyrage.x25519.Identity.generate().to_public())
+    assert pack(site, keys, site) == (0, "changed") and pack(site, keys, site) == (0, "")

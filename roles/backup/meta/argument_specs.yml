@@ -115,7 +115,7 @@ argument_specs:
         type: list
         elements: path
         default: []
-        description: Folders of the control node that are backed up.
+        description: Files and folders of the control node that are backed up, if they exist.
       backup_site_agents:
         type: list
         elements: str

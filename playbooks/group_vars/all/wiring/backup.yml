@@ -28,9 +28,18 @@ backup_key_kept: "{{ __backup_site.key_kept | default('') }}"
 backup_places: "{{ __backup_site.places | default([]) }}"
 backup_upload_rate: "{{ __backup_site.upload_rate | default(0) }}"
 backup_recipients: "{{ __backup_site.recipients | default([]) }}"
-# The last is what roll-firewalls.yml saves before each change.
+# What docs/lost-control-node.md lists. roll-firewalls.yml saves the firewalls' configurations before each change.
 backup_control_node: >-
-  {{ [inventory_dir, mail_secrets_dir, certificates_authority_dir, mail_state_dir ~ '/firewalls'] }}
+  {{ ([inventory_dir, mail_secrets_dir, certificates_authority_dir, mail_state_dir ~ '/firewalls', __state_config,
+       mail_service_certificate_file | default(''), mail_service_certificate_key_file | default(''),
+       mail_firewall_known_hosts | default('')] | select | list)
+     + [__state_config] | select | map('dirname') | product(['requirements.yml', '.gitignore']) | map('path_join') | list
+     + __backup_inventories
+     + __backup_inventories | map('dirname') | product(['group_vars', 'host_vars']) | map('path_join') | list }}
+# Of a source that is a file not the whole directory, which may be /tmp.
+__backup_inventories: >-
+  {{ [ansible_inventory_sources | list, mail_sites | default([], true) | map(attribute='inventory', default=[]) | list]
+     | flatten | select | list }}
 backup_times: "{{ __backup_site.times | default('hourly') }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
