@@ -143,6 +143,9 @@ def changes(
         with state.lock(settings, "directory"):
             directory.refresh(settings)
     with restore.reading(settings) as copies:
+        # Otherwise the restore would go on, and end with "There is none yet" about backups that exist.
+        if not when and copies.doubts and not copies.snapshots:
+            raise Problem(" ".join([*copies.doubts, "Nothing was restored; run this again when it can be read."]))
         lost = None if when else of_lost_directory(copies)
         if not when and not lost:
             return {**NOTHING, "system": copies.systems.current}

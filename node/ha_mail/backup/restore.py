@@ -29,6 +29,7 @@ ATTEMPTS = 3
 MAX_LISTED = 50
 # Requests to the queue journal for one mailbox each. The replicators keep 1000 requests.
 SINGLE_REPLAYS_PER_SEAT, MAX_SINGLE_REPLAYS = 3, 500
+SSH_ADVICE = "A new backup host has a new SSH key: authorize its /var/lib/ha-mail-backup/.ssh/id_ed25519.pub there."
 
 Result = TypeVar("Result")
 
@@ -41,7 +42,9 @@ def obtain_archive(settings: Settings) -> list[str]:
         try:
             remotes.pull(settings, place, remotes.LONGEST_SECONDS)
         except Problem as problem:
-            doubts.append(f"This host has never got the backups that {place.name} may have. {problem}")
+            advice = f" {SSH_ADVICE}" if place.repository.startswith("sftp:") else ""
+            reason = str(problem).rstrip(".")
+            doubts.append(f"This host has never got the backups that {place.name} may have. {reason}.{advice}")
     return doubts if len(doubts) == len(settings.places) else []
 
 
