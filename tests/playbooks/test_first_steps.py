@@ -125,6 +125,7 @@ def test_the_last_screen_of_a_build(site):
         f"ansible-playbook -i {site.inventory} mail.ha.accounts",
         "MONITORING status page https://192.0.2.22:9090/consoles/status.html",
         f"password cat {site.inventory}/secrets/monitoring NOBODY IS PAGED",
+        "THIS CONTROL NODE IS IN NO BACKUP",
     ):
         assert part in output
     assert not site.password_file.exists()
@@ -136,6 +137,16 @@ def test_the_last_screen_of_a_build(site):
     assert "mail.example.org. IN A 192.0.2.102 example.org. IN MX 10 mail.example.org." in output
     assert f"password ansible-vault view {site.password_file} DNS" in output
     assert "MONITORING" not in output
+
+
+@pytest.mark.parametrize(
+    ("places", "expected"),
+    [([], "IS IN NO REMOTE BACKUP"), ([{"name": "far", "repository": "/far"}], "mail.ha.backup # saves this control")],
+)
+def test_the_last_screen_with_a_recipient(tmp_path, places, expected):
+    backups = {"recipients": ["age1" + "q" * 58], "places": places}
+    output = LocalSite(tmp_path, "example").run("show-last.yml", "-e", json.dumps({"mail_backups": backups}))
+    assert expected in output and ("IS IN NO" in output) == (not places)
 
 
 @pytest.mark.parametrize(("levels", "paged"), [({}, True), ({"levels": ["ticket"]}, False)])
