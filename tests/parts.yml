@@ -845,6 +845,14 @@ parts:
     covers: *lost_quorum
     alters: true
     lab: one-site
+  lost-control-node:
+    run: >-
+      (command -v restic && command -v age || apt-get -qq install -y --no-install-recommends restic age) &&
+      lab/enter pytest -vsx tests/e2e/test_lost_control_node.py
+    covers: [backup, playbooks/restore.yml, playbooks/backup.yml, tests/e2e/outside/mailbox_snapshot.py]
+    reads: [docs/lost-control-node.md]
+    alters: true
+    lab: one-site
 
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [wiring, overlay, host_firewall], lab: hoster}

@@ -115,6 +115,7 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
         "docs/first-site.md": {"playbooks"},
         "docs/extra-settings.md": {"filter-with-daemons"},
         "docs/runbooks.md": {"monitoring-local", "runbooks"},
+        "docs/lost-control-node.md": {"lost-control-node"},
     }
     for name in FILES:
         if name.endswith(".md") or re.fullmatch(rf"{PLUGINS}/(filter|test)/.*\.yml", name):
