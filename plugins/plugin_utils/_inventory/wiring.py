@@ -10,6 +10,8 @@ import jinja2
 
 # Of Ansible and Jinja; hosts are reached by their groups.
 _NO_SETTINGS = {
+    'ansible_config_file',
+    'ansible_inventory_sources',
     'dict',
     'group_names',
     'groups',
