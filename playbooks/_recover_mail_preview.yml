@@ -53,6 +53,11 @@
         __recovery_site:
           lost: "{{ groups['mailservers'] | select('in', __recovery_lost) | sort }}"
           is_shared: "{{ __moving or not __replicated }}"
+          bricks: >-
+            {{ mail_store_members[:3] | map(attribute='name') | list
+               if not __replicated
+                  and hostvars[groups['mailservers'][0]].mail_store_engine | default('glusterfs') == 'glusterfs' else [] }}
+          is_archived: "{{ __archived }}"
           uncopied_seconds: "{{ __queue_uncopied | float if __queue_copied else none }}"
           backup_hosts: "{{ __recovery_backup_hosts }}"
           backups: >-

@@ -1,6 +1,7 @@
 # Brings the service back after most database nodes are permanently lost (docs/lost-quorum.md).
 #   ansible-playbook mail.ha.recover_quorum -e lost=mail1,mail2 [--check]
 #   -e confirm=mail1,mail2    the lost nodes once more; without it the run only shows what would be lost
+#   -e lost=mail1,mail2,site_b    with two sites: the other one is lost too, and is given up
 # If it stops, run it again. Afterwards run mail.ha.rebuild_node for each lost node.
 - name: Check the command line
   ansible.builtin.import_playbook: check-limit.yml
@@ -27,9 +28,14 @@
              | map('trim') | select | unique | sort }}
       loop: [lost, confirm]
 
+    - name: Tell the other site from the nodes
+      ansible.builtin.set_fact:
+        __recovery_named: "{{ __recovery_lost }}"
+        __recovery_lost: "{{ __recovery_lost | difference([__far_site.name] if __two_sites else []) | sort }}"
+
     - name: Check the names of the lost nodes
       ansible.builtin.assert:
-        that: __recovery_lost | length > 0 and __recovery_lost is subset(__recovery_known)
+        that: __recovery_named | length > 0 and __recovery_lost is subset(__recovery_known)
         fail_msg: >-
           lost: found '{{ __recovery_lost | reject('in', __recovery_known) | join(', ') }}', expected some of
           {{ __recovery_known | join(', ') }}; name them with -e lost=NAME,NAME. Other hosts need only
@@ -37,15 +43,17 @@
         quiet: true
 
     # The record of the active site is in etcd, so an outdated member could reopen a site that has been replaced.
-    - name: Check that this is the only site
+    - name: Check that no other site is left
       ansible.builtin.assert:
-        that: not __two_sites
+        that: __far_site.name in __recovery_named
         fail_msg: >-
-          Found two sites, expected one. {{ __far_site.name | default('') }} has a copy of everything: switch off the
-          rest of {{ __site.name | default('') }}, and run mail.ha.switch_site with
-          -e to={{ __far_site.name | default('') }}, unless that site is active already. Then set this one up again as a
-          lost site (docs/disaster-recovery.md). Nothing was changed.
+          Found two sites, and {{ __far_site.name }} is not among what is lost. If it runs, it has the better copy: run
+          mail.ha.switch_site with -e to={{ __far_site.name }} -e confirm={{ __site.name }} and its inventory, unless it
+          is active already. "Two sites" in docs/lost-quorum.md says how {{ __site.name }} then becomes its standby. If
+          {{ __far_site.name }} is lost too, or its copy is of no use, switch it off and give it up:
+          -e lost={{ (__recovery_lost + [__far_site.name]) | join(',') }}. Nothing was changed.
         quiet: true
+      when: __two_sites
 
     - name: Check that a database node is left
       ansible.builtin.assert:
@@ -60,7 +68,8 @@
         that: __recovery_left | length * 2 <= groups['databases'] | length
         fail_msg: >-
           {{ __recovery_left | join(', ') }} are a majority of the database nodes, expected a minority. Start etcd on
-          them, and run mail.ha.rebuild_node for each lost node. Nothing was changed.
+          them, and run mail.ha.rebuild_node for each lost node.{{ ' If ' ~ __far_site.name ~ ' was the active site,
+          run mail.ha.switch_site first. mail.ha.remove_site gives it up.' if __two_sites else '' }} Nothing was changed.
         quiet: true
 
     - name: Group the nodes
@@ -126,6 +135,10 @@
         fail_msg: "{{ __recovery_plan.refusals | join(' ') }} Nothing was changed."
         quiet: true
 
+    - name: Read what is lost with the other site
+      ansible.builtin.include_tasks: tasks/recover-site-preview.yml
+      when: __two_sites
+
 - name: Read what the survivors have of the mail
   ansible.builtin.import_playbook: _recover_mail_preview.yml
 
@@ -136,7 +149,7 @@
   tasks:
     - name: Show what the survivors have and lack
       mail.ha.show:
-        text: "{{ __recovery_plan.text }}\n{{ __recovery_mail.text }}"
+        text: "{{ __recovery_site_text | default('') }}{{ __recovery_plan.text }}\n{{ __recovery_mail.text }}"
 
     - name: Check that the mail can be recovered
       ansible.builtin.assert:
@@ -146,11 +159,11 @@
 
     - name: Check the confirmation
       ansible.builtin.assert:
-        that: __recovery_confirm == __recovery_lost
+        that: __recovery_confirm == __recovery_named
         fail_msg: >-
-          confirm: found '{{ __recovery_confirm | join(',') }}', expected {{ __recovery_lost | join(',') }}; nothing was
+          confirm: found '{{ __recovery_confirm | join(',') }}', expected {{ __recovery_named | join(',') }}; nothing was
           changed. If one of them can be started again, do that instead, and nothing is lost. If they are switched off
-          and you accept the loss shown above, add -e confirm={{ __recovery_lost | join(',') }}.
+          and you accept the loss shown above, add -e confirm={{ __recovery_named | join(',') }}.
         quiet: true
       when: not ansible_check_mode
 
@@ -167,6 +180,7 @@
         - name: Save the first announcement of this recovery
           ansible.builtin.copy:
             content: "{{ {'recovery': __recovery_plan.record.recoveries | last, 'text': __recovery_plan.text,
+                          'site': __recovery_site_text | default(''),
                           'complete_until': __recovery_plan.complete_until, 'mail': __recovery_mail} | to_nice_json }}\n"
             dest: "{{ mail_state_dir }}/recoveries/{{ (__recovery_plan.record.recoveries | last).id }}.json"
             force: false
@@ -227,6 +241,20 @@
       loop_control: {loop_var: __recovery_member}
       when: inventory_hostname == __recovery_member
 
+    - name: Install the site agent of this release
+      ansible.builtin.include_role:
+        name: site_agent
+        tasks_from: configure
+      when:
+        - __two_sites and hostvars['localhost'].__recovery_site_preview.rc == 2
+        - inventory_hostname in groups['databases'] + groups['mailservers']
+
+    # Before the takeover, because the database of a passive site takes no writes.
+    - name: Make this the active site
+      ansible.builtin.include_tasks: tasks/recover-site.yml
+      vars: {__recovery_site_step: open}
+      when: __two_sites and inventory_hostname == __recovery_plan.leader
+
     - name: Make the newest directory the leader
       mail.ha.patroni_takeover:
         name: "{{ inventory_hostname }}"
@@ -234,6 +262,16 @@
         scope: "{{ postgresql_patroni_scope | default(omit) }}"
         port: "{{ mail_ports.postgresql }}"
       when: inventory_hostname == __recovery_plan.leader
+
+    - name: Wait until the site is open
+      ansible.builtin.command:
+        argv: ["{{ __site_program }}", status, --json]
+      register: __recovery_site_status
+      changed_when: false
+      until: __recovery_site_status.rc == 0 and (__recovery_site_status.stdout | from_json).mode == 'active'
+      retries: 60
+      delay: 2
+      when: __two_sites and inventory_hostname in groups['databases'] + groups['mailservers']
 
 - name: Serve the seats, and accept mail
   ansible.builtin.import_playbook: _recover_mail.yml
@@ -245,6 +283,12 @@
     - name: Stop here in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
+
+    # Only now, because it waits for the delivery of that site's queues.
+    - name: Give up the other site
+      ansible.builtin.include_tasks: tasks/recover-site.yml
+      vars: {__recovery_site_step: remove}
+      when: __two_sites
 
     - name: Release the cluster lock
       ansible.builtin.import_tasks: tasks/unlock.yml
@@ -273,8 +317,13 @@
     - name: Say what to do next
       mail.ha.show:
         text: |-
-          DEGRADED: mail is accepted and users log in, without {{ __recovery_lost | join(', ') }}.
+          DEGRADED: mail is accepted and users log in, without {{ __recovery_named | join(', ') }}.
           What was announced is in {{ mail_state_dir }}/recoveries/{{ (__recovery_plan.record.recoveries | last).id }}.json.
+          {% if __two_sites %}
+          Remove the addresses of {{ __far_site.name }} from DNS, its MX record too, and make sure that
+          {{ mail_service_name }} points to {{ __site.client_addresses | join(', ') }}. Before the rebuilds, remove mail_sites,
+          mail_witness, mail_site_dns and mail_site_bandwidth_mbit from this inventory. After them, run mail.ha.site.
+          {% endif %}
           Until the rebuilds, one more loss can destroy mail. Install Debian 13 on a machine with each lost node's
           address, and run these, one after the other:
           {% for node in __recovery_lost %}
@@ -284,4 +333,4 @@
 
     - name: Give the result to the next job
       ansible.builtin.set_stats:
-        data: {recover_quorum_result: {done: true, lost: "{{ __recovery_lost }}"}}
+        data: {recover_quorum_result: {done: true, lost: "{{ __recovery_named }}"}}

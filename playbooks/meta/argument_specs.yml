@@ -349,11 +349,11 @@ argument_specs:
       lost:
         type: str
         required: true
-        description: All nodes that are permanently lost, with commas between them.
+        description: All nodes that are permanently lost, with commas between them. With two sites, also the other site.
       confirm:
         type: str
         default: ''
-        description: The lost nodes once more, to accept the loss. Without it the run only shows what would be lost.
+        description: The same names once more, to accept the loss. Without it the run only shows what would be lost.
 
   add-node:
     short_description: Take new machines of the inventory into the cluster

@@ -15,6 +15,7 @@ DOCUMENTATION:
     site:
       description:
         - C(lost), the lost mail servers; C(is_shared); C(uncopied_seconds), which is null without a queue journal.
+        - C(bricks), the mail servers with a brick if GlusterFS has all mailboxes; C(is_archived).
         - C(backup_hosts), and C(backups) with the output of C(backup show) for each of them that answers.
       type: dict
       required: true
@@ -26,5 +27,6 @@ RETURN:
   _value:
     description:
       - C(seats) with C(source), C(node) and C(lost_since), and C(queues) with C(copies) and C(may_lose).
+      - C(archive_may_lose), whether the archive may miss mail.
       - The C(placement) to store, the C(backup_host) to use, a C(text) for people, and C(refusals) as sentences.
     type: dict

@@ -57,3 +57,16 @@ def test_a_rebuilt_node_learns_of_the_pending_restore_and_names_mailboxes_withou
     code, output = site.play([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}], NODES, down=("mail2",))
     assert code == 0 and "no account has them: a.test/newer+2. They stay" in output, output
     assert site.read("mail1/etc/ha-mail/unrestored-seats.json") == '{"seat2": 100}'
+
+
+@pytest.mark.parametrize(("engine", "refusals"), [("glusterfs", 1), ("mounted", 0)])
+def test_only_a_shared_store_with_bricks_needs_most_of_them(site, engine, refusals):
+    told = {"hosts": "localhost", "gather_facts": False}
+    plays = [
+        told | {"tasks": [{"ansible.builtin.set_fact": {"__recovery_lost": ["mail1", "mail2"]}}]},
+        *plays_of("_recover_mail_preview.yml", "Read what the surviving", "Plan"),
+        told | {"tasks": [{"ansible.builtin.assert": {"that": f"__recovery_mail.refusals | length == {refusals}"}}]},
+    ]
+    store = f"mail_store_strategy=shared mail_store_engine={engine}"
+    code, output = site.play(plays, NODES, "-e", store, down=("mail1", "mail2"))
+    assert code == 0, output

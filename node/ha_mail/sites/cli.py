@@ -15,7 +15,7 @@ import urllib.request
 
 from ha_mail import Problem, commands, site
 from ha_mail.etcd import EtcdError
-from ha_mail.sites import gate, membership, removal, settings, status
+from ha_mail.sites import gate, lost_quorum, membership, removal, settings, status
 from ha_mail.sites.api import Nodes
 from ha_mail.sites.rejoin import Rejoin, Unfinished
 from ha_mail.sites.service import Service
@@ -43,6 +43,9 @@ def _parser() -> argparse.ArgumentParser:
     remove.add_argument("--check", action="store_true", help="only show what would happen")
     remove.add_argument("--confirm", default="", metavar="SITE", help="the other site's name, to accept the loss")
     remove.add_argument("--from-inventory", action="store_true", help="for site.yml, whose inventory lacks it")
+    recover = add("recover", help="for recover-quorum.yml: one step of giving up the other site")
+    recover.add_argument("step", choices=lost_quorum.STEPS)
+    recover.add_argument("lost", nargs="+", help="the lost nodes of this site")
     add("resume", help="for site.yml: make the passive site the standby again once no node has a witness")
     add("run", help="for ha-mail-site.service")
     add("init", help="for site.yml: prepare etcd for the settings on standard input").add_argument(
@@ -76,7 +79,7 @@ def _rejoin(config: settings.Settings, name: str, check: bool, force: bool, seco
     return was_given_up or rejoin.changed
 
 
-def _run(options: argparse.Namespace) -> bool:
+def _run(options: argparse.Namespace) -> bool:  # noqa: PLR0911 - one return for each command
     """Whether anything was changed."""
     if options.command == "init":
         installed = settings.load() if os.path.exists(site.CONFIGURATION) else None
@@ -100,6 +103,8 @@ def _run(options: argparse.Namespace) -> bool:
     if options.command == "resume":
         passive = removal.site_to_rejoin(config, _show)
         return bool(passive) and _rejoin(config, passive, check=False, force=False, seconds=RESUME_SECONDS)
+    if options.command == "recover":
+        return lost_quorum.run(config, options.step, options.lost, _show)
     if options.command == "status":
         _show(_status(config, options.json))
     elif options.command == "database-settings":

@@ -40,6 +40,7 @@ class Options:
     confirmed: bool = False  # the old site's silent nodes are off, and the loss is accepted
     force: bool = False  # the same, also for a site that is not the standby
     prepare: bool = False  # stop before the old site has to be off
+    wait: bool = True  # until the new site serves
 
 
 def wait_for(pending: Callable[[], list[str]], seconds: float) -> list[str]:
@@ -318,7 +319,7 @@ class Switch:
         if record.site != self.new.name and rules.unready(self.new, self.old, statuses):
             wait_for(unready, READY_SECONDS)
         result = self._reopen(record, statuses) if record.site == self.new.name else self._take(record, statuses)
-        if result and not self.options.check and not self.options.prepare:
+        if result and self.options.wait and not self.options.check and not self.options.prepare:
             self._finish(result, [name for name in self.old.nodes if name in statuses])
         elif result and not self.changed:
             self.show(f"{self.new.name} is the active site already.")

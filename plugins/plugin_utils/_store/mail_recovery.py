@@ -29,6 +29,8 @@ class Site:
 
     lost: Sequence[str]  # the mail servers among the lost nodes
     is_shared: bool = False  # some or all mailboxes are on a shared store
+    bricks: Sequence[str] = ()  # the mail servers with a GlusterFS brick, if that volume has all mailboxes
+    is_archived: bool = False
     # Seconds of mail that may be accepted without a copy; None without a queue journal.
     uncopied_seconds: float | None = 0
     backup_hosts: Sequence[str] = ()
@@ -149,6 +151,27 @@ def _describe_queue(node: str, queue: Mapping[str, t.Any], site: Site) -> str:
     )
 
 
+def _archive_may_lose(queues: Mapping[str, t.Any], site: Site) -> bool:
+    return site.is_archived and any(queue["may_lose"] for queue in queues.values())
+
+
+def _refusal(reports: Mapping[str, Report], site: Site) -> str:
+    if not reports:
+        return (
+            "Found no surviving mail server, expected at least one. Install the machines again, and run mail.ha.site "
+            "and then mail.ha.restore -e what=all."
+        )
+    # The volume would take no writes, and no brick can be rebuilt while another one is down.
+    if 2 * len(lost := [name for name in site.bricks if name in site.lost]) > len(site.bricks):
+        return (
+            f"Found the GlusterFS bricks of {' and '.join(lost)} lost, expected most bricks to survive. Start one of "
+            "these nodes if you can. Otherwise put the survivors' disks aside, install all mail servers and database "
+            'nodes again, and run mail.ha.site and then mail.ha.restore -e what=all ("A shared store" in '
+            "docs/lost-quorum.md)."
+        )
+    return ""
+
+
 def _text(seats: Mapping[str, t.Any], queues: Mapping[str, t.Any], site: Site, survivors: Collection[str]) -> str:
     alike = collections.defaultdict(list)
     for name, seat in seats.items():
@@ -163,9 +186,11 @@ def _text(seats: Mapping[str, t.Any], queues: Mapping[str, t.Any], site: Site, s
     lines.append(NEWER_ACCOUNTS)
     if site.is_shared:
         lines.append(
-            "The shared store is not recovered by this command. Its mailboxes are served only while a majority of its "
-            "bricks runs. Otherwise set up new disks, and run mail.ha.restore -e what=all."
+            "The shared store is not changed. Its mailboxes are served while the survivors can write to it, which with "
+            'GlusterFS takes most of its bricks. If they cannot, see "A shared store" in docs/lost-quorum.md.'
         )
+    if _archive_may_lose(queues, site):
+        lines.append("MAY BE LOST for the archive: mail that it had not fetched yet, if only lost nodes had it.")
     if seats and site.uncopied_seconds is not None:
         lines.append(
             "The queue journal repeats the deliveries of which a survivor has a copy, usually back to four hours "
@@ -183,14 +208,11 @@ def plan(reports: Mapping[str, Report], site: Site) -> dict[str, t.Any]:
     :param reports: of every surviving mail server
     :returns: ``seats``, ``{seat: {source, node, lost_since, holders, regular}}``, where ``lost_since`` is None if
         nothing and 0 if anything may be lost; ``queues``, ``{lost node: {copies, last_heard, may_lose}}``;
-        ``placement`` to store, or {}; ``backup_host``; ``text``; ``refusals``
+        ``placement`` to store, or {}; ``backup_host``; ``archive_may_lose``; ``text``; ``refusals``
     """
     nothing: dict[str, t.Any] = {"seats": {}, "queues": {}, "placement": {}, "backup_host": "", "refusals": []}
-    if not reports:
-        refusal = (
-            "Found no surviving mail server, expected at least one. Install the machines again, and run mail.ha.site "
-            "and then mail.ha.restore -e what=all."
-        )
+    nothing["archive_may_lose"] = False
+    if refusal := _refusal(reports, site):
         return {**nothing, "text": "", "refusals": [refusal]}
     if not site.lost and not any(report["unrestored"] for report in reports.values()):
         return {**nothing, "text": f"No mail server is lost. {NEWER_ACCOUNTS}"}
@@ -208,5 +230,6 @@ def plan(reports: Mapping[str, Report], site: Site) -> dict[str, t.Any]:
         "queues": queues,
         "placement": placement,
         "backup_host": _backup(site)[0],
+        "archive_may_lose": _archive_may_lose(queues, site),
         "text": _text(seats, queues, site, reports),
     }

@@ -150,3 +150,10 @@ def test_the_report_trusts_only_the_state_of_the_mounted_disk(tmp_path):
         write("srv/mail/.copy", f"{mark}\n")
         found = surviving_copies.read(str(tmp_path))
         assert found["seats"] == expected and found["queues"]["a.x"]["copies"] == 1
+
+
+def test_a_glusterfs_volume_without_most_bricks_is_refused_with_the_way_out():
+    (refusal,) = planned(report({}), is_shared=True, bricks=["a", "b", "c"])["refusals"]
+    assert "bricks of a and b lost" in refusal and "mail.ha.restore -e what=all" in refusal
+    for bricks in (["a", "c", "d"], []):
+        assert not planned(report({}), is_shared=True, bricks=bricks)["refusals"]
