@@ -86,6 +86,23 @@
 - name: Read which nodes were given up
   ansible.builtin.import_playbook: _rebuild_lost.yml
 
+- name: Warn of messages that would keep the cluster degraded
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Read them after a recovery
+      ansible.builtin.include_tasks: tasks/read-lost-messages.yml
+      vars: {__rebuild_not_asked: "{{ __rebuild_absent }}"}
+      when: __rebuild_recovers
+
+    - name: Show them
+      mail.ha.show:
+        text: |-
+          WARNING: the cluster stays DEGRADED until you have dealt with these messages, which a power cut may have
+          interrupted. You can do so while this runs.
+          {{ __rebuild_lost_messages }}
+      when: __rebuild_lost_messages | default('', true) | trim != ''
+
 - name: Lock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
@@ -239,6 +256,12 @@
       ansible.builtin.include_tasks: tasks/return-seats.yml
       when: __rebuild_record.recoveries | length > 0 and not ansible_check_mode
 
+    # A node that has returned may have had their copies.
+    - name: Read which messages are still reported
+      ansible.builtin.include_tasks: tasks/read-lost-messages.yml
+      vars: {__rebuild_not_asked: []}
+      when: __rebuild_recovers and __rebuild_remaining | length == 0 and not ansible_check_mode
+
 - name: 6. End the recovery of this node
   hosts: loadbalancers:mailservers:databases:monitors:backups
   strategy: ansible.builtin.linear
@@ -257,7 +280,9 @@
         cluster_gate_nodes: "{{ __rebuild_gated }}"
         cluster_gate_patience: 900
         cluster_gate_show: false
-      when: hostvars['localhost'].__rebuild_remaining | length == 0 and not accept_degraded | default(false) | bool
+      when:
+        - hostvars['localhost'].__rebuild_remaining | length == 0 and not accept_degraded | default(false) | bool
+        - hostvars['localhost'].__rebuild_lost_messages | default('', true) | trim == '' # otherwise the last play fails
 
     - name: Record that it is rebuilt
       ansible.builtin.include_role:
@@ -305,6 +330,16 @@
           {{ node }} is in service, but its monitoring is not set up: {{ __rebuild_error }} Fix that, then run
           mail.ha.site with --limit {{ node }}.
       when: __rebuild_error is defined
+
+    - name: Fail for messages that keep the cluster degraded
+      ansible.builtin.fail:
+        msg: |-
+          {{ node }} is rebuilt, but the cluster stays DEGRADED until you have dealt with these messages. Then run
+          mail.ha.check_health, which has to say FULL STRENGTH. Do not repeat the rebuild.
+          {{ __rebuild_lost_messages }}
+      when:
+        - __rebuild_remaining | length == 0 and not ansible_check_mode and not accept_degraded | default(false) | bool
+        - __rebuild_lost_messages | default('', true) | trim != ''
 
     - name: Tell the next job how it went
       ansible.builtin.set_stats:
