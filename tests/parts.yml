@@ -109,7 +109,8 @@ areas:
   etcd: ['plugins/*/etcd*']
   lost_quorum: ['playbooks/recover?quorum.yml', 'playbooks/_recover_*', playbooks/_rebuild_lost.yml,
                 playbooks/tasks/readmit-node.yml, playbooks/tasks/recover-seats.yml, playbooks/tasks/return-seats.yml,
-                playbooks/tasks/share-unrestored-seats.yml,
+                playbooks/tasks/share-unrestored-seats.yml, 'playbooks/tasks/recover-site*',
+                playbooks/tasks/read-lost-messages.yml,
                 'plugins/*/quorum_plan.py', 'plugins/*/surviv*', 'plugins/*/mail_recovery.py', node/bin/lost-nodes,
                 'node/ha_mail/*/lost_*', node/ha_mail/cluster/recoveries.py]
   postgresql: [node/ha_mail/etcd.py,
@@ -845,6 +846,11 @@ parts:
     covers: *lost_quorum
     alters: true
     lab: one-site
+  torture-lost-quorum:
+    run: lab/enter python -m tests.torture --seed 2 --minutes 0 --faults quorum-lost
+    covers: *lost_quorum
+    alters: true
+    lab: one-site
 
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [wiring, overlay, host_firewall], lab: hoster}
@@ -906,6 +912,12 @@ parts:
   site-lost-in-rejoin:
     run: lab/enter python -m tests.torture --seed 1 --minutes 0 --faults site-lost-in-rejoin
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
+    alters: true
+    lab: two-sites
+  # Leaves one machine of site_a.
+  lost-quorum-and-site:
+    run: lab/enter pytest -qs tests/e2e/test_lost_quorum_and_site.py
+    covers: [lost_quorum, site_agent]
     alters: true
     lab: two-sites
   # These add the witness to the lab, so parts that expect none belong above them.

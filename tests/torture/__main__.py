@@ -76,6 +76,10 @@ def execute(arguments: argparse.Namespace) -> pathlib.Path:
         leave_out(arguments, schedule.BALANCER_KINDS, f"lab {lab.name!r} has no separate load balancer")
     if not imports.hosts(lab):
         leave_out(arguments, schedule.IMPORT_KINDS, f"lab {lab.name!r} has no importer, which lab/old-servers adds")
+    if lab.two_sites or len(lab.mailservers) != 3 or set(lab.having("patroni")) != set(lab.mailservers):
+        leave_out(
+            arguments, schedule.QUORUM_KINDS, f"lab {lab.name!r} has another layout", "one site of three machines"
+        )
     if not lab.two_sites:
         leave_out(arguments, schedule.SITE_KINDS, f"lab {lab.name!r} has no second site")
     elif arguments.restore:

@@ -3,7 +3,7 @@
 import collections
 import json
 
-from .exceptions import Record
+from .exceptions import Exceptions, Record
 from .lab import PROGRAMS, Lab, Node, wait_until
 
 PROGRAM, UNIT, ROOT = "/usr/local/lib/ha-mail/archive", "ha-mail-archive.service", "/srv/mail-archive"
@@ -52,7 +52,7 @@ def read(lab: Lab, node: Node, seconds: float) -> list[Record]:
         node.run("rm", "-rf", PROGRAMS)
 
 
-def judge(history: list[Record], copies: list[Record]) -> tuple[str, list[str]]:
+def judge(history: list[Record], copies: list[Record], exceptions: Exceptions | None = None) -> tuple[str, list[str]]:
     """A summary, and the problems. Pure."""
     by_token = collections.defaultdict[str, list[Record]](list)
     for copy in copies:
@@ -63,7 +63,9 @@ def judge(history: list[Record], copies: list[Record]) -> tuple[str, list[str]]:
     problems, accepted, others = list[str](), 0, 0
     for token, deliveries in sent.items():
         found, delivery = by_token[token], deliveries[0]
-        least = sum(one["outcome"] == "ok" for one in deliveries)
+        least = sum(
+            one["outcome"] == "ok" and not (exceptions and exceptions.misses_archive(one)) for one in deliveries
+        )
         accepted, others = accepted + least, others + max(0, min(len(found), len(deliveries)) - least)
         if not least <= len(found) <= len(deliveries):
             problems.append(f"the archive has {token} {len(found)} times, expected {least if least > 1 else 'once'}")

@@ -15,6 +15,7 @@ from .schedule import (
     LINE_KINDS,
     LMTP_KINDS,
     OBSERVER_KINDS,
+    QUORUM_KINDS,
     RELAY_KINDS,
     SITE_POWER_KINDS,
     STALL_KINDS,
@@ -75,6 +76,10 @@ def opens_window(kind: str) -> bool:
     return kind not in WITHOUT_WINDOW
 
 
+def _has_queue_id(operation: Record, names: list[str]) -> bool:
+    return operation["op"] == "deliver" and operation.get("answer", "").rpartition(" ")[2] in names
+
+
 @dataclasses.dataclass
 class Window:
     """The time from a fault until the store is confirmed to be fully redundant again."""
@@ -118,10 +123,15 @@ class Window:
         return any(fault["kind"] not in FLIP_KINDS for fault in self.faults) or self.serves_damaged_index(owner)
 
     @property
+    def loses_only_what_was_announced(self) -> bool:
+        """Whether the recovery of a lost quorum has said what may be lost, so that the window itself excuses no loss."""
+        return all(fault["kind"] in QUORUM_KINDS for fault in self.faults)
+
+    @property
     def may_diverge(self) -> bool:
         """Whether a copy may have served that lacked an acknowledged change."""
         one_abrupt_fault = len(self.faults) == 1 and self.faults[0]["kind"] in ABRUPT and not self.began_degraded
-        return self.unplanned and not one_abrupt_fault
+        return self.unplanned and not one_abrupt_fault and not self.loses_only_what_was_announced
 
     @property
     def site_lost(self) -> bool:
@@ -138,7 +148,7 @@ class Window:
 
 class Exceptions:
     """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk,
-    snapshot, stopped or damage), `redundant` (time) and `moves` (moves)."""
+    snapshot, stopped, announced or damage), `redundant` (time) and `moves` (moves)."""
 
     def __init__(self, events: list[Record]) -> None:
         self.windows: list[Window] = []
@@ -160,6 +170,7 @@ class Exceptions:
                     self.windows[-1].end = confirmed
                 for delay in self.delays:
                     delay.end = min(delay.end, confirmed)
+        self.recoveries = [event for event in events if event["event"] == "fault" and "announced" in event]
         moves = [move for event in events if event["event"] == "moves" for move in event["moves"]]
         for window in self.windows:
             window.moves = [move for move in moves if window.start <= move["time"] <= window.end]
@@ -198,7 +209,9 @@ class Exceptions:
             (
                 window
                 for window in self.windows
-                if window.unplanned and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)
+                if window.unplanned
+                and not window.loses_only_what_was_announced
+                and window.overlaps(operation, ASYNC_SECONDS + window.rolled_back_seconds)
             ),
             None,
         )
@@ -214,6 +227,27 @@ class Exceptions:
             if window.overlaps(operation)
             for position, fault in enumerate(window.faults)
         )
+
+    def was_announced_lost(self, operation: Record) -> bool:
+        """Whether the recovery of a lost quorum has said that this operation may be undone."""
+        return any(
+            _has_queue_id(operation, fault["announced"]["queued"])
+            or Window(fault["announced"]["since"].get(operation["owner"], math.inf), fault["stopped"]).overlaps(
+                operation
+            )
+            for fault in self.recoveries
+        )
+
+    def may_be_delivered_again(self, removal: Record) -> bool:
+        """Whether delivered mail that was taken out of INBOX may reappear, because no record of that has survived."""
+        return any(
+            removal["owner"] in fault["announced"]["refilled"] and removal["begin"] <= fault["stopped"]
+            for fault in self.recoveries
+        )
+
+    def misses_archive(self, delivery: Record) -> bool:
+        """Whether a message waited for the archive on nodes that were then lost, and that loss was announced."""
+        return any(_has_queue_id(delivery, fault["announced"]["unarchived"]) for fault in self.recoveries)
 
     def _site_destroyed(self, operation: Record) -> bool:
         """Whether this operation ran in the last seconds of a site that lost all its disks."""

@@ -28,6 +28,11 @@ class LabError(Exception):
     """A step of the harness failed."""
 
 
+def checkout() -> pathlib.Path:
+    """The one whose playbooks a run uses."""
+    return pathlib.Path(os.environ.get("TORTURE_PLAYBOOKS", ROOT))
+
+
 def run(*command: str, stdin: str = "", timeout: float = 120, check: bool = True) -> subprocess.CompletedProcess[str]:
     """Run a command in its own session, so that Ctrl-C does not stop it halfway."""
     try:
@@ -247,11 +252,10 @@ class Lab:
 
     def playbook(self, name: str, **variables: object) -> subprocess.Popen[bytes]:
         """Start a playbook of the checkout that TORTURE_PLAYBOOKS names, by default this one."""
-        checkout = pathlib.Path(os.environ.get("TORTURE_PLAYBOOKS", ROOT))
         with open(self.output / "playbooks.log", "ab") as log:
             return subprocess.Popen(
-                [checkout / "lab/enter", "ansible-playbook", f"playbooks/{name}.yml", "-e", json.dumps(variables)],
-                cwd=checkout,
+                [checkout() / "lab/enter", "ansible-playbook", f"playbooks/{name}.yml", "-e", json.dumps(variables)],
+                cwd=checkout(),
                 env=os.environ | {"FAST": "1"},
                 stdin=subprocess.DEVNULL,
                 stdout=log,

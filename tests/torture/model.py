@@ -60,7 +60,8 @@ class Model:
             for message in operation.get("messages", []):
                 self._change_message(operation, message)
         # A NO of IMAP may follow a change that was half made, so it counts like no answer.
-        stored = operation["outcome"] == "ok" and not self.exceptions.disk_destroyed(operation)
+        destroyed = self.exceptions.disk_destroyed(operation) or self.exceptions.was_announced_lost(operation)
+        stored = operation["outcome"] == "ok" and not destroyed
         if name == "subscribe":
             contested = self._is_contested(operation, ("subscription", operation["folder"]))
             self._set("subscription", operation["folder"], operation["value"] or None, stored and not contested)
@@ -130,6 +131,7 @@ class Model:
         file_removed = self.exceptions.file_removed(operation, token)
         # The queue journal has every delivery on two other disks.
         destroyed = name != "deliver" and self.exceptions.disk_destroyed(operation)
+        destroyed = destroyed or self.exceptions.was_announced_lost(operation)
         certain = operation["outcome"] == "ok" and not destroyed and not file_removed
         if name == "store":
             may_be_lost = self._may_be_overwritten(operation, ("flags", token))
@@ -180,6 +182,10 @@ class Model:
     def _remove(self, operation: Record, token: str, certain: bool) -> None:
         instances = self.folder(operation["folder"]).setdefault(token, Instances())
         instances.least = max(0, instances.least - 1)
+        is_delivery = token in self.delivered and instances is self.folders["INBOX"].get(token)
+        if is_delivery and self.exceptions.may_be_delivered_again(operation):
+            certain = False
+            instances.flags = instances.flags and instances.flags | {()}
         window = self.exceptions.diverged(operation)
         # Where copies differ, the user may remove one instance twice, once on each.
         if certain and not (window and instances.removed_in is window):

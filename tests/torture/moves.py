@@ -9,7 +9,7 @@ import time
 from collections.abc import Iterable, Iterator
 
 from .exceptions import Record, opens_window
-from .schedule import FLIP_KINDS, LEADER_KINDS, SITE_KINDS
+from .schedule import FLIP_KINDS, LEADER_KINDS, QUORUM_KINDS, SITE_KINDS
 
 # As `journalctl --utc --output=short-precise` prints it.
 LINE = re.compile(
@@ -125,7 +125,7 @@ def _disturbing(faults: list[Record]) -> list[Record]:
 def allowed_moves(faults: list[Record], holders: list[str]) -> float:
     """How often a seat may move in a round, before a failback that is due."""
     faults = _disturbing(faults)
-    if any(fault["kind"] in SITE_KINDS for fault in faults):
+    if any(fault["kind"] in SITE_KINDS + QUORUM_KINDS for fault in faults):
         return math.inf
     hits = [fault for fault in faults if fault.get("node") in holders or fault["kind"] in (*TWO_MOVES, *LEADER_KINDS)]
     if len({fault.get("node") for fault in hits}) > 1 or any(fault["kind"] in TWO_MOVES for fault in hits):
@@ -157,7 +157,7 @@ def _judge_round(event: Record, faults: list[Record], held_until: dict[str, floa
     kinds = [fault["kind"] for fault in _disturbing(faults)]
     hit_nodes = {fault.get("node") for fault in _disturbing(faults)}
     # When a whole site starts, either holder may be first.
-    has_no_order = bool({"power-cut-all", *SITE_KINDS} & set(kinds))
+    has_no_order = bool({"power-cut-all", *SITE_KINDS, *QUORUM_KINDS} & set(kinds))
     for seat, holders in event["seats"].items():
         allowed, count, most = allowed_moves(faults, holders), 0, 0
         quick_returns = len(event["moves"]) if allowed == math.inf else sum(kind in WITHOUT_HOLD_DOWN for kind in kinds)

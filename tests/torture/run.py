@@ -23,10 +23,11 @@ from . import (
     verdict,
 )
 from .accounts import Account, Accounts
-from .exceptions import UNRELATED, Record
+from .exceptions import UNRELATED, Exceptions, Record
 from .faults import INJECTORS, Injector
 from .grey_faults import GREY_INJECTORS
 from .lab import REPLICATOR, Lab, LabError, Node, in_parallel, wait_until
+from .lost_quorum import QuorumLost
 from .results import PROBE_FILE, Results
 from .site_faults import SITE_INJECTORS
 from .sites import Sites, wait_while
@@ -36,7 +37,7 @@ VERDICT_ATTEMPTS, REREAD_SECONDS = 4, 10
 PROXY_SECONDS = 60
 # Of the rounds whose faults would hit a serving node anyway. The others begin with the seats where they are.
 FAILBACK_SHARE = 1 / 3
-NODE_INJECTORS = INJECTORS | GREY_INJECTORS
+NODE_INJECTORS = INJECTORS | GREY_INJECTORS | dict.fromkeys(schedule.QUORUM_KINDS, QuorumLost)
 
 
 class Run:
@@ -372,7 +373,7 @@ class Run:
         for node in archive.hosts(self.lab):
             with self.noting_problems():
                 copies = archive.read(self.lab, node, self.recovery_seconds)
-                self.note_verdict(*archive.judge(self.results.history(), copies))
+                self.note_verdict(*archive.judge(self.results.history(), copies, Exceptions(self.results.events())))
 
     def note_verdict(self, summary: str, problems: list[str]) -> None:
         """Of an optional feature."""

@@ -36,7 +36,9 @@ SITE_POWER_KINDS = (
 )
 LINE_KINDS = ("site-line-cut", "site-line-cut-long")
 POWER_KINDS = ("power-cut", "power-cut-all", "empty-disk", "rollback", *SITE_POWER_KINDS)
-NEED_DISKS = (*POWER_KINDS, "disk-full", "slow-fsync", *FLIP_KINDS)
+# In a round of its own.
+QUORUM_KINDS = ("quorum-lost",)
+NEED_DISKS = (*POWER_KINDS, *QUORUM_KINDS, "disk-full", "slow-fsync", *FLIP_KINDS)
 NEED_SCRUB = ("files-removed", *FLIP_KINDS)
 STORE_KINDS = ("link-cut", "node-isolated", *NODE_DOWN, "files-removed", "disk-full")
 KINDS = (*DAEMON_KINDS, *STORE_KINDS, "database-lag", *PLAYBOOKS)
@@ -97,9 +99,10 @@ ALL_KINDS = (
     *RELAY_KINDS,
     *GREY_KINDS,
     *SITE_KINDS,
+    *QUORUM_KINDS,
 )
 # These take too long for a run that has not named them, or reconfigure the lab.
-ON_REQUEST = ("site-line-cut-long", "site-dying", *RELAY_KINDS)
+ON_REQUEST = ("site-line-cut-long", "site-dying", *RELAY_KINDS, *QUORUM_KINDS)
 # No two of one group share a round.
 EXCLUSIVE = (
     DESTRUCTIVE,
@@ -191,6 +194,8 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
         decks.insert(0, (deal_rounds(seed, chosen, nodes), len(chosen)))
     if chosen := [kind for kind in kinds if kind in SITE_KINDS]:
         decks.insert(0, (deal_site_rounds(seed, chosen), SITE_ROUNDS))
+    if chosen := [kind for kind in kinds if kind in QUORUM_KINDS]:
+        decks.append((deal_site_rounds(seed, chosen), 1))
     for deck, count in itertools.cycle(decks):
         yield from itertools.islice(deck, count)
 

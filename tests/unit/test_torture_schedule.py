@@ -13,7 +13,7 @@ from tests.torture.lab import LabError
 NODES = dict.fromkeys(schedule.ALL_UNITS, ("mail1", "mail2", "mail3")) | dict.fromkeys(
     ("haproxy", "lb"), ("lb1", "lb2")
 )
-ONE_SITE = [kind for kind in schedule.ALL_KINDS if kind not in schedule.SITE_KINDS]
+ONE_SITE = [kind for kind in schedule.ALL_KINDS if kind not in schedule.SITE_KINDS + schedule.QUORUM_KINDS]
 DEFAULT_LAB = [kind for kind in ONE_SITE if kind not in schedule.ARCHIVE_KINDS + schedule.IMPORT_KINDS]
 
 
@@ -30,7 +30,7 @@ def test_every_kind_is_drawn_and_can_be_injected():
     assert drawn == set(schedule.KINDS)
     drawn = {step.fault.kind for steps in rounds(1, 175, ONE_SITE) for step in steps}
     assert drawn == set(ONE_SITE) == set(faults.INJECTORS | grey_faults.GREY_INJECTORS)
-    drawn = {step.fault.kind for steps in rounds(1, 110, schedule.ALL_KINDS) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 110, [*ONE_SITE, *schedule.SITE_KINDS]) for step in steps}
     assert drawn >= set(schedule.SITE_KINDS) == set(site_faults.SITE_INJECTORS)
 
 
@@ -45,7 +45,7 @@ def test_a_seed_keeps_its_schedule_on_a_single_site():
 
 def test_a_site_fault_is_alone_and_changes_no_other_round():
     for seed in range(20):
-        mixed = rounds(seed, 68, schedule.ALL_KINDS)
+        mixed = rounds(seed, 68, [*ONE_SITE, *schedule.SITE_KINDS])
         of_sites = [steps for steps in mixed if any(step.fault.kind in schedule.SITE_KINDS for step in steps)]
         assert {tuple(step.action for step in steps) for steps in of_sites} == {("inject", "heal")}
         assert [steps for steps in mixed if steps not in of_sites] == rounds(seed, 60, ONE_SITE)
