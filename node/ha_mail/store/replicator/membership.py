@@ -13,6 +13,7 @@ from typing import Any
 from ha_mail import sockets
 from ha_mail.store.replicator import wire
 from ha_mail.store.replicator.election import Role, State, replace
+from ha_mail.store.replicator.far_witness import FarWitness
 from ha_mail.store.replicator.lost_members import LostMembers
 from ha_mail.store.replicator.settings import Settings
 
@@ -81,6 +82,7 @@ class Membership:
         }
         self._near = [member for member in self.members.values() if not member.far]
         self.lost = LostMembers(settings)
+        self.far_witness = FarWitness()
         self.report: Report = {}
         self._lock = threading.Lock()
         # Silence counts from here: what was not heard while this process was not running says nothing about others.
@@ -151,9 +153,11 @@ class Membership:
             asked_at, wall = time.monotonic(), time.time()
             relay = [
                 other.name
-                for other in ([] if member.far else self._near)
+                for other in self._near
                 if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)
             ]
+            if member.far and len(relay) < len(self._near):
+                relay = []
             try:
                 answer = client.call(
                     "heartbeat", {"report": self.report, "relay": relay}, timeout=HEARTBEAT_TIMEOUT_SECONDS
@@ -166,9 +170,11 @@ class Membership:
                 member.answered_at = time.monotonic()
                 self._record(member, answer["report"], member.answered_at, asked_at)
                 self.lost.note_answer(member.name)
-                for name, (report, age) in answer["relayed"].items():
-                    self._record(self.members[name], report, asked_at - age, asked_at - age)
-                if not member.far:
+                if member.far:
+                    self.far_witness.note(asked_at, bool(relay) and not answer["relayed"])
+                else:
+                    for name, (report, age) in answer["relayed"].items():
+                        self._record(self.members[name], report, asked_at - age, asked_at - age)
                     self.informed_at = wall
                 self._on_report(member)
             member.wake.wait(HEARTBEAT_SECONDS)

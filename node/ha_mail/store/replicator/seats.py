@@ -110,6 +110,15 @@ class Seats:
             )
         return state
 
+    def _far_witnessed_at(self, seat: str, now: float) -> float | None:
+        """The other site only lets a primary go on. A promotion could replace its copy with an older one."""
+        state = self.table.states[seat]
+        if self.connected or state.role not in SERVING:
+            return None
+        members = self.membership.members
+        epochs = [theirs.epoch for name in self.settings.far if (theirs := members[name].states.get(seat))]
+        return self.membership.far_witness.witnessed_at(now) if epochs and max(epochs) <= state.epoch else None
+
     def inputs(self, seat: str, now: float) -> Inputs:
         """What this node knows about a seat."""
         settings, links = self.settings, self.links
@@ -134,6 +143,7 @@ class Seats:
         sending = self.table.states[seat].role in SENDING
         in_sync = frozenset(name for name, link in links.items() if sending and link.is_in_sync(seat))
         closed = self.table.states[seat].role is Role.CLOSING and seat not in self.table.draining
+        far_witnessed_at = self._far_witnessed_at(seat, now)
         return Inputs(
             node=settings.node,
             holders=holders,
@@ -143,8 +153,8 @@ class Seats:
             silent=contact.silent.intersection(holders),
             master_since=master_since,
             healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
-            connected=self.connected,
-            witnessed_at=contact.witnessed_at,
+            connected=self.connected or far_witnessed_at is not None,
+            witnessed_at=contact.witnessed_at if far_witnessed_at is None else far_witnessed_at,
             informed_at=contact.informed_at,
             delay_seconds=delay_seconds,
             booting=now - self._booted_at < settings.boot_wait_seconds
