@@ -126,7 +126,9 @@ def _describe_seats(seat: Mapping[str, t.Any], site: Site) -> str:
     if seat["source"] == BACKUP:
         return (
             f"no complete copy survives. {node} serves them, restored from the backup on {_backup(site)[0]}; each "
-            f"account is closed until its mail is back. MAY BE LOST: {changes}."
+            f"account is closed until its mail is back. MAY BE LOST: {changes}"
+            # A backup reads one folder after the other.
+            + (", and older messages that were moved to another folder while that backup ran." if since else ".")
         )
     silent = [host for host in site.backup_hosts if host not in site.backups]
     why = f"{' and '.join(silent)} does not answer" if silent else "there is no backup"
@@ -163,11 +165,16 @@ def _refusal(reports: Mapping[str, Report], site: Site) -> str:
         )
     # The volume would take no writes, and no brick can be rebuilt while another one is down.
     if 2 * len(lost := [name for name in site.bricks if name in site.lost]) > len(site.bricks):
+        left = " and ".join(name for name in site.bricks if name not in lost)
         return (
             f"Found the GlusterFS bricks of {' and '.join(lost)} lost, expected most bricks to survive. Start one of "
-            "these nodes if you can. Otherwise put the survivors' disks aside, install all mail servers and database "
-            'nodes again, and run mail.ha.site and then mail.ha.restore -e what=all ("A shared store" in '
-            "docs/lost-quorum.md)."
+            "these nodes if you can. "
+            + (
+                f"Do not erase the disk of {left}: its brick has newer mail than any backup. "
+                '"A shared store" in docs/lost-quorum.md says how to move that mail into a new store.'
+                if left
+                else "Otherwise install the machines again, and run mail.ha.site and then mail.ha.restore -e what=all."
+            )
         )
     return ""
 

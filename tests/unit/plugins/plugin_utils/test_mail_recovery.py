@@ -43,6 +43,7 @@ def test_a_seat_without_a_holder_comes_from_an_additional_copy_before_the_backup
     assert summary(plan) == {"s1": ("holder", 1000), "s2": ("backup", SAVED)}
     assert plan["placement"]["seats"] == {"s1": ["a", "c"], "s2": ["c", "b"]}
     assert "backup on ops" in plan["text"] and "changes after 1970-01-01 00:10:00 UTC" in plan["text"]
+    assert "moved to another folder while that backup ran" in plan["text"]
     plan = planned(report({"s1": 1000, "s2": 990}), backup_hosts=["ops"], backups=BACKUP)
     assert summary(plan)["s2"] == ("additional copy", 990)
 
@@ -154,6 +155,8 @@ def test_the_report_trusts_only_the_state_of_the_mounted_disk(tmp_path):
 
 def test_a_glusterfs_volume_without_most_bricks_is_refused_with_the_way_out():
     (refusal,) = planned(report({}), is_shared=True, bricks=["a", "b", "c"])["refusals"]
-    assert "bricks of a and b lost" in refusal and "mail.ha.restore -e what=all" in refusal
+    assert "bricks of a and b lost" in refusal and "Do not erase the disk of c" in refusal
+    assert '"A shared store"' in refusal and "what=all" not in refusal, "the brick is newer than any backup"
+    assert "mail.ha.restore -e what=all" in planned(report({}), is_shared=True, bricks=["a", "b"])["refusals"][0]
     for bricks in (["a", "c", "d"], []):
         assert not planned(report({}), is_shared=True, bricks=bricks)["refusals"]
