@@ -146,6 +146,10 @@ class Window:
         return max(self.start - min([self.start, *snapshots]), FAR_SECONDS * self.site_lost)
 
 
+def _overlaps_loss(operation: Record, recovery: Record, until: float) -> bool:
+    return Window(recovery["announced"]["since"].get(operation["owner"], math.inf), until).overlaps(operation)
+
+
 class Exceptions:
     """Answers from the run's events: `fault` (kind, time, done, owners, degraded, and for some kinds tokens, disk,
     snapshot, stopped, announced or damage), `redundant` (time) and `moves` (moves)."""
@@ -231,10 +235,16 @@ class Exceptions:
     def was_announced_lost(self, operation: Record) -> bool:
         """Whether the recovery of a lost quorum has said that this operation may be undone."""
         return any(
-            _has_queue_id(operation, fault["announced"]["queued"])
-            or Window(fault["announced"]["since"].get(operation["owner"], math.inf), fault["stopped"]).overlaps(
-                operation
-            )
+            _has_queue_id(operation, fault["announced"]["queued"]) or _overlaps_loss(operation, fault, fault["stopped"])
+            for fault in self.recoveries
+            if not _has_queue_id(operation, fault["announced"]["copied"])
+        )
+
+    def may_escape_backup(self, move: Record) -> bool:
+        """Whether a message was moved while the backup ran from which its mailbox was then restored."""
+        return any(
+            move["owner"] in fault["announced"]["refilled"]
+            and _overlaps_loss(move, fault, fault["announced"]["backup_ended"])
             for fault in self.recoveries
         )
 

@@ -151,7 +151,7 @@ class Model:
             self._add(operation["to"], token, message["flags"] if known else None, certain)
             if name != "move":
                 self.least_anywhere[token] += certain
-            elif file_removed or united:
+            elif file_removed or united or self.exceptions.may_escape_backup(operation):
                 self.least_anywhere[token] = max(0, self.least_anywhere[token] - 1)
             return
         self.least_anywhere[token] = max(0, self.least_anywhere[token] - 1)

@@ -11,7 +11,7 @@ from tests.torture import archive, lost_quorum, run, schedule, verdict
 from tests.torture.exceptions import Exceptions
 from tests.torture.lab import LabError
 
-TOKEN, BACKUP, CUT = "anna-1", 60, 100
+TOKEN, BACKUP, BACKUP_ENDED, CUT = "anna-1", 60, 80, 100
 
 
 def announcement(is_archived=True):
@@ -25,7 +25,9 @@ def announcement(is_archived=True):
 
 
 def events(seat, is_archived=True):
-    announced = lost_quorum.announced_loss(announcement(is_archived), {"anna": seat}, ["WAITING"], ["UNARCHIVED"])
+    lost = lost_quorum.Spools(messages={"WAITING", "COPIED"}, unarchived={"UNARCHIVED", "COPIED"})
+    surviving = lost_quorum.Spools(messages={"COPIED"}, unarchived={"COPIED"})
+    announced = lost_quorum.announced_loss(announcement(is_archived), {"anna": seat}, lost, surviving, BACKUP_ENDED)
     fault = {"kind": "quorum-lost", "time": CUT, "stopped": CUT, "done": 250, "announced": announced}
     return [{"event": "fault", "owners": [], **fault}, {"event": "redundant", "time": 700}]
 
@@ -46,6 +48,10 @@ def findings(seat, history, inbox):
     return {finding.kind for check in checks for finding in check.findings}
 
 
+def moved(at):
+    return [op("append", 1, to="INBOX"), op("move", at, folder="INBOX", to="Trash")]
+
+
 PURGED = [op("expunge", 2, folder="INBOX"), op("expunge", 3, folder="Recently deleted")]
 
 
@@ -60,6 +66,11 @@ PURGED = [op("expunge", 2, folder="INBOX"), op("expunge", 3, folder="Recently de
         ("kept", [delivery(96)], 2, {"doubled"}),
         ("kept", [delivery(1)], 0, {"lost"}),
         ("kept", [delivery(1, "WAITING")], 0, set()),
+        ("kept", [delivery(1, "COPIED")], 0, {"lost"}),
+        ("restored", [delivery(BACKUP + 1, "COPIED")], 0, {"lost"}),
+        ("restored", moved(BACKUP + 1), 0, set()),
+        ("restored", moved(BACKUP_ENDED + 1), 0, {"lost"}),
+        ("kept", moved(BACKUP + 1), 0, {"lost"}),
         ("restored", [delivery(1), *PURGED], 1, set()),
         ("kept", [delivery(1), *PURGED], 1, {"revived"}),
         ("restored", [op("append", 1, to="INBOX"), *PURGED], 1, {"revived"}),
@@ -75,7 +86,7 @@ def test_only_what_was_announced_is_excused(seat, history, inbox, expected):
 
 @pytest.mark.parametrize(
     ("queue_id", "is_announced", "passes"),
-    [("UNARCHIVED", True, True), ("UNARCHIVED", False, False), ("OTHER", True, False)],
+    [("UNARCHIVED", True, True), ("UNARCHIVED", False, False), ("OTHER", True, False), ("COPIED", True, False)],
 )
 def test_the_archive_may_miss_only_what_waited_on_the_lost_nodes(queue_id, is_announced, passes):
     _summary, problems = archive.judge([delivery(99, queue_id)], [], Exceptions(events("kept", is_announced)))
@@ -98,9 +109,8 @@ def test_the_operator_recovers_and_rebuilds_with_empty_disks(tmp_path, monkeypat
     lab = mock.Mock(output=tmp_path, mailservers=[mock.Mock() for _node in range(3)])
     for number, node in enumerate(lab.mailservers, 1):
         node.name, node.failure_of.return_value = f"mail{number}", ""
-        node.run.side_effect = lambda program, *_, **__: (
-            "ID\n" if program == "find" else '{"recoveries": [{"id": "x"}]}'
-        )
+        answers = {"find": f"ID{number}\n", "runuser": "t\n", "cat": '{"recoveries": [{"id": "x"}]}'}
+        node.run.side_effect = lambda program, *_, answers=answers, **__: answers[program]
     lab.playbook.return_value.wait.return_value = 0
     for name in ("disks", "cut_power"):
         monkeypatch.setattr(lost_quorum, name, mock.Mock())
@@ -115,7 +125,8 @@ def test_the_operator_recovers_and_rebuilds_with_empty_disks(tmp_path, monkeypat
         *(mock.call("rebuild-node", node=name, salvage=True) for name in ("mail1", "mail2")),
     ]
     assert lost_quorum.disks.replace_mail_disk.call_args_list == [mock.call(node) for node in lab.mailservers[:2]]
-    expected = {"since": {"anna": BACKUP}, "refilled": ["anna"], "queued": ["ID"], "unarchived": ["ID"]}
+    expected = {"since": {"anna": BACKUP}, "refilled": ["anna"], "backup_ended": injector.backup_ended}
+    expected |= {"queued": ["ID1", "ID2"], "copied": ["ID3"], "unarchived": ["ID1", "ID2"]}
     assert injector.details["announced"] == expected
     lab.playbook.return_value.wait.return_value = 2
     with pytest.raises(LabError, match=r"rebuild-node\.yml ended with exit code 2"):
