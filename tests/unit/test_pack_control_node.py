@@ -1,12 +1,16 @@
 """The backup of the control node: only the recipients can open it, all is in it, and it is made anew when something has changed."""
 
 import io
+import os
 import subprocess
 import sys
 import tarfile
 
 import pyrage
 import pytest
+
+# Without its capabilities, root is subject to the permissions of files.
+UNPRIVILEGED = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.getuid() == 0 else []
 
 
 @pytest.fixture(name="site")
@@ -23,9 +27,9 @@ def fixture_site(tmp_path):
     return tmp_path
 
 
-def pack(site, keys, *folders):
+def pack(site, keys, *folders, prefix=()):
     done = subprocess.run(
-        [sys.executable, "roles/backup/files/pack-control-node", site / "packed.age", keys, *folders],
+        [*prefix, sys.executable, "roles/backup/files/pack-control-node", site / "packed.age", keys, *folders],
         capture_output=True,
         text=True,
         timeout=60,
@@ -101,3 +105,70 @@ def test_links_work_where_it_is_unpacked(site, tmp_path_factory):
 def test_it_does_not_pack_itself(site):
     keys = str(pyrage.x25519.Identity.generate().to_public())
     assert pack(site, keys, site) == (0, "changed") and pack(site, keys, site) == (0, "")
+
+
+def packed_names(site, identity):
+    with tarfile.open(fileobj=io.BytesIO(pyrage.decrypt((site / "packed.age").read_bytes(), [identity]))) as archive:
+        return {member.name.rpartition("/")[2] for member in archive if not member.issym()}
+
+
+@pytest.mark.parametrize("target", ["home", "home/anna", "home/anna/.ssh"])
+def test_a_link_does_not_give_the_home_directory_to_the_recipients(site, monkeypatch, target):
+    monkeypatch.setenv("HOME", str(site / "home/anna"))
+    (site / "home/anna/.ssh").mkdir(parents=True)
+    (site / "home/anna/.ssh/id_ed25519").write_text("private", encoding="utf-8")
+    (site / "site/link").symlink_to(site / target)
+    identity = pyrage.x25519.Identity.generate()
+    code, said = pack(site, str(identity.to_public()), site / "site")
+    assert packed_names(site, identity) == {"hosts.yml", "directory_reader"}
+    assert code == 0 and f"{site}/site/link: " in said and "home directory" in said
+
+
+def test_a_large_linked_folder_is_named_and_left_out_unless_the_site_names_it(site):
+    for name in ("old-mail", "vars"):
+        (site / name).mkdir()
+        (site / name / f"{name}.yml").touch()
+        (site / "site" / name).symlink_to(site / name)
+    with (site / "old-mail/mbox").open("wb") as file:
+        file.truncate(21_000_000)
+    identity = pyrage.x25519.Identity.generate()
+    code, said = pack(site, str(identity.to_public()), site / "site")
+    assert packed_names(site, identity) == {"hosts.yml", "directory_reader", "vars.yml"}
+    assert code == 0 and f"{site}/site/old-mail: " in said and "20 MB" in said
+    assert pack(site, str(identity.to_public()), site / "site", site / "site/old-mail") == (0, "changed")
+    assert "mbox" in packed_names(site, identity)
+
+
+def test_what_cannot_be_read_is_named_and_stops_nothing(site):
+    (site / "shared/closed").mkdir(parents=True)
+    for name in ("shared/open.yml", "shared/of-root.yml", "shared/closed/x.yml"):
+        (site / name).touch()
+    (site / "site/shared").symlink_to(site / "shared")
+    (site / "site/behind").symlink_to(site / "shared/closed/x.yml")
+    for name in ("shared/of-root.yml", "shared/closed"):
+        (site / name).chmod(0)
+    identity = pyrage.x25519.Identity.generate()
+    try:
+        code, said = pack(site, str(identity.to_public()), site / "site", prefix=UNPRIVILEGED)
+    finally:
+        (site / "shared/closed").chmod(0o700)
+    assert code == 0, said
+    assert packed_names(site, identity) == {"hosts.yml", "directory_reader", "open.yml"}
+    assert all(f"{site}/{name}: " in said for name in ("shared/of-root.yml", "shared/closed", "site/behind"))
+
+
+def test_a_link_upwards_does_not_pack_the_neighbours(site):
+    (site / "secret-of-another-site").touch()
+    (site / "site/up").symlink_to("..")
+    identity = pyrage.x25519.Identity.generate()
+    assert f"{site}/site/up: " in pack(site, str(identity.to_public()), site / "site")[1]
+    assert packed_names(site, identity) == {"hosts.yml", "directory_reader"}
+
+
+def test_an_unreadable_secret_keeps_the_last_archive(site):
+    identity = pyrage.x25519.Identity.generate()
+    pack(site, str(identity.to_public()), site / "site")
+    (site / "site/secrets/directory_reader").chmod(0)
+    code, said = pack(site, str(identity.to_public()), site / "site", prefix=UNPRIVILEGED)
+    assert code == 1 and f"cannot read {site}/site/secrets/directory_reader" in said
+    assert "directory_reader" in packed_names(site, identity)

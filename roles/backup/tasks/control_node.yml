@@ -24,6 +24,14 @@
       become: false
       run_once: true
 
+    - name: Say what is left out
+      mail.ha.show:
+        text: |-
+          NOT in the backup of the control node; copy what the site needs into its inventory:
+          {{ __backup_pack.stderr }}
+      when: __backup_pack.stderr | default('') | length > 0
+      run_once: true
+
     - name: Keep them with the backups
       ansible.builtin.copy:
         src: "{{ __backup_packed }}"
