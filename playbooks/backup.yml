@@ -24,7 +24,18 @@
         name: backup
         tasks_from: control_node
 
-    # One that has begun already counts.
+    # It may have saved the control node's earlier files. `start` joins a running one, whose result is not ours.
+    - name: Wait for a backup that has begun already
+      ansible.builtin.shell: # noqa: command-instead-of-module
+        cmd: >-
+          [ "$(systemctl is-active ha-mail-backup.service)" != activating ]
+          || systemctl start ha-mail-backup.service || true
+      async: 86400
+      poll: 2
+      changed_when: false
+      when: backup_recipients | length > 0 and not ansible_check_mode
+
+    # Without recipients, one that has begun already counts.
     - name: Back up all mail and the directory, which you can watch there with journalctl -fu ha-mail-backup
       ansible.builtin.command: systemctl start ha-mail-backup.service # noqa: command-instead-of-module
       async: 86400
