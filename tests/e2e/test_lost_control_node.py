@@ -44,6 +44,15 @@ PACK = """
           {{ [ansible_playbook_python, program, present ~ '/control-node.tar.age'] + backup_recipients
              + backup_control_node }}
 """
+# What a foreign server gets for a recipient.
+ASK_FOR_RECIPIENT = """
+from mail_user import NAME, VIP, mail_clients, retried
+
+client = retried(lambda: mail_clients.SMTP(VIP, 25, NAME, 60))
+client.ehlo("mx.foreign.test")
+client.mail("shop@foreign.test")
+print(*client.rcpt("anna@alpha.test"))
+"""
 
 
 def remember(name: str, value: object) -> None:
@@ -105,6 +114,11 @@ def authorize_backup_host() -> None:
 def mailboxes(command: str, check: bool = True) -> Result:
     program = ("python3", "mailbox_snapshot.py", command)
     return nodes.run("outside", *program, cwd=FOLDER, env=ENVIRONMENT, check=check, timeout=600)
+
+
+def reply_to_recipient() -> str:
+    program = ("python3", "-c", ASK_FOR_RECIPIENT)
+    return nodes.run("outside", *program, cwd=FOLDER, env=ENVIRONMENT, check=False, timeout=600).output
 
 
 def installed_keys() -> list[str]:
@@ -186,6 +200,7 @@ def restore_too_early() -> None:
     refusal = playbook(NEW.site, command, code=2)
     expect(7, "This host has never got the backups", refusal)
     assert "id_ed25519.pub" in refusal.stdout
+    remember("reply", reply_to_recipient())
 
 
 @without_originals()
@@ -217,6 +232,12 @@ def check_site() -> None:
     expect(8, "FULL STRENGTH", healthy)
 
 
+def compare_replies() -> None:
+    """Senders were told to retry until the restore."""
+    assert recall("reply").startswith("450 b'4.4.3"), recall("reply")
+    assert (reply := reply_to_recipient()).startswith("250 "), reply
+
+
 STEPS = [
     fill_mailboxes,
     back_up,
@@ -227,6 +248,7 @@ STEPS = [
     restore,
     compare_mailboxes,
     check_site,
+    compare_replies,
 ]
 
 

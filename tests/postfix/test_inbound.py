@@ -197,3 +197,14 @@ def test_a_device_relays_without_postscreen(client, sender):
 def test_no_other_client_or_sender_relays(client, sender):
     with pytest.raises(smtplib.SMTPRecipientsRefused, match="Relay access denied"):
         Mail().send(sender, AUTHOR, client=client)
+
+
+def test_a_site_that_waits_for_its_restore_defers_mail():
+    psql = ("psql", "-qXU", "postgres", "-vON_ERROR_STOP=1", "mail", "-c")
+    node.run(*psql, f"UPDATE mail.domains SET enabled = false; INSERT INTO mail.domains VALUES ('{node.PROBE_DOMAIN}')")
+    try:
+        with pytest.raises(smtplib.SMTPRecipientsRefused, match=r"450, b'4\.4\.3"):
+            Mail().send(AUTHOR, "anna@alpha.test", client="198.51.100.16")
+    finally:
+        node.run(*psql, f"DELETE FROM mail.domains WHERE name = '{node.PROBE_DOMAIN}'")
+        node.run(*psql, "UPDATE mail.domains SET enabled = true")

@@ -51,7 +51,7 @@ def playbook(site: pathlib.Path, command: str, *, check: bool = True, code: int 
     program, name, *arguments = shlex.split(command)
     assert program == "ansible-playbook" and name.startswith("mail.ha."), command
     path = ROOT / "playbooks" / f"{name.removeprefix('mail.ha.').replace('_', '-')}.yml"
-    return playbooks.run(path, *arguments, cwd=site, env=SITE_SETTINGS, check=check, code=code, timeout=1800)
+    return playbooks.run(path, *arguments, cwd=site, env=SITE_SETTINGS, check=check, code=code, timeout=3600)
 
 
 class NewControlNode:

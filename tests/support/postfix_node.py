@@ -27,6 +27,7 @@ from . import ROOT, waiting
 from .render import PORTS
 
 SERVICE = "mail.ha.test"
+PROBE_DOMAIN = "probe.nodes.ha.test"
 WORK = pathlib.Path("/var/lib/postfix-test")
 LOG, ARRIVED, STORED = WORK / "log", WORK / "arrived", WORK / "stored"
 UNDELIVERABLE = pathlib.Path("/var/lib/ha-mail-undeliverable")
@@ -36,6 +37,7 @@ INPUTS = {
     "ansible_managed": "test",
     "postfix_hostname": "mail1.nodes.ha.test",
     "postfix_service_name": SERVICE,
+    "postfix_probe_domain": PROBE_DOMAIN,
     "postfix_loadbalancers": [],
     "postfix_seats": [{"name": "seat01", "address": "127.0.0.201"}],
     "postfix_ports": PORTS,

@@ -70,3 +70,4 @@ postfix_submission_processes: 100
 postfix_lmtp_processes: 6
 postfix_smtp_processes: 100
 postfix_import_relay: ""
+postfix_probe_domain: ""

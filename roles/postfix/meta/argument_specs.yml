@@ -24,6 +24,10 @@ argument_specs:
         type: str
         default: ""
         description: The old server as [HOST]:PORT, for the mail of accounts that are being imported.
+      postfix_probe_domain:
+        type: str
+        default: ""
+        description: Mail domain of the probe accounts. While the directory has no other one, mail is deferred.
       postfix_journal:
         type: bool
         description: Whether nothing is accepted without a copy on another mail server, which role queue_journal makes.

@@ -28,10 +28,13 @@ __postfix_route_files:
 __postfix_common_files:
   - src: directory.cf.j2
     dest: directory/outdated.cf
-    what: "A replica that follows no leader may lack new addresses and domains, so it must not refuse any for good."
+    what: >-
+      A replica that follows no leader may lack new addresses and domains, and a directory without a domain may be
+      waiting for its restore. So neither must refuse any for good.
     query: >-
       SELECT '450 4.4.3 This address cannot be verified at present'
-      WHERE '%d' <> '' AND pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)
+      WHERE '%d' <> '' AND (pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)
+      OR NOT EXISTS (SELECT FROM mail.active_domains WHERE name <> '{{ postfix_probe_domain | lower }}'))
   - src: directory.cf.j2
     dest: directory/seats.cf
     what: "The way to an account's seat, if that is at this site. mail.login keeps its plan, unlike a query of a view."

@@ -22,6 +22,7 @@ postfix_health_clients: "{{ groups['monitors'] | default([]) | sort | mail.ha.me
 postfix_submission_recipient_limit: 0
 postfix_journal: "{{ __queue_copied }}"
 postfix_import_relay: "{{ '[%s]:%s' | format(__import_relay, __import_relay_port) if __import_relay else '' }}"
+postfix_probe_domain: "{{ prober_domain }}"
 postfix_relays: "{{ mail_relays | default([], true) }}"
 postfix_devices: "{{ mail_devices | default([], true) | mail.ha.only_keys('addresses', 'senders') }}"
 # As plugins/plugin_utils/_dns/outgoing.py chooses the addresses that get SPF and PTR records.
