@@ -16,7 +16,7 @@
           with the path of each one's inventory. See docs/disaster-recovery.md.
         quiet: true
 
-    # Other secrets or another list of sites would only show when the databases refuse each other.
+    # A difference would only show when the databases refuse each other, or when mail fails after a switch.
     - name: Check that inventory, and that both agree
       ansible.builtin.include_tasks:
         file: tasks/run-playbook.yml

@@ -16,4 +16,5 @@
         quiet: true
       vars:
         __sites_differing: >-
-          {{ __sites_shared | dict2items | difference(__sites_expected.shared | dict2items) | map(attribute='key') | list }}
+          {{ __sites_shared | dict2items | difference(__sites_expected.shared | dict2items) | map(attribute='key')
+             | intersect(__sites_expected.shared) | sort }}

@@ -14,14 +14,23 @@ __witness_members: >-
      | map('mail.ha.named_addresses', mail_internal_domain) | map('first') | list
      + {mail_witness.name: mail_witness.address} | mail.ha.named_addresses(mail_internal_domain)
      if __witnessed else [] }}
-# Digests of what both inventories must have in common.
-__sites_shared:
+# What both inventories must have in common.
+__sites_shared: "{{ __sites_shared_always | combine(__sites_shared_internet if __internet else {}) }}"
+__sites_shared_always:
   mail_sites: "{{ mail_sites | default([]) | to_json(sort_keys=true) | hash('sha256') }}"
   mail_witness: "{{ mail_witness | default({}, true) | to_json(sort_keys=true) | hash('sha256') }}"
   mail_secrets_dir: "{{ mail_secrets_dir | expanduser | realpath | hash('sha256') }}"
   mail_internal_domain: "{{ mail_internal_domain | hash('sha256') }}"
   mail_service_name: "{{ mail_service_name | hash('sha256') }}"
   mail_objectives: "{{ __objectives.objectives | to_json(sort_keys=true) | hash('sha256') }}"
+  mail_internet: "{{ __internet }}"
+# One set of DKIM and TLSA records serves both sites, and either may get the bounce of a forward.
+__sites_shared_internet:
+  mail_dkim_selectors: "{{ rspamd_dkim_selectors | sort }}"
+  postsrsd_generation: "{{ hostvars[groups['mailservers'] | first].postsrsd_generation | default(1) | int }}"
+  mail_acme: "{{ __acme }}"
+  mail_acme_key_number: "{{ __acme_key_number if __acme_service else 1 }}"
+  mail_service_certificate_file: "{{ __acme and not __acme_service }}"
 
 # For the removal of a site or the witness, which asks the nodes what they have, because the inventory may have changed.
 __site_program: "{{ __site_root | default('') }}/usr/local/lib/ha-mail/site"
