@@ -89,6 +89,8 @@ class Clusters(Sites):
             publish_dns(active)
         else:
             self.switch_as_planned(active)
+            # A ledger starts only if all addresses answer, and a power cut needs a site that can lose a node.
+            self.wait_until_healthy(self.other(active), active)
 
     def _directories(self, site: Site) -> dict[Node, dict[str, object]]:
         statuses = {status["node"]: status for status in self.statuses()}
