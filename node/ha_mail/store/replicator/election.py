@@ -54,6 +54,8 @@ class Role(enum.StrEnum):
 
 SERVING = (Role.PRIMARY, Role.SUSPECT)
 SENDING = (Role.PRIMARY, Role.CLOSING)
+# A suspect confirms copies only at the other site, and only as the last node of its own (far_witness.py).
+CONFIRMING = (*SENDING, Role.SUSPECT)
 RECEIVING = (Role.REPLICA, Role.PROMOTING)
 CLAIMING = (Role.STARTING, Role.PRIMARY, Role.CLOSING)
 
@@ -182,7 +184,7 @@ def _follow_epoch(state: State, inputs: Inputs) -> State:
 def _update_filled(state: State, inputs: Inputs) -> State:
     others = [inputs.views.get(name) for name in inputs.other_holders()]
     for view in inputs.views.values():
-        if view.state.epoch == state.epoch and view.state.role in SENDING and inputs.keeper:
+        if view.state.epoch == state.epoch and view.state.role in CONFIRMING and inputs.keeper:
             state = replace(state, complete_until=max(state.complete_until, view.complete_until))
             if view.confirms_us:
                 state = replace(state, filled=True, confirmed_at=inputs.now)

@@ -1,7 +1,7 @@
 """The other site, for the replicator: what this node may do, which far nodes it listens to, and the bandwidth limit.
 
-The active site's primaries sync to the passive site's holders as to additional copies. Far nodes are never witnesses,
-and never take part in an election.
+The active site's primaries sync to the passive site's holders as to additional copies. Far nodes never take part in an
+election, not even as witnesses.
 """
 
 from __future__ import annotations

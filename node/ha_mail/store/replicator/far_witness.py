@@ -1,7 +1,11 @@
 """The other site as a witness for the last running node of this one.
 
 A primary that reaches no neighbour goes on serving, but sends nothing, because it may be the one that is cut off. If
-the other site hears this node and none of its neighbours, they are down, and that site has the only other copy.
+the other site hears this node and none of its neighbours, they are probably down, and that site has the only other
+copy. The node then syncs to it.
+
+It remains a suspect and begins no epoch. The neighbours may be cut off from both and have a new primary, which has to
+outrank this node at the other site too.
 """
 
 from __future__ import annotations
@@ -29,10 +33,7 @@ class FarWitness:
                 self._unheard_since = max(self._unheard_since, asked_at)
             self._asked_at = max(self._asked_at, asked_at)
 
-    def witnessed_at(self, now: float) -> float | None:
-        """When the other site last confirmed that this node is alone; None unless it has done so for long enough."""
+    def is_alone(self, now: float) -> bool:
+        """Whether the other site has heard only this node for long enough, and still does."""
         with self._lock:
-            is_alone = (
-                now - self._asked_at < MAX_GAP_SECONDS and self._asked_at - self._unheard_since >= UNHEARD_SECONDS
-            )
-            return self._asked_at if is_alone else None
+            return now - self._asked_at < MAX_GAP_SECONDS and self._asked_at - self._unheard_since >= UNHEARD_SECONDS

@@ -103,7 +103,10 @@ class Link:
         ready = {
             seat
             for seat in owed
-            if up and states[seat].role in SENDING and seat in theirs and theirs[seat].epoch == states[seat].epoch
+            if up
+            and self._table.may_send(seat, states[seat], self.member.far)
+            and seat in theirs
+            and theirs[seat].epoch == states[seat].epoch
         }
         # In every tick, because a hook that was delayed may queue its change after the seat has left.
         jobs = self.queue.jobs()

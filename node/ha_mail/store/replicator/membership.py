@@ -156,7 +156,8 @@ class Membership:
                 for other in self._near
                 if other is not member and not other.is_direct(asked_at, 1.5 * HEARTBEAT_SECONDS)
             ]
-            if member.far and len(relay) < len(self._near):
+            reaches_no_neighbour = len(relay) == len(self._near)
+            if member.far and not reaches_no_neighbour:
                 relay = []
             try:
                 answer = client.call(
@@ -171,7 +172,7 @@ class Membership:
                 self._record(member, answer["report"], member.answered_at, asked_at)
                 self.lost.note_answer(member.name)
                 if member.far:
-                    self.far_witness.note(asked_at, bool(relay) and not answer["relayed"])
+                    self.far_witness.note(asked_at, reaches_no_neighbour and not answer["relayed"])
                 else:
                     for name, (report, age) in answer["relayed"].items():
                         self._record(self.members[name], report, asked_at - age, asked_at - age)

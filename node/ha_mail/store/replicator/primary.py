@@ -117,7 +117,7 @@ class Primary:
         """Ask another copy of a mailbox, as its primary."""
         operation, arguments, contents = request
         state = self.table.states[seat]
-        if state.role not in SENDING:
+        if not self.table.may_send(seat, state, link.member.far):
             raise wire.Unavailable(f"{self.settings.node} is not the primary of {seat}")
         envelope = {"operation": operation, "mailbox": mailbox, "seat": seat, "epoch": state.epoch}
         reply = link.member.client.call("mailbox", envelope | arguments, contents)
@@ -145,7 +145,7 @@ class Primary:
     def syncing(self, mailbox: str, seat: str, peer: str) -> Iterator[Sync]:
         """A sync that is ready to run."""
         with self.store.use(mailbox) as copy:
-            # A suspect sends nothing, but has to record what the peer has confirmed, or the next sync is a comparison.
+            # A suspect too has to record what the peer has confirmed, or the next sync is a comparison.
             roles = (*SENDING, Role.SUSPECT)
             host = Host(
                 lambda: self._prepare(copy, seat, roles),

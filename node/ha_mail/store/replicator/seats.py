@@ -110,14 +110,27 @@ class Seats:
             )
         return state
 
-    def _far_witnessed_at(self, seat: str, now: float) -> float | None:
-        """The other site only lets a primary go on. A promotion could replace its copy with an older one."""
-        state = self.table.states[seat]
-        if self.connected or state.role not in SERVING:
-            return None
+    def _is_alone(self, seat: str, state: State, now: float) -> bool:
+        """Whether this node is a suspect, and the other site knows neither a neighbour of it nor a later primary."""
+        if self.connected or state.role is not Role.SUSPECT or not self.membership.far_witness.is_alone(now):
+            return False
         members = self.membership.members
         epochs = [theirs.epoch for name in self.settings.far if (theirs := members[name].states.get(seat))]
-        return self.membership.far_witness.witnessed_at(now) if epochs and max(epochs) <= state.epoch else None
+        return bool(epochs) and max(epochs) <= state.epoch
+
+    def _follow_far_witness(self, now: float) -> None:
+        states = self.table.states
+        alone = frozenset(seat for seat, state in states.items() if self._is_alone(seat, state, now))
+        for seat in alone - self.table.alone:
+            log.notice(f"{seat}: the other site hears no other mail server of this one, so syncs to it resume")
+            # The other holder may have served for a moment, and the far copy is about to count as complete.
+            self._request_replay(f"{int(time.time() * 1000)}.{self.settings.node}", seat, states[seat])
+        self.table.alone = alone
+
+    def _request_replay(self, name: str, seat: str, state: State) -> None:
+        # Each node dates its copies by its own clock, which is behind after a virtual machine was paused.
+        clocks = self.membership.clocks()
+        self._replays.add(name, seat, state.complete_until - (max(clocks) - min(clocks)), until=max(clocks))
 
     def inputs(self, seat: str, now: float) -> Inputs:
         """What this node knows about a seat."""
@@ -143,7 +156,6 @@ class Seats:
         sending = self.table.states[seat].role in SENDING
         in_sync = frozenset(name for name, link in links.items() if sending and link.is_in_sync(seat))
         closed = self.table.states[seat].role is Role.CLOSING and seat not in self.table.draining
-        far_witnessed_at = self._far_witnessed_at(seat, now)
         return Inputs(
             node=settings.node,
             holders=holders,
@@ -153,8 +165,8 @@ class Seats:
             silent=contact.silent.intersection(holders),
             master_since=master_since,
             healthy=vrrp in ("MASTER", "BACKUP") or now - self._booted_at < STARTUP_SECONDS,
-            connected=self.connected or far_witnessed_at is not None,
-            witnessed_at=contact.witnessed_at if far_witnessed_at is None else far_witnessed_at,
+            connected=self.connected,
+            witnessed_at=contact.witnessed_at,
             informed_at=contact.informed_at,
             delay_seconds=delay_seconds,
             booting=now - self._booted_at < settings.boot_wait_seconds
@@ -259,6 +271,7 @@ class Seats:
             files.replace(f"{self.settings.copies}/{ELECTING}", f"{int(not self._steady)}\n")
         for seat, state in after.items():
             self._carry_out(seat, before[seat], state, seat in awaiting_restore)
+        self._follow_far_witness(now)
         for link in self.links.values():
             link.update(now)
         if self.site.standing is Standing.FOLLOWING:
@@ -275,10 +288,7 @@ class Seats:
             self.forced_until.pop(seat, None)
         unplanned = new.floor != old.floor or old.role is Role.SUSPECT
         if new.own and new.epoch != old.epoch and unplanned and old.epoch != NO_EPOCH and not awaits_restore:
-            # Each node dates its copies by its own clock, which is behind after a virtual machine was paused.
-            clocks = self.membership.clocks()
-            since = old.complete_until - (max(clocks) - min(clocks))
-            self._replays.add(f"{new.epoch[0]}.{new.epoch[1]}", seat, since, until=max(clocks))
+            self._request_replay(f"{new.epoch[0]}.{new.epoch[1]}", seat, old)
         if (new.epoch, new.filled, new.promotions) != (old.epoch, old.filled, old.promotions):
             self._save_now.set()
         tracked = self.settings.node in self.settings.seats[seat] or self._vrrp[seat][0]
@@ -317,7 +327,7 @@ class Seats:
         copies = {
             seat: {name: copy for name, link in self.links.items() if (copy := link.confirmation(seat))}
             for seat, state in self.table.states.items()
-            if state.role in SENDING
+            if self.table.may_send(seat, state, far=True)
         }
         shape = (
             [

@@ -12,7 +12,7 @@ from typing import Any
 
 from ha_mail import files
 from ha_mail.store.replicator import disk
-from ha_mail.store.replicator.election import RECEIVING, SENDING, State
+from ha_mail.store.replicator.election import CONFIRMING, RECEIVING, State
 from ha_mail.store.replicator.link import Link
 from ha_mail.store.replicator.membership import Member
 
@@ -55,7 +55,7 @@ class StaleCopies:
                     process == instance
                     and ours
                     and theirs
-                    and (ours.role in RECEIVING and theirs.role in SENDING and theirs.epoch == ours.epoch)
+                    and (ours.role in RECEIVING and theirs.role in CONFIRMING and theirs.epoch == ours.epoch)
                     and until >= self._seats.get(seat, [0])[0]
                 ):
                     self._seats = self._seats | {seat: [until, mailboxes]}
