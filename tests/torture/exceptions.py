@@ -268,15 +268,6 @@ class Exceptions:
             if fault["kind"] == "site-destroyed"
         )
 
-    def copy_was_left(self, refused: Record) -> bool:
-        """Whether a site died before it could withdraw the far copy of a message that it had just deferred."""
-        return "No second copy" in refused.get("answer", "") and any(
-            Window(stopped, fault["done"]).overlaps(refused, ASYNC_SECONDS)
-            for window in self.windows
-            for fault in window.faults
-            if fault["kind"] == "site-dying" and (stopped := fault.get("stopped"))
-        )
-
     def may_run_late(self, operation: Record) -> bool:
         """Whether a command may have waited on a cut line or a stalled node, and run after later ones."""
         return operation["outcome"] == "unknown" and any(delay.overlaps(operation) for delay in self.delays)

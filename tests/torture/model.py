@@ -54,7 +54,7 @@ class Model:
     def apply(self, operation: Record) -> None:
         """Take one record of the history into account."""
         name = operation["op"]
-        if name == "deliver" and operation["outcome"] == "refused" and not self.exceptions.copy_was_left(operation):
+        if name == "deliver" and operation["outcome"] == "refused":
             return
         if name not in ("read", "pop3-read"):
             for message in operation.get("messages", []):

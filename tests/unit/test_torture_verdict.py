@@ -331,23 +331,6 @@ def test_a_destroyed_site_takes_only_its_last_imap_changes_with_it(name, at, inb
     assert kinds([STORED, op(name, at, N, to="INBOX")], view({"INBOX": inbox}), events) == expected
 
 
-@pytest.mark.parametrize(
-    ("at", "answer", "inbox", "expected"),
-    [
-        (103.5, "451 4.3.0 No second copy", [M], set()),
-        (103.5, "451 4.3.0 No second copy", [M, N], set()),
-        (103.5, "451 4.3.0 No second copy", [M, N, N], {"doubled"}),
-        (101, "451 4.3.0 No second copy", [M, N], {"unexpected"}),
-        (103.5, "550 5.1.1 User unknown", [M, N], {"unexpected"}),
-    ],
-)
-def test_the_last_node_of_a_site_may_leave_the_copy_of_deferred_mail(at, answer, inbox, expected):
-    events = window("site-dying")
-    events[1] |= {"stopped": 104, "done": 105}
-    deferred = op("deliver", at, N, to="INBOX") | {"outcome": "refused", "answer": answer, "error": answer}
-    assert kinds([STORED, deferred], view({"INBOX": inbox}), events) == expected
-
-
 @pytest.mark.parametrize(("folders", "expected"), [({"INBOX": [M]}, set()), ({"Sent": [M]}, set()), ({}, {"lost"})])
 def test_a_delivery_survives_a_move_that_was_destroyed(folders, expected):
     history = [op("deliver", 97, M, to="INBOX"), op("move", 99, M, folder="INBOX", to="Sent")]

@@ -19,6 +19,7 @@ from ha_mail.postfix.journal.departures import Departures
 from ha_mail.postfix.journal.directory import account_of
 from ha_mail.postfix.journal.kept import PIECE, Kept
 from ha_mail.postfix.journal.links import Context, Link
+from ha_mail.postfix.journal.postfix_log import REMOVED, REST
 from ha_mail.postfix.journal.queue_file import Owners
 from ha_mail.postfix.journal.settings import Member, Settings
 
@@ -210,21 +211,27 @@ class Copies:
         self.departures.watch(name, path)
         near_name, far_name = self._copy(name, path, arriving=True, near=True)
         accepted = self._has_enough_copies(name, state, near_name, far_name)
-        return self._settle_archive(name, accepted, (near_name, far_name)) if self.settings.archive else accepted
+        if accepted and (not self.settings.archive or self._keep_for_archive(name)):
+            return True
+        self._withdraw(name, (near_name, far_name))
+        return False
 
-    def _settle_archive(self, name: str, accepted: bool, holders: tuple[str, str]) -> bool:
-        """Keep an accepted message for the archive, or withdraw a refused one -> whether it is still accepted."""
-        if accepted:
-            try:
-                self.spool.add(self.queue, name, "accepted")
-                return True
-            except OSError as error:
-                print(f"<3>{name} is deferred: it cannot be kept for the archive: {error}", flush=True)
+    def _keep_for_archive(self, name: str) -> bool:
+        try:
+            self.spool.add(self.queue, name, "accepted")
+        except OSError as error:
+            print(f"<3>{name} is deferred: it cannot be kept for the archive: {error}", flush=True)
+            return False
+        return True
+
+    def _withdraw(self, name: str, holders: tuple[str, str]) -> None:
+        """Before the sender is told to retry. If this node were lost first, a replay would deliver the message too."""
         for peer in self.peers + self.far_peers:
             if peer.member.name in holders:
                 with contextlib.suppress(Away):
-                    peer.announce(f"/refused/{self.queue}", {name: {}})
-        return False
+                    if self.settings.archive:
+                        peer.announce(f"/refused/{self.queue}", {name: {}})
+                    peer.announce(f"/excluded/{self.queue}", {name: {REST: REMOVED}})
 
     def _has_enough_copies(self, name: str, state: site.State | None, near_name: str, far_name: str) -> bool:
         if state and state.standby and not far_name:
