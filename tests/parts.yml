@@ -36,6 +36,8 @@ labs:
     environment: {LAB: site-faults-test, LAYOUT: two-sites, MONITORING: "0", QUICK: "1"}
     make: lab/make-lab
     snapshots: true
+  # Two sites of three machines each, with Internet mail.
+  two-clusters: {environment: {LAB: two-clusters-test, LAYOUT: two-clusters}, make: lab/make-lab, snapshots: true}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
   # A firewall pair with a host on each side.
@@ -109,7 +111,8 @@ areas:
   etcd: ['plugins/*/etcd*']
   lost_quorum: ['playbooks/recover?quorum.yml', 'playbooks/_recover_*', playbooks/_rebuild_lost.yml,
                 playbooks/tasks/readmit-node.yml, playbooks/tasks/recover-seats.yml, playbooks/tasks/return-seats.yml,
-                playbooks/tasks/share-unrestored-seats.yml,
+                playbooks/tasks/share-unrestored-seats.yml, 'playbooks/tasks/recover-site*',
+                playbooks/tasks/read-lost-messages.yml,
                 'plugins/*/quorum_plan.py', 'plugins/*/surviv*', 'plugins/*/mail_recovery.py', node/bin/lost-nodes,
                 'node/ha_mail/*/lost_*', node/ha_mail/cluster/recoveries.py]
   postgresql: [node/ha_mail/etcd.py,
@@ -845,6 +848,19 @@ parts:
     covers: *lost_quorum
     alters: true
     lab: one-site
+  lost-control-node:
+    run: >-
+      (command -v restic && command -v age || apt-get -qq install -y --no-install-recommends restic age) &&
+      lab/enter pytest -vsx tests/e2e/test_lost_control_node.py
+    covers: [backup, playbooks/restore.yml, playbooks/backup.yml, tests/e2e/outside/mailbox_snapshot.py]
+    reads: [docs/lost-control-node.md]
+    alters: true
+    lab: one-site
+  torture-lost-quorum:
+    run: lab/enter python -m tests.torture --seed 2 --minutes 0 --faults quorum-lost
+    covers: *lost_quorum
+    alters: true
+    lab: one-site
 
   # ---- three rented machines ----
   role-overlay: {run: lab/enter molecule verify -s overlay, covers: [wiring, overlay, host_firewall], lab: hoster}
@@ -908,6 +924,12 @@ parts:
     covers: &site_faults [site_agent, replicator, queue_journal, 'tests/torture/site*', tests/torture/probe.py]
     alters: true
     lab: two-sites
+  # Leaves one machine of site_a.
+  lost-quorum-and-site:
+    run: lab/enter pytest -qs tests/e2e/test_lost_quorum_and_site.py
+    covers: [lost_quorum, site_agent]
+    alters: true
+    lab: two-sites
   # These add the witness to the lab, so parts that expect none belong above them.
   site-dying:
     run: >-
@@ -967,6 +989,24 @@ parts:
     covers: ['playbooks/drill-site*', plugins/plugin_utils/_reports/drill_site.py, ledger/sites.py]
     alters: true
     lab: site-faults
+
+  # ---- two full clusters with Internet mail ----
+  two-clusters:
+    run: lab/make-lab
+    covers: ['tests/layouts/two-clusters/*', lab/make-lab, lab/templates/internet.yml.j2, playbooks/add-site.yml]
+    lab: two-clusters
+    makes: true
+  # Leaves site_b active.
+  internet-across-switch:
+    run: lab/enter pytest -qs tests/e2e/test_two_clusters.py -k 'not power'
+    covers: [site_agent, acme, postsrsd, rspamd, dns_check]
+    alters: true
+    lab: two-clusters
+  two-clusters-power-loss:
+    run: lab/enter pytest -qs tests/e2e/test_two_clusters.py -k power
+    covers: [site_agent, postgresql, replicator, queue_journal]
+    alters: true
+    lab: two-clusters
 
   # ---- a site with another layout: from bare nodes to the service as seen from outside ----
   layout-split:
