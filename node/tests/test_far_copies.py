@@ -111,7 +111,7 @@ def test_whether_mail_is_accepted_without_a_far_copy(tmp_path, *, mode, standby,
     settings = journal_settings.Settings(
         "a", "", 0, (), (), 0, 900, 0, far_required=required, site_state=path, folder=tmp_path, postfix=tmp_path
     )
-    peer = types.SimpleNamespace(known=path)
+    peer = types.SimpleNamespace(known=path, member=types.SimpleNamespace(name="silent"))
     copies = peers.Copies(settings, [peer] * neighbours, dict, [peer])
     copies._copy = lambda *_arguments, **_options: ("neighbour" * neighbours, "")
     assert copies.accept("4dAAAAAA") == accepted

@@ -467,6 +467,21 @@ def test_mail_that_was_refused_for_lack_of_a_far_copy_is_no_loss(pair):
     assert (pair.promised(), pair.uncopied()) == (pair.now, 0)
 
 
+def test_the_far_copy_of_deferred_mail_is_gone_before_the_sender_is_answered(pair):
+    def far_copies():
+        return [path.name for name in STANDBY for path in pathlib.Path(pair.settings[name].folder).glob("copies/*/4*")]
+
+    pair.catch_up()
+    pair.accept()
+    accepted = far_copies()
+    assert len(accepted) == 1
+    pair.unreachable |= {peer.name for peer in pair.ours.peers}
+    path = pathlib.Path(pair.ours.postfix, "incoming", "4fBcDf0000z1")
+    path.write_bytes(written("s@x.test", [("r@y.test", "")], [b"hi"]))
+    assert not pair.copies.accept(path.name)
+    assert far_copies() == accepted
+
+
 def test_a_single_machine_does_not_offer_its_whole_queue_to_a_full_standby_in_each_round(pair, monkeypatch):
     pair.ours = dataclasses.replace(pair.ours, peers=())
     pair.restart()
