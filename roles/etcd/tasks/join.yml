@@ -19,6 +19,19 @@
       If most of them are permanently lost, run mail.ha.recover_quorum first.
     quiet: true
 
+- name: Check that no other member is still joining
+  ansible.builtin.assert:
+    that: __etcd_learners | length == 0
+    fail_msg: >-
+      {{ inventory_hostname }} cannot join etcd, because {{ __etcd_learners | join(', ') }} has joined and has no vote yet;
+      etcd takes one new member at a time. Repeat the run that was adding or rebuilding that node, and then this one.
+    quiet: true
+  vars:
+    __etcd_learners: >-
+      {{ (__etcd_list.stdout | from_json).members | selectattr('isLearner', 'defined') | selectattr('isLearner')
+         | rejectattr('peerURLs', 'contains', __etcd_peer_url) | map(attribute='peerURLs') | map('first')
+         | map('urlsplit', 'hostname') }}
+
 - name: Remove the entry of the lost member
   ansible.builtin.command:
     argv: [etcdctl, member, remove, "{{ '%x' % (item.ID | default(0) | int) }}"]
@@ -53,6 +66,8 @@
 
 - name: Promote the new member
   ansible.builtin.include_tasks: promote.yml
+  # It answers only when it has published its name, which can take several attempts of 7 s.
+  vars: {__etcd_rank_retries: 15}
 
 # So that the next one meets a complete cluster. A learner refuses this request.
 - name: Wait until the new member votes

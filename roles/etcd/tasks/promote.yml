@@ -6,9 +6,9 @@
   changed_when: false
   check_mode: false
   register: __etcd_rank
-  retries: 15
+  retries: "{{ __etcd_rank_retries | default(1) }}"
   delay: 2
-  until: __etcd_rank is succeeded
+  until: __etcd_rank.rc == 0
   failed_when: false # a member without a quorum says nothing, and the health check tells why
 
 # Refused until it has caught up.
