@@ -233,9 +233,11 @@ def check_site() -> None:
 
 
 def compare_replies() -> None:
-    """Senders were told to retry until the restore."""
+    """Senders were told to retry until the restore, and none is rejected afterwards."""
     assert recall("reply").startswith("450 b'4.4.3"), recall("reply")
-    assert (reply := reply_to_recipient()).startswith("250 "), reply
+    # The smtpd process that gave that reply repeats it until it exits.
+    reply = wait_for_value(reply_to_recipient, lambda reply: not reply.startswith("450 b'4.4.3"), 300)
+    assert reply.startswith("250 "), reply
 
 
 STEPS = [

@@ -3,6 +3,7 @@
 import email
 import pathlib
 import smtplib
+import socket
 
 import pytest
 
@@ -208,3 +209,21 @@ def test_a_site_that_waits_for_its_restore_defers_mail():
     finally:
         node.run(*psql, f"DELETE FROM mail.domains WHERE name = '{node.PROBE_DOMAIN}'")
         node.run(*psql, "UPDATE mail.domains SET enabled = true")
+
+
+def test_a_process_that_saw_an_address_before_its_domain_does_not_reject_it():
+    psql = ("psql", "-qXU", "postgres", "-vON_ERROR_STOP=1", "mail", "-c")
+    with smtplib.SMTP(local_hostname="client.far.test") as session:
+        session.sock = socket.create_connection(("127.0.0.1", PORTS["proxied_smtp"]), 60)
+        session.send("PROXY TCP4 198.51.100.17 192.0.2.101 40000 25\r\n")
+        session.getreply()
+        session.ehlo()
+        session.mail(AUTHOR)
+        assert session.rcpt("postmaster@new.test")[0] == 554
+        node.run(*psql, "INSERT INTO mail.domains VALUES ('new.test')")
+        try:
+            assert session.rcpt("postmaster@new.test")[0] == 450
+            assert session.rcpt("anna%far.test@new.test")[0] == 554
+            assert session.rcpt("anna@sub.new.test")[0] == 554
+        finally:
+            node.run(*psql, "DELETE FROM mail.domains WHERE name = 'new.test'")
