@@ -44,4 +44,4 @@ def test_the_dns_records_of_both_inventories_differ_only_in_their_own_nodes(lab)
     assert all(name.endswith((".nodes.ha.test", ".in-addr.arpa")) for name, _type in first.keys() ^ second.keys())
     assert first["beta.test", "MX"] == {"10 mx-a.ha.test.", "20 mx-b.ha.test."}
     (spf,) = first["mail.ha.test", "TXT"]
-    assert spf.count("ip4:") == 6
+    assert spf.count("ip4:") == 4

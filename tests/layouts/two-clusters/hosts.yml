@@ -1,4 +1,5 @@
 # Two sites of three machines each, 30 ms apart, with Internet mail. The second one is in site_b/hosts.yml.
+# Each site can lose any machine. The third one is only a database: six mail servers fill two cores without any user.
 #   make lab LAYOUT=two-clusters
 # What is the same as in the lab comes from there: lab/enter names inventories/lab/shared.yml first.
 all:
@@ -11,9 +12,9 @@ all:
       vars:
         lab_routes: ["{{ lab_range }} via {{ lab_dmz_prefix }}.2"]
     loadbalancers:
-      hosts: {mail1: {}, mail2: {}, mail3: {}}
+      hosts: {mail1: {}, mail2: {}}
     mailservers:
-      hosts: {mail1: {}, mail2: {}, mail3: {}}
+      hosts: {mail1: {}, mail2: {}}
     databases:
       hosts: {mail1: {}, mail2: {}, mail3: {}}
     monitors:

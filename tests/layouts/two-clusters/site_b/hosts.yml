@@ -9,9 +9,9 @@ all:
       vars:
         lab_routes: ["{{ lab_range }} via {{ lab_rent1_prefix }}.2"]
     loadbalancers:
-      hosts: {far1: {}, far2: {}, far3: {}}
+      hosts: {far1: {}, far2: {}}
     mailservers:
-      hosts: {far1: {}, far2: {}, far3: {}}
+      hosts: {far1: {}, far2: {}}
     databases:
       hosts: {far1: {}, far2: {}, far3: {}}
     monitors:

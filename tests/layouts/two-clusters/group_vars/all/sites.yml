@@ -2,8 +2,12 @@
 # There is no mail_site_dns, because the lab's signed root takes no updates: after a switch, the tests move the name.
 mail_sites: "{{ __lab_sites }}"
 mail_internet: true
-# Six nodes with a spam filter leave no CPU time for it.
+# Six nodes leave no CPU time for it.
 mail_monitoring: false
+# The lab's, but two mail servers cannot promise a copy of each message while one of them is down.
+mail_objectives:
+  rto: {smtp: 3, submission: 3, imap: 5, directory_write: 30, site: 900}
+  rpo: {queue: 3600, mailbox: 5, directory: 0, site: returns_with_site}
 mail_secrets_dir: "{{ __lab_layout }}/secrets/{{ lab_name }}"
 mail_firewall: {zones: []}
 
@@ -22,22 +26,26 @@ __lab_sites:
   - name: site_a
     inventory: ["{{ __lab_shared_inventory }}", "{{ __lab_layout }}/hosts.yml"]
     mx_name: mx-a.ha.test
-    mailservers: &site_a_nodes
+    mailservers:
+      mail1: "{{ lab_dmz_prefix }}.21"
+      mail2: "{{ lab_dmz_prefix }}.22"
+    databases:
       mail1: "{{ lab_dmz_prefix }}.21"
       mail2: "{{ lab_dmz_prefix }}.22"
       mail3: "{{ lab_dmz_prefix }}.23"
-    databases: *site_a_nodes
     client_addresses: ["{{ lab_dmz_prefix }}.101", "{{ lab_dmz_prefix }}.102"]
-    outgoing_addresses: ["{{ lab_dmz_prefix }}.21", "{{ lab_dmz_prefix }}.22", "{{ lab_dmz_prefix }}.23"]
+    outgoing_addresses: ["{{ lab_dmz_prefix }}.21", "{{ lab_dmz_prefix }}.22"]
     seats: "{{ dict(__lab_seat_names | zip([lab_dmz_prefix] | product(range(201, 213)) | map('join', '.'))) }}"
   - name: site_b
     inventory: ["{{ __lab_shared_inventory }}", "{{ __lab_layout }}/site_b/hosts.yml"]
     mx_name: mx-b.ha.test
-    mailservers: &site_b_nodes
+    mailservers:
+      far1: "{{ lab_rent1_prefix }}.61"
+      far2: "{{ lab_rent1_prefix }}.62"
+    databases:
       far1: "{{ lab_rent1_prefix }}.61"
       far2: "{{ lab_rent1_prefix }}.62"
       far3: "{{ lab_rent1_prefix }}.63"
-    databases: *site_b_nodes
     client_addresses: ["{{ lab_rent1_prefix }}.101", "{{ lab_rent1_prefix }}.102"]
-    outgoing_addresses: ["{{ lab_rent1_prefix }}.61", "{{ lab_rent1_prefix }}.62", "{{ lab_rent1_prefix }}.63"]
+    outgoing_addresses: ["{{ lab_rent1_prefix }}.61", "{{ lab_rent1_prefix }}.62"]
     seats: "{{ dict(__lab_seat_names | zip([lab_rent1_prefix] | product(range(201, 213)) | map('join', '.'))) }}"
