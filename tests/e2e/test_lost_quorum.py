@@ -63,6 +63,18 @@ def dismiss_interrupted_messages() -> None:
         nodes.run(SURVIVOR, journal, "dismiss", os.path.basename(path))
 
 
+def etcdctl(node: str, arguments: str) -> Any:
+    return json.loads(nodes.shell(node, f"set -a; . /etc/ha-mail/etcd.env; etcdctl -w json {arguments}").stdout)
+
+
+def assert_same_revisions() -> None:
+    """Otherwise a write that compares a revision, as Patroni's do, would succeed on some members only."""
+    written = etcdctl(SURVIVOR, "put /lost-quorum-test x")["header"]["revision"]
+    found = {node: etcdctl(node, "get /lost-quorum-test")["kvs"][0]["mod_revision"] for node in LOST}
+    etcdctl(SURVIVOR, "del /lost-quorum-test")
+    assert found == dict.fromkeys(LOST, written)
+
+
 def assert_only_announced_loss(report: dict[str, Any], seats: dict[str, str], cut: float) -> None:
     newest = max((ROOT / ".cache/recoveries").glob("*.json"), key=lambda path: path.stat().st_mtime)
     announced = json.loads(newest.read_text(encoding="utf-8"))["mail"]
@@ -166,3 +178,4 @@ def test_second_rebuild(mail: LostSeats, disk: str) -> None:
         assert nodes.on(node, "/usr/local/lib/ha-mail/lost-nodes", "status", strip=True) == "healthy"
     assert "ha_mail_lost_nodes" not in nodes.on(SURVIVOR, "nft", "list", "tables")
     mail.check_redundant(disk == "salvaged")
+    assert_same_revisions()

@@ -12,11 +12,14 @@
 
 # In a transient unit, so that no interruption can leave the option where a later start would find it.
 # The unit is ready once the new membership is committed.
+# After a power cut, etcd 3.5.16 drops its last write from the log and keeps it in the database. A member that replayed
+# that log would have other revisions for good. After a snapshot, members that join get the database instead.
 - name: Force a new cluster
   ansible.builtin.shell: |
     systemd-run --quiet --collect --unit=ha-mail-etcd-force --uid=etcd --service-type=notify \
       --property=EnvironmentFile=/etc/ha-mail/etcd.env --property=RuntimeMaxSec=10 \
-      --property=TimeoutStartSec={{ etcd_health_timeout | int }} /usr/bin/etcd --force-new-cluster
+      --property=TimeoutStartSec={{ etcd_health_timeout | int }} \
+      /usr/bin/env ETCD_SNAPSHOT_COUNT=1 /usr/bin/etcd --force-new-cluster
     code=$?
     systemctl stop ha-mail-etcd-force.service
     systemctl start --no-block etcd.service
