@@ -78,12 +78,12 @@ def assert_delivered_once(clusters: Clusters, mark: str, recipient: str, senders
     """It is counted when no queue of either site has it any more, so that no second copy can follow."""
 
     def has_left() -> bool:
-        holders = [node for node in clusters.nodes if queue_entries([node], recipient)]
+        holders = [node for node in clusters.lab.mailservers if queue_entries([node], recipient)]
         for node in holders:
             node.run("postqueue", "-f")
         return not holders
 
-    wait_for(has_left, SETTLE_SECONDS, lambda: queue_entries(clusters.nodes, recipient), interval=5)
+    wait_for(has_left, SETTLE_SECONDS, lambda: queue_entries(clusters.lab.mailservers, recipient), interval=5)
     assert_authenticated(mark, senders)
 
 
@@ -113,7 +113,7 @@ def test_both_sites_filter_sign_and_forward_while_site_b_is_active(clusters: Clu
         for mx_name in MX_NAMES.values():
             fates = [receive(user, mx_name, spam) for spam in (b"", b"X-Lab-Spam: yes\r\n", b"X-Lab-Spam: certain\r\n")]
             assert fates == ["INBOX", "Junk", 554], mx_name
-        for node in clusters.nodes:
+        for node in clusters.lab.mailservers:
             assert_authenticated(send_out(user, node, TARGET), [node])
         for node in ("far1", "mail1"):
             Mail().send(node).assert_forwarded()
@@ -135,7 +135,7 @@ def test_both_sites_have_public_certificates(clusters: Clusters) -> None:
     for site in (clusters.site_a, clusters.site_b):
         mx_name, certificate = MX_NAMES[site.name], "/etc/ha-mail/tls/service.crt"
         # The load balancers choose a node, so each one's file is checked too.
-        for node in site.nodes:
+        for node in clusters.mailservers[site.name]:
             for name in (SERVICE_NAME, mx_name):
                 node.run("openssl", "verify", "-verify_hostname", name, "-untrusted", certificate, certificate)
         for address in site.addresses:
@@ -188,7 +188,8 @@ def test_site_b_loses_power_and_rejoins(clusters: Clusters) -> None:
             print(f"\nThe switch after the power cut took {time.monotonic() - began:.0f} s.")
             publish_dns(site_a)
             site_a.wait_for("active")
-            wait_for(lambda: queue_entries(site_a.nodes, recipient), 60, "the replay of site_b's queue", interval=2)
+            survivors = clusters.mailservers["site_a"]
+            wait_for(lambda: queue_entries(survivors, recipient), 60, "the replay of site_b's queue", interval=2)
             alias = f"{new_mark()}@beta.test"
             clusters.add_alias(alias, user)
             assert receive(user, MX_NAMES["site_a"]) == "INBOX"

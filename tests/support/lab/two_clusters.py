@@ -1,4 +1,4 @@
-"""The lab two-clusters: two sites of three machines each, with Internet mail."""
+"""The lab two-clusters: two sites with Internet mail, each of two mail servers and a third database."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ from .forwards import ALIAS, SERVICE_NAME, TARGET
 from .two_sites import run
 
 MX_NAMES = {"site_a": "mx-a.ha.test", "site_b": "mx-b.ha.test"}
+DATABASE_ONLY = {"site_a": "mail3", "site_b": "far3"}
 HOSTS = {"site_a": "hosts.yml", "site_b": "site_b/hosts.yml"}
 # Has the changes of the modes, and the journals that a node loses with its power.
 OUTPUT = ROOT / ".cache/two-clusters"
@@ -55,6 +56,10 @@ class Clusters(Sites):
         OUTPUT.mkdir(parents=True, exist_ok=True)
         super().__init__(Lab(OUTPUT))
         self.site_a, self.site_b = self.by_name["site_a"], self.by_name["site_b"]
+        self.mailservers = {name: list(site.nodes) for name, site in self.by_name.items()}
+        for name, site in self.by_name.items():
+            site.nodes.append(self.lab.nodes[DATABASE_ONLY[name]])
+        self.nodes = self.site_a.nodes + self.site_b.nodes
 
     def wait_until_healthy(self, *sites: Site) -> None:
         """Their addresses then fail back."""
