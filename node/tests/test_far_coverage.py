@@ -24,7 +24,7 @@ from ha_mail.postfix.journal.kept import Kept
 from ha_mail.postfix.journal.peers import Away, Copies, Peer, Refused
 from ha_mail.postfix.journal.postfix_log import DIGITS
 from ha_mail.postfix.journal.settings import Member, Settings
-from ha_mail.sites import coverage, status
+from ha_mail.sites import coverage, rules, status
 from ha_mail.sites.mail import Mail
 from ha_mail.sites.settings import Site
 
@@ -512,6 +512,20 @@ def test_a_malformed_report_is_refused(pair, body):
     with pytest.raises(Refused, match="400"):
         pair.copies.far_peers[0].ask("POST", f"/report/{pair.copies.queue}", json.dumps(body).encode())
     assert pair.promised(["b1"]) == pair.now
+
+
+def test_the_loss_report_doubts_current_mailboxes_while_a_mail_server_is_silent(pair):
+    def doubts():
+        statuses = {name: one | {"directory": {}} for name, one in pair.statuses().items()}
+        return [line for line in rules.losses(NEW, OLD, statuses, pair.now) if "only cut off" in line]
+
+    pair.catch_up()
+    assert doubts() == []
+    # The neighbour of a1 goes on syncing alone.
+    pair.now += 90
+    pair.mailboxes_at = pair.now
+    (doubt,) = doubts()
+    assert doubt.startswith("  If a1 was") and doubt.endswith("(90 s ago).")
 
 
 def test_the_metrics_and_the_text_name_what_is_missing(pair):

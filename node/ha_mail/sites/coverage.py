@@ -114,6 +114,17 @@ def mail_until(new: Site, old: Site, statuses: Statuses) -> dict[str, float | No
     return found
 
 
+def silent_since(new: Site, old: Site, statuses: Statuses) -> dict[str, float]:
+    """The mail servers of `old` whose last report is older than a seat's copy at `new`, with the time of that report.
+
+    The last node of a site goes on syncing. Its copies count as current, although a neighbour may only be cut off.
+    """
+    reports = [mail["journal"]["reports"] for mail in _mail(new, statuses).values() if mail.get("journal")]
+    heard = {node: max((one[node]["at"] for one in reports if node in one), default=0) for node in old.mailservers}
+    newest_copy = max((until or 0 for until in mailboxes_until(new, statuses).values()), default=0)
+    return {node: at for node, at in heard.items() if 0 < at < newest_copy - MARGIN_SECONDS}
+
+
 def uncopied(report: Report, mailboxes_at: float) -> tuple[int, float | None]:
     """From a node's own report: how many of its messages the other site lacks, and when the oldest was accepted."""
     outstanding = _outstanding(report, NO_COPY, _delivered_until(mailboxes_at, [report]))

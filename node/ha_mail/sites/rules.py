@@ -209,6 +209,10 @@ def losses(new: Site, old: Site, statuses: Statuses, now: float, standby: bool =
         *lines,
         f"Drafts, flags, folders and deletions after {moment(mailboxes)} are missing.",
         *(
+            f"  If {server} was only cut off and went on serving, so are its changes after {moment(at)}."
+            for server, at in coverage.silent_since(new, old, statuses).items()
+        ),
+        *(
             f"The mailbox {name} cannot be copied: its mail and changes after {moment(stale.get(name))} may be missing."
             for name in uncopied(old, new, statuses)
         ),
