@@ -20,7 +20,7 @@ from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import identity
 from ha_mail import Problem, commands
-from ha_mail.backup import periods, state
+from ha_mail.backup import periods, state, timelines
 from ha_mail.backup.periods import STAMP
 from ha_mail.transfer.mailboxes import quoted
 from ha_mail.transfer.settings import Settings
@@ -37,7 +37,10 @@ AS_LARGE = {
     "max_locks_per_xact": "max_locks_per_transaction",
 }
 # Of pg_receivewal: the log that it wants next is nowhere any more.
-TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer")
+TORN = re.compile(
+    r"has already been removed|not in this server's history|invalidated|can no longer"
+    r"|ahead of the WAL flush position|is not present in the server"
+)
 
 
 def place(settings: Settings) -> pathlib.Path:
@@ -183,6 +186,7 @@ def receive(settings: Settings) -> None:
     log = place(settings) / "wal"
     log.mkdir(parents=True, exist_ok=True)
     _know(settings)
+    _follow_history(settings)
     command = [
         "pg_receivewal",
         "--dbname=service=log",
@@ -219,9 +223,28 @@ def _begin_anew(settings: Settings) -> None:
     (place(settings) / "torn").touch()
 
 
+def _ask_leader(command: str) -> list[str]:
+    """The columns of the answer to a replication command."""
+    return commands.output("psql", "-XAtd", "service=log replication=true", "-c", command).split("|")
+
+
 def leader_system() -> str:
     """PostgreSQL's identifier of the databases, also if they have no directory."""
-    return commands.output("psql", "-XAtd", "service=log replication=true", "-c", "IDENTIFY_SYSTEM").partition("|")[0]
+    return _ask_leader("IDENTIFY_SYSTEM")[0]
+
+
+def _follow_history(settings: Settings) -> None:
+    """Start a new archive if the present one does not lead to the leader's database.
+
+    :raises Problem: no database leads
+    """
+    timeline = int(_ask_leader("IDENTIFY_SYSTEM")[1])
+    history = timelines.parse_history(_ask_leader(f"TIMELINE_HISTORY {timeline}")[1]) if timeline > 1 else {}
+    # Those that are about to be replaced would start yet another archive.
+    base_backups = [] if torn(settings) else [path for _when, path in copies(place(settings))]
+    if reason := timelines.divergence(place(settings) / "wal", base_backups, timeline, history):
+        _begin_anew(settings)
+        print(f"A new WAL archive begins, because {reason}. The next backup makes a base backup for it.", flush=True)
 
 
 def _know(settings: Settings) -> None:
