@@ -1,7 +1,7 @@
 """Keep the directory readable on a node that starts while etcd has no quorum.
 
     patroni-standby run COMMAND...   start PostgreSQL as a standby if there is no quorum, then become COMMAND (Patroni)
-    patroni-standby adopted ...      Patroni's callback on_start: the server is Patroni's from now on
+    patroni-standby adopted ...      Patroni's callback: the server is Patroni's from now on
     patroni-standby stop             stop the server unless Patroni has adopted it
 
 Patroni does nothing until it has read etcd, and then takes over a server that it finds running. The server is left in
