@@ -20,9 +20,7 @@ from ha_mail.transfer.settings import Settings
 
 pytestmark = pytest.mark.daemons
 TOOLS = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/initdb"), default=""))
-datetime.datetime.strptime(
-    "2026", "%Y"
-)  # imports a module, which the user nobody may be unable to read
+datetime.datetime.strptime("2026", "%Y")  # imports a module, which the user nobody may be unable to read
 
 
 class Site:
@@ -34,9 +32,7 @@ class Site:
         os.makedirs(self.settings.work)
 
     def tool(self, name, *arguments):
-        return subprocess.check_output(
-            [f"{TOOLS}/{name}", *arguments], cwd=self.root, text=True
-        ).strip()
+        return subprocess.check_output([f"{TOOLS}/{name}", *arguments], cwd=self.root, text=True).strip()
 
     def sql(self, statement, dsn="service=log"):
         return self.tool("psql", "-XAtd", dsn, "-c", statement)
@@ -50,16 +46,7 @@ class Site:
         self.running, self.receiver = "", None
 
     def start(self, name):
-        self.tool(
-            "pg_ctl",
-            "-D",
-            name,
-            "-l",
-            f"{name}.log",
-            "-o",
-            f"-k {self.root} -h '' -F",
-            "start",
-        )
+        self.tool("pg_ctl", "-D", name, "-l", f"{name}.log", "-o", f"-k {self.root} -h '' -F", "start")
         self.running = name
 
     def copy(self, name):
@@ -83,9 +70,7 @@ class Site:
     def archive(self):
         """Start the receiver, again if it ends, as its unit does."""
         deadline = time.monotonic() + 120
-        current = (
-            "SELECT write_lsn >= pg_current_wal_flush_lsn() FROM pg_stat_replication"
-        )
+        current = "SELECT write_lsn >= pg_current_wal_flush_lsn() FROM pg_stat_replication"
         while self.sql(current) != "t":
             assert time.monotonic() < deadline, "the WAL is not archived"
             if not (self.receiver and self.receiver.is_alive()):
@@ -104,9 +89,7 @@ class Site:
     def restored(self):
         self.archive()
         self.stop()
-        with directory.as_of(
-            self.settings, directory.place(self.settings), None
-        ) as dsn:
+        with directory.as_of(self.settings, directory.place(self.settings), None) as dsn:
             return self.sql("SELECT * FROM mail.active_domains", dsn).split()
 
 
@@ -119,25 +102,13 @@ def fixture_site(monkeypatch):
     site = Site(pathlib.Path(tempfile.mkdtemp(dir="/tmp")))
     try:
         services = (
-            f"[{name}]\nhost={site.root}\ndbname=mail\nuser=postgres\n"
-            for name in ("directory", "copy", "log")
+            f"[{name}]\nhost={site.root}\ndbname=mail\nuser=postgres\n" for name in ("directory", "copy", "log")
         )
         (site.root / "services").write_text("".join(services))
         monkeypatch.setenv("PGSERVICEFILE", str(site.root / "services"))
         monkeypatch.setenv("PATH", f"{TOOLS}:/usr/bin:/bin")
         monkeypatch.setattr(directory, "TOOLS", TOOLS)
-        site.tool(
-            "initdb",
-            "--no-sync",
-            "-A",
-            "trust",
-            "-U",
-            "postgres",
-            "-E",
-            "UTF8",
-            "--locale=C",
-            "lost",
-        )
+        site.tool("initdb", "--no-sync", "-A", "trust", "-U", "postgres", "-E", "UTF8", "--locale=C", "lost")
         site.start("lost")
         site.tool("createdb", "-h", str(site.root), "-U", "postgres", "mail")
         site.sql("CREATE SCHEMA mail; CREATE TABLE mail.active_domains (name text)")
@@ -164,9 +135,7 @@ def test_failovers_keep_the_archive(site):
 
 
 @pytest.mark.parametrize("switchovers", [1, 2])
-def test_a_survivor_that_reuses_a_timeline_number_is_restored_with_its_own_changes(
-    site, switchovers
-):
+def test_a_survivor_that_reuses_a_timeline_number_is_restored_with_its_own_changes(site, switchovers):
     site.back_up()
     site.copy("survivor")
     site.add("lost")

@@ -23,44 +23,26 @@ def position(lsn: str) -> int:
 def parse_history(text: str) -> History:
     """The content of a file TIMELINE.history."""
     lines = (line.split() for line in text.splitlines())
-    return {
-        int(fields[0]): position(fields[1])
-        for fields in lines
-        if fields and not fields[0].startswith("#")
-    }
+    return {int(fields[0]): position(fields[1]) for fields in lines if fields and not fields[0].startswith("#")}
 
 
 def _foreign_timeline(folder: pathlib.Path, timeline: int, history: History) -> str:
     for path in sorted(folder.glob("*.history")):
         number = int(path.stem, 16)
-        ancestors = {
-            earlier: end for earlier, end in history.items() if earlier < number
-        }
-        if (
-            number not in (timeline, *history)
-            or parse_history(path.read_text(encoding="utf-8")) != ancestors
-        ):
+        ancestors = {earlier: end for earlier, end in history.items() if earlier < number}
+        if number not in (timeline, *history) or parse_history(path.read_text(encoding="utf-8")) != ancestors:
             return f"timeline {number} is not in the history of the database"
     return ""
 
 
 def _beyond_fork(base_backup: pathlib.Path, timeline: int, history: History) -> str:
-    for span in json.loads((base_backup / "backup_manifest").read_bytes())[
-        "WAL-Ranges"
-    ]:
-        if span["Timeline"] != timeline and position(span["End-LSN"]) > history.get(
-            span["Timeline"], 0
-        ):
+    for span in json.loads((base_backup / "backup_manifest").read_bytes())["WAL-Ranges"]:
+        if span["Timeline"] != timeline and position(span["End-LSN"]) > history.get(span["Timeline"], 0):
             return f"the base backup {base_backup.name} has changes that the database lacks"
     return ""
 
 
-def divergence(
-    wal: pathlib.Path,
-    base_backups: Iterable[pathlib.Path],
-    timeline: int,
-    history: History,
-) -> str:
+def divergence(wal: pathlib.Path, base_backups: Iterable[pathlib.Path], timeline: int, history: History) -> str:
     """Why these do not lead to a database with this timeline and history; empty if they do."""
     reasons = [_foreign_timeline(wal, timeline, history)]
     for base_backup in base_backups:

@@ -44,14 +44,7 @@ class Failure(Exception):
 def output(*argv: str, seconds: float = 20, **options: Any) -> str:
     """The standard output of a command that succeeds."""
     try:
-        done = subprocess.run(
-            argv,
-            capture_output=True,
-            text=True,
-            timeout=seconds,
-            check=False,
-            **options,
-        )
+        done = subprocess.run(argv, capture_output=True, text=True, timeout=seconds, check=False, **options)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Failure(f"{argv[0]}: {error}") from error
     if done.returncode:
@@ -62,51 +55,30 @@ def output(*argv: str, seconds: float = 20, **options: Any) -> str:
 def etcd_settings() -> dict[str, str]:
     """The variables of etcd and etcdctl."""
     with open(ETCD_ENVIRONMENT_FILE, encoding="utf-8") as file:
-        return dict(
-            line.strip().split("=", 1) for line in file if line.startswith("ETCD")
-        )
+        return dict(line.strip().split("=", 1) for line in file if line.startswith("ETCD"))
 
 
 def etcdctl(*arguments: str) -> str:
     """Ask this node's member."""
-    client = {
-        name: value
-        for name, value in etcd_settings().items()
-        if name.startswith("ETCDCTL_")
-    }
-    return output(
-        "etcdctl", "--command-timeout=3s", *arguments, env={**os.environ, **client}
-    )
+    client = {name: value for name, value in etcd_settings().items() if name.startswith("ETCDCTL_")}
+    return output("etcdctl", "--command-timeout=3s", *arguments, env={**os.environ, **client})
 
 
 def psql(port: int, statement: str) -> str:
     """Ask this node's PostgreSQL."""
-    options = (
-        "--no-psqlrc",
-        "--no-align",
-        "--tuples-only",
-        "--host=/run/postgresql",
-        "--username=postgres",
-    )
-    return output(
-        "psql", *options, f"--port={port}", f"--command={statement}", seconds=10
-    )
+    options = ("--no-psqlrc", "--no-align", "--tuples-only", "--host=/run/postgresql", "--username=postgres")
+    return output("psql", *options, f"--port={port}", f"--command={statement}", seconds=10)
 
 
 def _patroni_keys(ask: Callable[..., str], scope: str) -> Document:
     prefix = f"/service/{scope}/"
     answer = json.loads(ask("get", prefix + "sync", "--write-out=json"))
-    values = {
-        name: ask("get", prefix + name, "--print-value-only").strip() or "{}"
-        for name in ("sync", "status")
-    }
+    values = {name: ask("get", prefix + name, "--print-value-only").strip() or "{}" for name in ("sync", "status")}
     sync = json.loads(values["sync"])
     return {
         "revision": answer["header"]["revision"],
         "leader": sync.get("leader") or "",
-        "synchronous": [
-            name for name in (sync.get("sync_standby") or "").split(",") if name
-        ],
+        "synchronous": [name for name in (sync.get("sync_standby") or "").split(",") if name],
         "leader_lsn": json.loads(values["status"]).get("optime", 0),
     }
 
@@ -118,40 +90,14 @@ def _rehearse(scope: str) -> Document:
     """
     settings = etcd_settings()
     with tempfile.TemporaryDirectory(prefix="ha-mail-etcd-", dir="/var/tmp") as folder:
-        shutil.copytree(
-            f"{settings['ETCD_DATA_DIR']}/member",
-            f"{folder}/data/member",
-            ignore=_skip_preallocated,
-        )
-        argv = [
-            "unshare",
-            "--net",
-            "timeout",
-            str(REHEARSAL_SECONDS + 30),
-            "etcd",
-            "--force-new-cluster",
-        ]
-        argv += [
-            f"--name={settings['ETCD_NAME']}",
-            "--data-dir=data",
-            "--listen-peer-urls=unix://peer:0",
-        ]
-        argv += [
-            "--listen-client-urls=unix://client:0",
-            "--advertise-client-urls=unix://client:0",
-        ]
-        with subprocess.Popen(
-            argv, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
-        ) as server:
+        shutil.copytree(f"{settings['ETCD_DATA_DIR']}/member", f"{folder}/data/member", ignore=_skip_preallocated)
+        argv = ["unshare", "--net", "timeout", str(REHEARSAL_SECONDS + 30), "etcd", "--force-new-cluster"]
+        argv += [f"--name={settings['ETCD_NAME']}", "--data-dir=data", "--listen-peer-urls=unix://peer:0"]
+        argv += ["--listen-client-urls=unix://client:0", "--advertise-client-urls=unix://client:0"]
+        with subprocess.Popen(argv, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:
 
             def ask(*arguments: str) -> str:
-                return output(
-                    "etcdctl",
-                    "--endpoints=unix://client:0",
-                    "--command-timeout=2s",
-                    *arguments,
-                    cwd=folder,
-                )
+                return output("etcdctl", "--endpoints=unix://client:0", "--command-timeout=2s", *arguments, cwd=folder)
 
             try:
                 deadline = time.monotonic() + REHEARSAL_SECONDS
@@ -173,11 +119,7 @@ def read_etcd(scope: str) -> Document:
     """`voters` is empty without a quorum. `error` replaces the rest if the member's data is unusable."""
     try:
         members = json.loads(etcdctl("member", "list", "--write-out=json"))["members"]
-        voters = [
-            one["name"]
-            for one in members
-            if one.get("clientURLs") and not one.get("isLearner")
-        ]
+        voters = [one["name"] for one in members if one.get("clientURLs") and not one.get("isLearner")]
         return {"voters": voters, **_patroni_keys(etcdctl, scope)}
     except Failure:
         pass
@@ -198,9 +140,7 @@ def read_postgresql(port: int) -> Document:
 def is_running(address: str, agent_port: int) -> bool:
     """Whether a node's agent answers, and does not report the node as fenced."""
     try:
-        with socket.create_connection(
-            (address, agent_port), timeout=CONNECT_SECONDS
-        ) as connection:
+        with socket.create_connection((address, agent_port), timeout=CONNECT_SECONDS) as connection:
             connection.sendall(b"lost-nodes\n")
             reply = connection.recv(65536)
     except OSError:
@@ -215,20 +155,15 @@ def read_node(lost: Mapping[str, str], agent_port: int) -> Document:
         with open(RECORD_FILE, encoding="utf-8") as file:
             record = json.load(file)
     return {
-        "member": os.path.exists("/etc/ha-mail/tls/node.crt")
-        and not os.path.exists(FENCED_FILE),
+        "member": os.path.exists("/etc/ha-mail/tls/node.crt") and not os.path.exists(FENCED_FILE),
         "record": record,
-        "reaches": [
-            name for name, address in lost.items() if is_running(address, agent_port)
-        ],
+        "reaches": [name for name, address in lost.items() if is_running(address, agent_port)],
     }
 
 
 def _advice(scope: str) -> str:
     with contextlib.suppress(Failure, ValueError):
-        if json.loads(
-            etcdctl("get", f"/service/{scope}/config", "--print-value-only")
-        ).get("synchronous_mode_strict"):
+        if json.loads(etcdctl("get", f"/service/{scope}/config", "--print-value-only")).get("synchronous_mode_strict"):
             return (
                 "With synchronous_mode_strict a commit waits for a replica. If none is left, switch that off until the "
                 f'next mail.ha.site: run "{" ".join(PATRONICTL)} edit-config --force -s synchronous_mode_strict=false" '
@@ -237,9 +172,7 @@ def _advice(scope: str) -> str:
     return 'See "journalctl -u patroni" there'
 
 
-def take_over(
-    name: str, lost: Sequence[str], scope: str, port: int, seconds: float
-) -> tuple[str, bool]:
+def take_over(name: str, lost: Sequence[str], scope: str, port: int, seconds: float) -> tuple[str, bool]:
     """Make `name`, which is this node, the leader unless a survivor leads. Return the leader, and whether it is new.
 
     Patroni does not promote a replica that cannot prove that it has every commit, so the failover is a manual one.
@@ -265,14 +198,7 @@ def take_over(
                 reason = f"etcd names {leader} as the leader, and {name} does not stream from it"
             else:
                 changed = True
-                reason = output(
-                    *PATRONICTL,
-                    "failover",
-                    scope,
-                    f"--candidate={name}",
-                    "--force",
-                    seconds=40,
-                ).strip()
+                reason = output(*PATRONICTL, "failover", scope, f"--candidate={name}", "--force", seconds=40).strip()
         except Failure as error:
             reason = str(error)
         time.sleep(1)

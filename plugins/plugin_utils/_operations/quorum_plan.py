@@ -25,11 +25,7 @@ def _position(lsn: int) -> str:
 
 
 def _usable(reports: Reports, product: str) -> dict[str, Mapping[str, Any]]:
-    return {
-        node: one[product]
-        for node, one in sorted(reports.items())
-        if "error" not in one.get(product, ["error"])
-    }
+    return {node: one[product] for node, one in sorted(reports.items()) if "error" not in one.get(product, ["error"])}
 
 
 def _newest_record(reports: Reports) -> Document:
@@ -38,14 +34,9 @@ def _newest_record(reports: Reports) -> Document:
     return max(records, key=lambda record: len(record["recoveries"]), default=empty)
 
 
-def _node_refusals(
-    reports: Reports, lost: Sequence[str], answering: Sequence[str]
-) -> list[str]:
+def _node_refusals(reports: Reports, lost: Sequence[str], answering: Sequence[str]) -> list[str]:
     refusals = []
-    if running := {
-        *answering,
-        *(node for one in reports.values() for node in one.get("reaches", [])),
-    }:
+    if running := {*answering, *(node for one in reports.values() for node in one.get("reaches", []))}:
         refusals.append(
             f"Found {_names(running)} running, expected no answer from a lost node. If its disk is intact, start etcd "
             "there (journalctl -u etcd) and leave it out of lost. Otherwise switch it off."
@@ -68,23 +59,11 @@ def _data_refusals(reports: Reports, repeated: bool) -> list[str]:
         ]
     return [
         f"Found no survivor with usable data of {label}, expected one ("
-        + "; ".join(
-            f"{node}: {one[product]['error']}"
-            for node, one in sorted(reports.items())
-            if product in one
-        )
+        + "; ".join(f"{node}: {one[product]['error']}" for node, one in sorted(reports.items()) if product in one)
         + f'). {advice} If the data is damaged, follow "All databases are lost" in docs/backups.md.'
         for product, label, advice in (
-            (
-                "etcd",
-                "etcd",
-                'See "journalctl -u etcd", and check the free space in /var/tmp.',
-            ),
-            (
-                "postgresql",
-                "PostgreSQL",
-                'Start it as "Limits" in docs/lost-quorum.md says, and repeat this.',
-            ),
+            ("etcd", "etcd", 'See "journalctl -u etcd", and check the free space in /var/tmp.'),
+            ("postgresql", "PostgreSQL", 'Start it as "Limits" in docs/lost-quorum.md says, and repeat this.'),
         )
         if not _usable(reports, product)
     ]
@@ -94,11 +73,7 @@ def _outdated_leader(reports: Reports, seed: str, leader: str) -> list[str]:
     """Patroni promotes the node that the restored etcd names as the leader, without an election."""
     copies, keys = _usable(reports, "postgresql"), reports[seed]["etcd"]
     former = keys["leader"]
-    if (
-        keys["voters"]
-        or former not in copies
-        or copies[former]["timeline"] >= copies[leader]["timeline"]
-    ):
+    if keys["voters"] or former not in copies or copies[former]["timeline"] >= copies[leader]["timeline"]:
         return []
     return [
         f"Found {former} as the leader in the etcd data of {seed}, expected {leader}, whose directory is newer. "
@@ -111,26 +86,18 @@ def _directory_lines(reports: Reports, seed: str, leader: str) -> list[str]:
     copies, keys = _usable(reports, "postgresql"), reports[seed]["etcd"]
     best = copies[leader]
     if best["writable"] and keys["voters"]:
-        return [
-            f"Directory: {leader} is the leader already. This run loses nothing more of it."
-        ]
+        return [f"Directory: {leader} is the leader already. This run loses nothing more of it."]
     lines = ["Directory (accounts, aliases, passwords):"]
     for node, one in sorted(reports.items()):
         if node in copies:
-            role = (
-                "a synchronous replica"
-                if node in keys["synchronous"]
-                else "NOT a synchronous replica"
-            )
+            role = "a synchronous replica" if node in keys["synchronous"] else "NOT a synchronous replica"
             role = "the leader" if node == keys["leader"] else role
             lines.append(
                 f"  {node} was last recorded as {role}, and is at {_position(copies[node]['lsn'])} on timeline "
                 f"{copies[node]['timeline']}."
             )
         elif "postgresql" in one:
-            lines.append(
-                f"  {node} is left out, although it may have more: {one['postgresql']['error']}"
-            )
+            lines.append(f"  {node} is left out, although it may have more: {one['postgresql']['error']}")
     if leader == keys["leader"]:
         # Its own checkpoints say nothing: a leader that resumes from a pause writes one, however much it has missed.
         return [
@@ -138,61 +105,37 @@ def _directory_lines(reports: Reports, seed: str, leader: str) -> list[str]:
             f"  {leader} becomes the leader again. It has every change that it has confirmed.",
             "  MAY BE LOST: all later changes, if it was down, frozen or partitioned and the others went on.",
         ]
-    lines.append(
-        f"  {leader} becomes the leader. It has every change until {_time(best['complete_until'])}."
-    )
+    lines.append(f"  {leader} becomes the leader. It has every change until {_time(best['complete_until'])}.")
     if (behind := keys["leader_lsn"] - best["lsn"]) > 0:
-        lines.append(
-            f"  LOST: at least {behind} bytes of log that the leader had reported beyond that."
-        )
+        lines.append(f"  LOST: at least {behind} bytes of log that the leader had reported beyond that.")
     lines.append("  MAY BE LOST: later changes, if only lost nodes had confirmed them.")
     return lines
 
 
-def plan(
-    reports: Reports, lost: Sequence[str], answering: Sequence[str], now: float
-) -> Document:
+def plan(reports: Reports, lost: Sequence[str], answering: Sequence[str], now: float) -> Document:
     """See plugins/filter/quorum_plan.yml."""
     record = _newest_record(reports)
     repeated = set(lost) <= set(record["missing"])
-    refusals = _node_refusals(reports, lost, answering) or _data_refusals(
-        reports, repeated
-    )
+    refusals = _node_refusals(reports, lost, answering) or _data_refusals(reports, repeated)
     if refusals:
         return {"refusals": refusals}
     etcd, copies = _usable(reports, "etcd"), _usable(reports, "postgresql")
-    seed = max(
-        etcd, key=lambda node: (bool(etcd[node]["voters"]), etcd[node]["revision"])
-    )
-    leader = max(
-        copies, key=lambda node: (copies[node]["timeline"], copies[node]["lsn"])
-    )
+    seed = max(etcd, key=lambda node: (bool(etcd[node]["voters"]), etcd[node]["revision"]))
+    leader = max(copies, key=lambda node: (copies[node]["timeline"], copies[node]["lsn"]))
     if refusals := _outdated_leader(reports, seed, leader):
         return {"refusals": refusals}
     voters = etcd[seed]["voters"]
-    rejoining = sorted(
-        node
-        for node, one in reports.items()
-        if "etcd" in one and node not in (seed, *voters)
-    )
+    rejoining = sorted(node for node, one in reports.items() if "etcd" in one and node not in (seed, *voters))
     if not repeated:
         identity = hashlib.sha256(f"{now!r} {_names(lost)}".encode()).hexdigest()[:16]
         record = {
-            "recoveries": [
-                *record["recoveries"],
-                {"id": identity, "time": _time(now), "lost": sorted(lost)},
-            ],
+            "recoveries": [*record["recoveries"], {"id": identity, "time": _time(now), "lost": sorted(lost)}],
             "missing": sorted(lost),
         }
-    etcd_line = (
-        "has a quorum already."
-        if voters
-        else f"restarts from {seed}, at revision {etcd[seed]['revision']}."
-    )
+    etcd_line = "has a quorum already." if voters else f"restarts from {seed}, at revision {etcd[seed]['revision']}."
     lines = [
         f"Lost: {_names(lost)}. Surviving: {_names(reports)}.",
-        f"etcd {etcd_line}"
-        + (f" It is copied to {_names(rejoining)}." if rejoining else ""),
+        f"etcd {etcd_line}" + (f" It is copied to {_names(rejoining)}." if rejoining else ""),
         *_directory_lines(reports, seed, leader),
     ]
     return {

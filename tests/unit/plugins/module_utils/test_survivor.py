@@ -31,11 +31,7 @@ def fixture_cluster(monkeypatch):
     def sleep(seconds):
         cluster.now += seconds
 
-    monkeypatch.setattr(
-        survivor,
-        "time",
-        types.SimpleNamespace(monotonic=lambda: cluster.now, sleep=sleep),
-    )
+    monkeypatch.setattr(survivor, "time", types.SimpleNamespace(monotonic=lambda: cluster.now, sleep=sleep))
     for function in (output, etcdctl, psql):
         monkeypatch.setattr(survivor, function.__name__, function)
     return cluster
@@ -45,19 +41,13 @@ def take_over():
     return survivor.take_over("db5", ["db1", "db2", "db3"], "ha-mail", 5432, 180)
 
 
-@pytest.mark.parametrize(
-    ("running", "result"), [(True, ("db4", False)), (False, ("db5", True))]
-)
-def test_another_survivor_counts_as_the_leader_only_if_it_runs(
-    cluster, running, result
-):
+@pytest.mark.parametrize(("running", "result"), [(True, ("db4", False)), (False, ("db5", True))])
+def test_another_survivor_counts_as_the_leader_only_if_it_runs(cluster, running, result):
     cluster.running = running
     assert take_over() == result
 
 
 def test_strict_mode_names_the_way_out(cluster):
     cluster.leader, cluster.strict = "db5", True
-    with pytest.raises(
-        survivor.Failure, match="edit-config --force -s synchronous_mode_strict=false"
-    ):
+    with pytest.raises(survivor.Failure, match="edit-config --force -s synchronous_mode_strict=false"):
         take_over()
