@@ -36,7 +36,7 @@ labs:
     environment: {LAB: site-faults-test, LAYOUT: two-sites, MONITORING: "0", QUICK: "1"}
     make: lab/make-lab
     snapshots: true
-  # Two sites of three machines each, with Internet mail.
+  # Two sites with Internet mail, each of two mail servers and a third database.
   two-clusters: {environment: {LAB: two-clusters-test, LAYOUT: two-clusters}, make: lab/make-lab, snapshots: true}
   # Nodes as they were installed. A small lab runs beside another one; any other lab replaces it.
   untouched: {environment: {LAB: untouched-test}, make: lab/enter ansible-playbook playbooks/lab-up.yml, small: true}
