@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import threading
 import time
+import types
 
 import pytest
 
@@ -108,6 +109,7 @@ def fixture_site(monkeypatch):
         monkeypatch.setenv("PGSERVICEFILE", str(site.root / "services"))
         monkeypatch.setenv("PATH", f"{TOOLS}:/usr/bin:/bin")
         monkeypatch.setattr(directory, "TOOLS", TOOLS)
+        monkeypatch.setattr(directory, "CONFIRM_DIVERGENCE_SECONDS", 0)
         site.tool("initdb", "--no-sync", "-A", "trust", "-U", "postgres", "-E", "UTF8", "--locale=C", "lost")
         site.start("lost")
         site.tool("createdb", "-h", str(site.root), "-U", "postgres", "mail")
@@ -132,6 +134,26 @@ def test_failovers_keep_the_archive(site):
         site.back_up()
     assert directory.copies(directory.place(site.settings)) == base_backups
     assert site.restored() == ["first", "second", "third"]
+
+
+def test_a_deposed_leader_and_damaged_files_keep_the_archive(site, monkeypatch):
+    def fence(_seconds):
+        site.stop()
+        site.start("lost")
+
+    site.back_up()
+    site.copy("deposed")
+    site.promote("lost")
+    site.archive()
+    site.stop()
+    site.start("deposed")
+    monkeypatch.setattr(directory, "time", types.SimpleNamespace(sleep=fence))
+    directory._follow_history(site.settings)
+    assert site.running == "lost"
+    for name, content in (("00000002", b"\0" * 40), ("00000002", b""), ("copy of 2", b"")):
+        (directory.place(site.settings) / f"wal/{name}.history").write_bytes(content)
+        directory._follow_history(site.settings)
+    assert not directory.torn(site.settings)
 
 
 @pytest.mark.parametrize("switchovers", [1, 2])

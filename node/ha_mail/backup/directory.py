@@ -37,10 +37,9 @@ AS_LARGE = {
     "max_locks_per_xact": "max_locks_per_transaction",
 }
 # Of pg_receivewal: the log that it wants next is nowhere any more.
-TORN = re.compile(
-    r"has already been removed|not in this server's history|invalidated|can no longer"
-    r"|ahead of the WAL flush position|is not present in the server"
-)
+TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer|ahead of the WAL")
+# A deposed leader that resumes from a pause answers on its old timeline until it is fenced, which takes seconds.
+CONFIRM_DIVERGENCE_SECONDS = 30
 
 
 def place(settings: Settings) -> pathlib.Path:
@@ -233,16 +232,23 @@ def leader_system() -> str:
     return _ask_leader("IDENTIFY_SYSTEM")[0]
 
 
+def _divergence(settings: Settings) -> str:
+    timeline = int(_ask_leader("IDENTIFY_SYSTEM")[1])
+    history = timelines.parse_history(_ask_leader(f"TIMELINE_HISTORY {timeline}")[1]) if timeline > 1 else {}
+    # Those that are about to be replaced would start yet another archive.
+    base_backups = [] if torn(settings) else [path for _when, path in copies(place(settings))]
+    return timelines.divergence(place(settings) / "wal", base_backups, timeline, history)
+
+
 def _follow_history(settings: Settings) -> None:
     """Start a new archive if the present one does not lead to the leader's database.
 
     :raises Problem: no database leads
     """
-    timeline = int(_ask_leader("IDENTIFY_SYSTEM")[1])
-    history = timelines.parse_history(_ask_leader(f"TIMELINE_HISTORY {timeline}")[1]) if timeline > 1 else {}
-    # Those that are about to be replaced would start yet another archive.
-    base_backups = [] if torn(settings) else [path for _when, path in copies(place(settings))]
-    if reason := timelines.divergence(place(settings) / "wal", base_backups, timeline, history):
+    if not _divergence(settings):
+        return
+    time.sleep(CONFIRM_DIVERGENCE_SECONDS)
+    if reason := _divergence(settings):
         _begin_anew(settings)
         print(f"A new WAL archive begins, because {reason}. The next backup makes a base backup for it.", flush=True)
 

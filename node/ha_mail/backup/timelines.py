@@ -6,9 +6,10 @@ a number that the lost nodes had used. pg_receivewal compares only numbers, and 
 
 from __future__ import annotations
 
+import contextlib
 import json
 import pathlib
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 # For each timeline before the present one, the WAL position at which the next one began.
 History = dict[int, int]
@@ -26,12 +27,11 @@ def parse_history(text: str) -> History:
     return {int(fields[0]): position(fields[1]) for fields in lines if fields and not fields[0].startswith("#")}
 
 
-def _foreign_timeline(folder: pathlib.Path, timeline: int, history: History) -> str:
-    for path in sorted(folder.glob("*.history")):
-        number = int(path.stem, 16)
-        ancestors = {earlier: end for earlier, end in history.items() if earlier < number}
-        if number not in (timeline, *history) or parse_history(path.read_text(encoding="utf-8")) != ancestors:
-            return f"timeline {number} is not in the history of the database"
+def _foreign_timeline(history_file: pathlib.Path, timeline: int, history: History) -> str:
+    number, archived = int(history_file.stem, 16), parse_history(history_file.read_text(encoding="utf-8"))
+    ancestors = {earlier: end for earlier, end in history.items() if earlier < number}
+    if number not in (timeline, *history) or (archived and archived != ancestors):
+        return f"timeline {number} is not in the history of the database"
     return ""
 
 
@@ -44,10 +44,11 @@ def _beyond_fork(base_backup: pathlib.Path, timeline: int, history: History) -> 
 
 def divergence(wal: pathlib.Path, base_backups: Iterable[pathlib.Path], timeline: int, history: History) -> str:
     """Why these do not lead to a database with this timeline and history; empty if they do."""
-    reasons = [_foreign_timeline(wal, timeline, history)]
-    for base_backup in base_backups:
-        try:
-            reasons.append(_beyond_fork(base_backup, timeline, history))
-        except (OSError, ValueError, KeyError):
-            continue  # the restore test reports a damaged one, and it must not stop the archiving
-    return next(filter(None, reasons), "")
+    checks: list[tuple[Callable[[pathlib.Path, int, History], str], pathlib.Path]]
+    checks = [(_foreign_timeline, path) for path in sorted(wal.glob("*.history"))]
+    for check, path in checks + [(_beyond_fork, path) for path in base_backups]:
+        # A damaged file is no evidence, and must not stop the archiving. The restore test reports it.
+        with contextlib.suppress(OSError, ValueError, LookupError):
+            if reason := check(path, timeline, history):
+                return reason
+    return ""
