@@ -1,6 +1,7 @@
 """When a backup host deletes base backups and WAL of the directory."""
 
 import datetime
+import json
 import os
 import pathlib
 
@@ -21,6 +22,7 @@ def segment(age_days):
 def write_base_backup(path, age_days):
     path.mkdir(parents=True)
     (path / "backup_label").write_text(f"START WAL LOCATION: 0/2000028 (file {segment(age_days)})\n")
+    (path / "backup_manifest").write_text(json.dumps({"WAL-Ranges": [{"Timeline": 1, "End-LSN": "0/2000100"}]}))
     (path / "age").write_text(str(age_days))
 
 
@@ -30,6 +32,7 @@ class Host:
     def __init__(self, folder):
         self.settings = Settings(str(folder), 0, "slot", 1, {}, RETENTION_DAYS)
         self.kept, self.failing, self.wal_kept_from = directory.place(self.settings), "", None
+        self.timeline = 1
         (self.kept / "wal").mkdir(parents=True)
         os.makedirs(self.settings.work)
 
@@ -57,6 +60,11 @@ class Host:
             raise Problem(f"{program} failed")
         if program == "pg_archivecleanup":
             self.wal_kept_from = arguments[1]
+        answers = {
+            "IDENTIFY_SYSTEM": f"7|{self.timeline}",
+            "TIMELINE_HISTORY 2": "00000002.history|1\t0/2000000\tx\n\n",
+        }
+        return answers.get(arguments[-1], "")
 
 
 @pytest.fixture(name="host")
@@ -83,6 +91,26 @@ def test_after_a_gap_in_the_wal_a_new_base_backup_replaces_the_old_ones(host):
     host.tear()
     directory.refresh(host.settings)
     assert host.ages() == [0] and not host.old_wal() and not directory.torn(host.settings)
+
+
+def test_a_replaced_archive_stays_for_the_retention(host):
+    host.add(30, 0.5)
+    host.tear()
+    directory.refresh(host.settings)
+    (folder,) = host.kept.glob("replaced/*")
+    assert len(directory.copies(folder)) == 2 and [path.name for path in folder.glob("wal-until-*/*")] == [segment(0)]
+    os.utime(folder, (0, folder.stat().st_mtime - (RETENTION_DAYS + 1) * 86400))
+    directory.refresh(host.settings)
+    assert not folder.exists()
+
+
+def test_a_base_backup_from_an_abandoned_timeline_replaces_nothing(host):
+    host.add(0.5)
+    host.tear()
+    host.timeline = 2
+    with pytest.raises(Problem, match="changes that the leader lacks"):
+        directory.refresh(host.settings)
+    assert host.ages() == [0.5] and directory.torn(host.settings)
 
 
 @pytest.mark.parametrize(

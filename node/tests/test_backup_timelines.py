@@ -11,10 +11,10 @@ import subprocess
 import tempfile
 import threading
 import time
-import types
 
 import pytest
 
+from ansible_collections.mail.ha.plugins.module_utils._operations import survivor
 from ha_mail import Problem
 from ha_mail.backup import directory
 from ha_mail.transfer.settings import Settings
@@ -103,13 +103,13 @@ def fixture_site(monkeypatch):
     site = Site(pathlib.Path(tempfile.mkdtemp(dir="/tmp")))
     try:
         services = (
-            f"[{name}]\nhost={site.root}\ndbname=mail\nuser=postgres\n" for name in ("directory", "copy", "log")
+            f"[{name}]\nhost={site.root}\ndbname=mail\nuser=postgres\n"
+            for name in ("directory", "copy", "log", "writer")
         )
         (site.root / "services").write_text("".join(services))
         monkeypatch.setenv("PGSERVICEFILE", str(site.root / "services"))
         monkeypatch.setenv("PATH", f"{TOOLS}:/usr/bin:/bin")
         monkeypatch.setattr(directory, "TOOLS", TOOLS)
-        monkeypatch.setattr(directory, "CONFIRM_DIVERGENCE_SECONDS", 0)
         site.tool("initdb", "--no-sync", "-A", "trust", "-U", "postgres", "-E", "UTF8", "--locale=C", "lost")
         site.start("lost")
         site.tool("createdb", "-h", str(site.root), "-U", "postgres", "mail")
@@ -136,24 +136,63 @@ def test_failovers_keep_the_archive(site):
     assert site.restored() == ["first", "second", "third"]
 
 
-def test_a_deposed_leader_and_damaged_files_keep_the_archive(site, monkeypatch):
-    def fence(_seconds):
-        site.stop()
-        site.start("lost")
-
+def test_a_deposed_leader_keeps_the_archive(site):
     site.back_up()
     site.copy("deposed")
     site.promote("lost")
     site.archive()
     site.stop()
     site.start("deposed")
-    monkeypatch.setattr(directory, "time", types.SimpleNamespace(sleep=fence))
-    directory._follow_history(site.settings)
-    assert site.running == "lost"
-    for name, content in (("00000002", b"\0" * 40), ("00000002", b""), ("copy of 2", b"")):
-        (directory.place(site.settings) / f"wal/{name}.history").write_bytes(content)
-        directory._follow_history(site.settings)
+    with pytest.raises(Problem, match="Found a leader on timeline 1, expected 2"):
+        directory.receive(site.settings)
     assert not directory.torn(site.settings)
+
+
+def test_damaged_history_files_are_repaired(site):
+    site.back_up()
+    for domain in ("second", "third"):
+        site.promote("lost")
+        site.add(domain)
+        site.archive()
+    path = directory.place(site.settings) / "wal/00000003.history"
+    whole = path.read_bytes()
+    (path.parent / "copy of 3.history").touch()
+    for content in (b"\0" * 40, b"", whole[:8], whole.splitlines(keepends=True)[0]):
+        path.write_bytes(content)
+        directory._follow_history(site.settings)
+        assert path.read_bytes() == whole and not directory.torn(site.settings)
+    assert site.restored() == ["first", "second", "third"]
+
+
+def test_a_database_that_is_behind_the_archive_starts_a_new_one(site, capsys):
+    site.copy("survivor")
+    site.add("lost")
+    site.sql("SELECT pg_switch_wal()")  # the receiver resumes at the start of a segment
+    site.archive()
+    site.stop()
+    site.start("survivor")
+    site.archive()
+    assert "is ahead of the WAL flush position" in capsys.readouterr().out
+    assert directory.torn(site.settings)
+
+
+def test_a_recovery_with_the_history_file_of_the_lost_nodes_starts_one_new_archive(site):
+    site.back_up()
+    site.stop()
+    shutil.copytree(site.root / "lost", site.root / "survivor")
+    for name in ("lost", "survivor"):
+        site.promote(name)
+        site.add(name)
+        site.sql("SELECT pg_switch_wal()")
+        site.add("later")
+        site.archive()
+    for _run in range(2):
+        site.sql(survivor.MARK_RECOVERY)
+        site.sql(survivor.RECONNECT_BACKUPS)
+        site.receiver.join(30)
+        site.back_up()
+    assert len(list(directory.place(site.settings).glob("replaced/*"))) == 1
+    assert site.restored() == ["first", "survivor", "later"]
 
 
 @pytest.mark.parametrize("switchovers", [1, 2])

@@ -19,7 +19,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import identity
-from ha_mail import Problem, commands
+from ha_mail import Problem, commands, files
 from ha_mail.backup import periods, state, timelines
 from ha_mail.backup.periods import STAMP
 from ha_mail.transfer.mailboxes import quoted
@@ -38,8 +38,9 @@ AS_LARGE = {
 }
 # Of pg_receivewal: the log that it wants next is nowhere any more.
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer|ahead of the WAL")
-# A deposed leader that resumes from a pause answers on its old timeline until it is fenced, which takes seconds.
-CONFIRM_DIVERGENCE_SECONDS = 30
+# Written by mail.ha.recover_quorum. A survivor's history file can equal that of the lost nodes, over other WAL.
+LAST_RECOVERY = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'postgres'"
+NO_DIRECTORY = re.compile("does not exist|authentication failed")
 
 
 def place(settings: Settings) -> pathlib.Path:
@@ -85,12 +86,14 @@ def refresh(settings: Settings) -> None:
         commands.output(f"{TOOLS}/pg_verifybackup", "--quiet", str(half), seconds=TIMEOUT_SECONDS)
         if periods.active_epoch(settings) != epoch:
             raise Problem("The active site changed while the directory was copied. The next backup copies it again.")
+        if torn(settings) and timelines.beyond_fork(half, *_leader_history()):
+            raise Problem(
+                "The base backup came from a replica with changes that the leader lacks, and was not kept. "
+                "Run mail.ha.check_health, repair that replica, and back up again."
+            )
         half.rename(half.parent / datetime.datetime.now(datetime.UTC).strftime(STAMP))
         if torn(settings):
-            # What was before can only come back from the archive.
-            for path in [*(path for _when, path in there), *place(settings).glob("wal-until-*")]:
-                shutil.rmtree(path)
-            (place(settings) / "torn").unlink()
+            _replace_archive(settings, [path for _when, path in there])
     periods.note_copy(settings, place(settings), copies(place(settings))[0][0])
     periods.thin(settings, place(settings))
     old = [path for when, path in copies(place(settings)) if now - when > settings.directory_days * DAY]
@@ -98,6 +101,15 @@ def refresh(settings: Settings) -> None:
     for path in old[:-1]:
         shutil.rmtree(path)
     _thin_log(settings)
+
+
+def _replace_archive(settings: Settings, base_backups: list[pathlib.Path]) -> None:
+    """No snapshot has the end of the former WAL yet, and it may be the only copy of changes that the leader lacks."""
+    folder = place(settings) / periods.REPLACED / datetime.datetime.now(datetime.UTC).strftime(STAMP)
+    (folder / "base").mkdir(parents=True, exist_ok=True)
+    for path in [*base_backups, *place(settings).glob("wal-until-*")]:
+        path.rename(folder / path.relative_to(place(settings)))
+    (place(settings) / "torn").rename(folder / "torn")
 
 
 def _first(copy: pathlib.Path) -> str:
@@ -185,6 +197,7 @@ def receive(settings: Settings) -> None:
     log = place(settings) / "wal"
     log.mkdir(parents=True, exist_ok=True)
     _know(settings)
+    _follow_recovery(settings)
     _follow_history(settings)
     command = [
         "pg_receivewal",
@@ -217,9 +230,13 @@ def receive(settings: Settings) -> None:
 def _begin_anew(settings: Settings) -> None:
     """What comes from now on fits no copy that is there, so the next run makes a new one."""
     log = place(settings) / "wal"
-    log.rename(log.parent / f"wal-until-{datetime.datetime.now(datetime.UTC).strftime(STAMP)}")
-    log.mkdir()
-    (place(settings) / "torn").touch()
+    # A base backup that is running belongs to the old archive, and must not count as the first of the new one.
+    with state.lock(settings, "directory"):
+        if torn(settings) and not any(log.iterdir()):
+            return
+        (place(settings) / "torn").touch()
+        log.rename(log.parent / f"wal-until-{datetime.datetime.now(datetime.UTC).strftime(STAMP)}")
+        log.mkdir()
 
 
 def _ask_leader(command: str) -> list[str]:
@@ -232,25 +249,59 @@ def leader_system() -> str:
     return _ask_leader("IDENTIFY_SYSTEM")[0]
 
 
-def _divergence(settings: Settings) -> str:
+def _history_file(timeline: int) -> str:
+    # psql adds a line break.
+    return "|".join(_ask_leader(f"TIMELINE_HISTORY {timeline}")[1:]).removesuffix("\n")
+
+
+def _leader_history() -> tuple[int, timelines.History]:
     timeline = int(_ask_leader("IDENTIFY_SYSTEM")[1])
-    history = timelines.parse_history(_ask_leader(f"TIMELINE_HISTORY {timeline}")[1]) if timeline > 1 else {}
-    # Those that are about to be replaced would start yet another archive.
-    base_backups = [] if torn(settings) else [path for _when, path in copies(place(settings))]
-    return timelines.divergence(place(settings) / "wal", base_backups, timeline, history)
+    return timeline, timelines.parse_history(_history_file(timeline)) if timeline > 1 else {}
 
 
-def _follow_history(settings: Settings) -> None:
-    """Start a new archive if the present one does not lead to the leader's database.
+def _start_archive(settings: Settings, reason: str) -> None:
+    _begin_anew(settings)
+    print(f"A new WAL archive begins, because {reason}. The next backup makes a base backup for it.", flush=True)
+
+
+def _follow_recovery(settings: Settings) -> None:
+    """Start a new archive if mail.ha.recover_quorum has run since the last start.
 
     :raises Problem: no database leads
     """
-    if not _divergence(settings):
+    try:
+        recovery = commands.output("psql", "-XAtd", "service=writer", "-c", LAST_RECOVERY).strip()
+    except Problem as problem:
+        if NO_DIRECTORY.search(str(problem)):
+            return
+        raise
+    known = place(settings) / "recovery"
+    if recovery != (known.read_text(encoding="utf-8") if known.exists() else ""):
+        if copies(place(settings)) or any((place(settings) / "wal").iterdir()):
+            _start_archive(settings, "the quorum was recovered")
+        files.replace(str(known), recovery, durable=True)
+
+
+def _follow_history(settings: Settings) -> None:
+    """Start a new archive if the present one does not lead to the leader's database, and repair its history files.
+
+    :raises Problem: no database leads, or a deposed leader answers
+    """
+    wal, (timeline, history) = place(settings) / "wal", _leader_history()
+    if later := timelines.successor(wal, timeline, history):
+        raise Problem(
+            f"Found a leader on timeline {timeline}, expected {later} or later as in the WAL archive. If this "
+            "lasts, a former leader was not demoted: run mail.ha.check_health."
+        )
+    # Those that are about to be replaced would start yet another archive.
+    base_backups = [] if torn(settings) else [path for _when, path in copies(place(settings))]
+    if reason := timelines.divergence(wal, base_backups, timeline, history):
+        _start_archive(settings, reason)
         return
-    time.sleep(CONFIRM_DIVERGENCE_SECONDS)
-    if reason := _divergence(settings):
-        _begin_anew(settings)
-        print(f"A new WAL archive begins, because {reason}. The next backup makes a base backup for it.", flush=True)
+    # pg_receivewal fetches only missing ones, and no restore gets past a damaged one.
+    for number, path in timelines.damaged(wal, timeline, history).items():
+        with contextlib.suppress(Problem):
+            files.replace(str(path), _history_file(number), durable=True, mode=0o600)
 
 
 def _know(settings: Settings) -> None:

@@ -6,6 +6,7 @@ active again in a new epoch. So each epoch starts with an empty archive and a ba
 
     directory/period.json       {epoch, until: when it was last seen active, inactive: [[from, to or null]]}
     directory/earlier/UNTIL     base backups and WAL of an earlier period, laid out like directory itself
+    directory/replaced/TIME     the same of an archive that did not lead to the database any more; no restore reads it
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from ha_mail.transfer.settings import Settings
 
 RECORD, STAMP = "period.json", "%Y%m%dT%H%M%SZ"
 PARTS = ("base", "wal", "wal-until-*", "torn")
+REPLACED = "replaced"
 UNKNOWN_EPOCH = -1
 POLL_SECONDS = 10
 
@@ -104,8 +106,8 @@ def note_copy(settings: Settings, kept: pathlib.Path, complete: datetime.datetim
 
 
 def thin(settings: Settings, kept: pathlib.Path) -> None:
-    """Remove earlier periods. Their time counts from when they were set aside, so that snapshots have all their WAL."""
-    for folder in list(kept.glob("earlier/*Z")):
+    """Remove earlier archives. Their time counts from when they were set aside, so that snapshots have all their WAL."""
+    for folder in [*kept.glob("earlier/*Z"), *kept.glob(f"{REPLACED}/*Z")]:
         if time.time() - folder.stat().st_mtime > max(1, settings.directory_days) * 86400:
             shutil.rmtree(folder)
 

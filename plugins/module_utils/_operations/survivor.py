@@ -30,8 +30,15 @@ SELECT json_build_object(
   'complete_until', floor(extract(epoch FROM coalesce(pg_last_xact_replay_timestamp(), c.checkpoint_time))))
 FROM pg_control_checkpoint() c, pg_control_recovery() r
 """
-# It changes no table, but its commit waits for the synchronous replicas like any other.
-TRIAL_WRITE = "SELECT pg_logical_emit_message(true, 'ha-mail', 'recover_quorum')"
+# The backup host reads this comment whenever it reconnects, and starts a new WAL archive if it has changed.
+# Its commit waits for the synchronous replicas, so it also proves that the leader takes writes.
+MARK_RECOVERY = """
+DO $$ BEGIN
+  EXECUTE format('COMMENT ON DATABASE postgres IS %L',
+                 'quorum recovered on timeline ' || left(pg_walfile_name(pg_current_wal_lsn()), 8));
+END $$
+"""
+RECONNECT_BACKUPS = "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE application_name = 'pg_receivewal'"
 STREAMING = "SELECT 1 FROM pg_stat_wal_receiver WHERE status = 'streaming'"
 
 Document = dict[str, Any]
@@ -188,7 +195,8 @@ def take_over(name: str, lost: Sequence[str], scope: str, port: int, seconds: fl
                     etcdctl("del", prefix + key)
                 changed = True
             elif leader == name:
-                psql(port, TRIAL_WRITE)
+                for statement in (MARK_RECOVERY, RECONNECT_BACKUPS):
+                    psql(port, statement)
                 return leader, changed
             elif leader:
                 # Patroni elects another survivor only if that has every confirmed commit. The key alone proves

@@ -24,7 +24,7 @@ def fixture_cluster(monkeypatch):
         return cluster.leader if cluster.running or cluster.now < 30 else ""
 
     def psql(_port, statement):
-        if statement == survivor.TRIAL_WRITE and cluster.strict:
+        if statement == survivor.MARK_RECOVERY and cluster.strict:
             raise survivor.Failure("psql: timed out")
         return "1\n" if cluster.running else ""
 
