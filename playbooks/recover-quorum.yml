@@ -256,12 +256,19 @@
       when: __two_sites and inventory_hostname == __recovery_plan.leader
 
     - name: Make the newest directory the leader
-      mail.ha.patroni_takeover:
+      mail.ha.patroni_takeover: &takeover
         name: "{{ inventory_hostname }}"
         lost: "{{ __recovery_lost }}"
         scope: "{{ postgresql_patroni_scope | default(omit) }}"
         port: "{{ mail_ports.postgresql }}"
+      register: __recovery_takeover
       when: inventory_hostname == __recovery_plan.leader
+
+    - name: Mark the recovery if Patroni has elected another survivor
+      mail.ha.patroni_takeover: *takeover
+      when:
+        - inventory_hostname != __recovery_plan.leader
+        - inventory_hostname == hostvars[__recovery_plan.leader].__recovery_takeover.leader | default('')
 
     - name: Wait until the site is open
       ansible.builtin.command:

@@ -195,6 +195,21 @@ def test_a_recovery_with_the_history_file_of_the_lost_nodes_starts_one_new_archi
     assert site.restored() == ["first", "survivor", "later"]
 
 
+def test_a_receiver_that_connects_during_a_recovery_makes_a_base_backup_by_itself(site, monkeypatch):
+    monkeypatch.setattr(directory.periods, "POLL_SECONDS", 1)
+    monkeypatch.setattr(directory, "START_POLLS", 60)
+    site.back_up()
+    site.sql(survivor.MARK_RECOVERY)
+    site.receiver.join(30)
+    site.archive()
+    site.add("new")
+    deadline = time.monotonic() + 60
+    while not list(directory.place(site.settings).glob("replaced/*/torn")):
+        assert time.monotonic() < deadline, "no base backup was made"
+        time.sleep(0.2)
+    assert site.restored() == ["first", "new"]
+
+
 @pytest.mark.parametrize("switchovers", [1, 2])
 def test_a_survivor_that_reuses_a_timeline_number_is_restored_with_its_own_changes(site, switchovers):
     site.back_up()

@@ -12,6 +12,7 @@ short_description: Make this node's PostgreSQL the leader in place of lost nodes
 version_added: 1.0.0
 description:
   - Promotes this member although it may lack commits of the lost nodes, and waits until it confirms a commit.
+  - That commit marks the database as recovered, so that backup hosts start a new WAL archive.
   - Does nothing if this member streams from a leader that is not lost. etcd must have a quorum.
 options:
   name:

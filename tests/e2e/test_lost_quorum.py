@@ -179,5 +179,5 @@ def test_second_rebuild(mail: LostSeats, disk: str) -> None:
     assert "ha_mail_lost_nodes" not in nodes.on(SURVIVOR, "nft", "list", "tables")
     mail.check_redundant(disk == "salvaged")
     assert_same_revisions()
-    playbook("backup")
     assert nodes.on("ops1", "find", "/srv/mail-backup", "-path", "*/directory/replaced/*/base/*/backup_label")
+    playbook("backup")

@@ -40,6 +40,8 @@ AS_LARGE = {
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer|ahead of the WAL")
 # Written by mail.ha.recover_quorum. A survivor's history file can equal that of the lost nodes, over other WAL.
 LAST_RECOVERY = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'postgres'"
+# A minute, which is longer than the connection timeouts of all databases together.
+START_POLLS = 6
 NO_DIRECTORY = re.compile("does not exist|authentication failed")
 
 
@@ -197,7 +199,7 @@ def receive(settings: Settings) -> None:
     log = place(settings) / "wal"
     log.mkdir(parents=True, exist_ok=True)
     _know(settings)
-    _follow_recovery(settings)
+    is_recovered = _follow_recovery(settings)
     _follow_history(settings)
     command = [
         "pg_receivewal",
@@ -211,6 +213,7 @@ def receive(settings: Settings) -> None:
         command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, errors="replace"
     ) as receiver:
         assert receiver.stderr
+        threading.Thread(target=_watch_start, args=(settings, receiver, is_recovered), daemon=True).start()
         if settings.site_agents:
             threading.Thread(target=_watch_site, args=(settings, epoch, receiver), daemon=True).start()
         said = ""
@@ -261,11 +264,11 @@ def _leader_history() -> tuple[int, timelines.History]:
 
 def _start_archive(settings: Settings, reason: str) -> None:
     _begin_anew(settings)
-    print(f"A new WAL archive begins, because {reason}. The next backup makes a base backup for it.", flush=True)
+    print(f"A new WAL archive begins, because {reason}. It needs a new base backup.", flush=True)
 
 
-def _follow_recovery(settings: Settings) -> None:
-    """Start a new archive if mail.ha.recover_quorum has run since the last start.
+def _new_recovery(settings: Settings) -> str | None:
+    """The leader's mark of mail.ha.recover_quorum, if the archive was started with another one.
 
     :raises Problem: no database leads
     """
@@ -273,13 +276,44 @@ def _follow_recovery(settings: Settings) -> None:
         recovery = commands.output("psql", "-XAtd", "service=writer", "-c", LAST_RECOVERY).strip()
     except Problem as problem:
         if NO_DIRECTORY.search(str(problem)):
-            return
+            return None
         raise
     known = place(settings) / "recovery"
-    if recovery != (known.read_text(encoding="utf-8") if known.exists() else ""):
-        if copies(place(settings)) or any((place(settings) / "wal").iterdir()):
-            _start_archive(settings, "the quorum was recovered")
-        files.replace(str(known), recovery, durable=True)
+    return None if recovery == (known.read_text(encoding="utf-8") if known.exists() else "") else recovery
+
+
+def _follow_recovery(settings: Settings) -> bool:
+    """Start a new archive if the quorum was recovered since the last start; whether it was.
+
+    :raises Problem: no database leads
+    """
+    recovery = _new_recovery(settings)
+    if recovery is None:
+        return False
+    if copies(place(settings)) or any((place(settings) / "wal").iterdir()):
+        _start_archive(settings, "the quorum was recovered")
+    files.replace(str(place(settings) / "recovery"), recovery, durable=True)
+    return True
+
+
+def _watch_start(settings: Settings, receiver: subprocess.Popen[str], is_recovered: bool) -> None:
+    """A recovery ends only receivers that are connected, so look for its mark again while this one connects.
+
+    After a recovery, make the first base backup now: the directory may have no other copy than the survivor's.
+    """
+    for _poll in range(START_POLLS):
+        time.sleep(periods.POLL_SECONDS)
+        if receiver.poll() is not None:
+            return
+        try:
+            if _new_recovery(settings) is not None:
+                receiver.terminate()
+                return
+            if is_recovered and torn(settings):
+                with state.lock(settings, "directory"):
+                    refresh(settings)
+        except (Problem, OSError) as problem:
+            print(problem, flush=True)
 
 
 def _follow_history(settings: Settings) -> None:
@@ -314,6 +348,7 @@ def _know(settings: Settings) -> None:
     if before[:1] != [now]:
         if before:
             _begin_anew(settings)
+        (place(settings) / "recovery").unlink(missing_ok=True)
         known.write_text(f"{now} {datetime.datetime.now(datetime.UTC).strftime(STAMP)}\n", encoding="utf-8")
 
 

@@ -34,8 +34,8 @@ FROM pg_control_checkpoint() c, pg_control_recovery() r
 # Its commit waits for the synchronous replicas, so it also proves that the leader takes writes.
 MARK_RECOVERY = """
 DO $$ BEGIN
-  EXECUTE format('COMMENT ON DATABASE postgres IS %L',
-                 'quorum recovered on timeline ' || left(pg_walfile_name(pg_current_wal_lsn()), 8));
+  EXECUTE format('COMMENT ON DATABASE postgres IS %L', format('quorum recovered on timeline %s by the server of %s',
+                 left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_postmaster_start_time()));
 END $$
 """
 RECONNECT_BACKUPS = "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE application_name = 'pg_receivewal'"
