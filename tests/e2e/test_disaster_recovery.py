@@ -5,6 +5,8 @@ import pathlib
 import re
 import uuid
 
+from tests.support import commands, playbooks
+from tests.support.commands import one_line
 from tests.support.lab.two_sites import (
     SITES,
     find,
@@ -93,7 +95,10 @@ def test_a_lone_site_is_forced_open():
 
 
 def test_the_drill_passes_with_a_short_outage():
-    directory = pathlib.Path(re.findall(r"The report: (\S+)/report.html", run("site_a mail.ha.drill_site"))[-1])
+    # A real control node has CPUs of its own. Here its forks would take those of the mail servers, and delay logins.
+    drill = ("nice", "-n", "15", "lab/enter", *playbooks.command("mail.ha.drill_site"))
+    output = one_line(commands.run(*drill, env={"LAB_SITE": "site_a"}, timeout=None).output)
+    directory = pathlib.Path(re.findall(r"The report: (\S+)/report.html", output)[-1])
     wait_for_modes(site_a="active", site_b="passive")
     services = json.loads((directory / "ledger/report.json").read_text(encoding="utf-8"))["sites"]["services"]
     gaps = {name: service["longest_gap"]["seconds"] for name, service in services.items()}
