@@ -96,7 +96,7 @@ def test_a_lone_site_is_forced_open():
 
 def test_the_drill_passes_with_a_short_outage():
     # A real control node has CPUs of its own. Here its forks would take those of the mail servers, and delay logins.
-    drill = ("nice", "-n", "15", "lab/enter", *playbooks.command("mail.ha.drill_site"))
+    drill = ("nice", "-n", "7", "lab/enter", *playbooks.command("mail.ha.drill_site"))
     output = one_line(commands.run(*drill, env={"LAB_SITE": "site_a"}, timeout=None).output)
     directory = pathlib.Path(re.findall(r"The report: (\S+)/report.html", output)[-1])
     wait_for_modes(site_a="active", site_b="passive")
