@@ -1,12 +1,11 @@
 """The commands of docs/disaster-recovery.md on the lab two-sites, without a witness, in the order of a disaster."""
 
 import json
+import os
 import pathlib
 import re
 import uuid
 
-from tests.support import commands, playbooks
-from tests.support.commands import one_line
 from tests.support.lab.two_sites import (
     SITES,
     find,
@@ -23,6 +22,8 @@ from tests.support.waiting import wait_for
 
 # The aim for a planned switch. The drill itself only judges by rto.site, which is meant for a disaster.
 PLANNED_SWITCH_SECONDS = 15
+# At 15 the playbooks' own timeouts expire.
+CONTROL_NODE_NICENESS = 7
 
 
 def test_adding_the_site_again_changes_nothing():
@@ -94,11 +95,11 @@ def test_a_lone_site_is_forced_open():
     wait_for(lambda: len(find("far1", subject)) == 1, 30, "far1 has the message", interval=0.5)
 
 
-def test_the_drill_passes_with_a_short_outage():
+def test_the_drill_passes_with_a_short_outage(request):
     # A real control node has CPUs of its own. Here its forks would take those of the mail servers, and delay logins.
-    drill = ("nice", "-n", "7", "lab/enter", *playbooks.command("mail.ha.drill_site"))
-    output = one_line(commands.run(*drill, env={"LAB_SITE": "site_a"}, timeout=None).output)
-    directory = pathlib.Path(re.findall(r"The report: (\S+)/report.html", output)[-1])
+    os.nice(CONTROL_NODE_NICENESS)
+    request.addfinalizer(lambda: os.nice(-CONTROL_NODE_NICENESS))
+    directory = pathlib.Path(re.findall(r"The report: (\S+)/report.html", run("site_a mail.ha.drill_site"))[-1])
     wait_for_modes(site_a="active", site_b="passive")
     services = json.loads((directory / "ledger/report.json").read_text(encoding="utf-8"))["sites"]["services"]
     gaps = {name: service["longest_gap"]["seconds"] for name, service in services.items()}
