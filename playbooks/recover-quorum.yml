@@ -102,6 +102,18 @@
       ignore_errors: true # failed_when does not apply to a timeout
       when: inventory_hostname in __recovery_lost
 
+    # The mail daemons have a negative nice value, and the retries of deferred senders can keep them busy. Without
+    # logind's user.slice, each task would then wait many seconds for a CPU. The priority ends with the connection.
+    - name: Raise the CPU priority of this ssh connection
+      ansible.builtin.raw: >-
+        pid=$$; while [ "$pid" -gt 1 ]; do
+        grep -qx sshd-session "/proc/$pid/comm" && renice --priority -10 --pid "$pid";
+        pid=$(sed -n 's/^PPid:\s*//p' "/proc/$pid/status"); done
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      when: inventory_hostname not in __recovery_lost
+
     - name: Read etcd and the directory
       mail.ha.survivor_info:
         lost: "{{ dict(__recovery_lost | zip(__recovery_lost | map('extract', hostvars, 'mail_address'))) }}"
