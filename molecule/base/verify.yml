@@ -78,6 +78,85 @@
       changed_when: false
       failed_when: __verify_base_admin.stdout != '0'
 
+- name: Check that a former login is closed
+  hosts: ops1
+  gather_facts: true
+  vars:
+    __verify_base_keys: ["{{ lookup('ansible.builtin.file', ansible_ssh_private_key_file ~ '.pub') }}"]
+    __verify_base_access: sh -c 'find /home -name authorized_key\* -size +0; grep -h NOPASSWD /etc/sudoers.d/ha-mail; true'
+  tasks:
+    - name: Empty the list as that administrator
+      block:
+        - name: Apply the role
+          ansible.builtin.include_role:
+            name: base
+          vars: {ansible_user: mailadmin, ansible_become: true}
+
+        - name: Fail if the role accepted it
+          ansible.builtin.fail:
+            msg: not refused
+      rescue:
+        - name: Check the error message
+          ansible.builtin.assert:
+            that: ansible_failed_result.msg is search('this run logs in as mailadmin, .* base_admin_keys is empty')
+
+    - name: Preview an empty list
+      ansible.builtin.include_role:
+        name: base
+        tasks_from: configure
+        apply: {check_mode: true}
+
+    - name: Rename the login, with a mistyped key
+      block:
+        - name: Apply the role
+          ansible.builtin.include_role:
+            name: base
+          vars: {base_admin_user: postmaster2, base_admin_keys: [sh-ed25519 AAAA]}
+
+        - name: Fail if the role accepted it
+          ansible.builtin.fail:
+            msg: not refused
+      rescue:
+        - name: Check the error message
+          ansible.builtin.assert:
+            that: ansible_failed_result.msg is search('invalid key')
+
+    - name: Check that none of these has removed anything
+      ansible.builtin.command: "{{ __verify_base_access }}"
+      register: __verify_base_left
+      changed_when: false
+      failed_when: >-
+        __verify_base_left.stdout_lines != ['/home/mailadmin/.ssh/authorized_keys', 'mailadmin ALL=(ALL) NOPASSWD: ALL']
+
+    - name: Add the other file that sshd reads
+      ansible.builtin.copy:
+        content: "{{ __verify_base_keys[0] }}"
+        dest: /home/mailadmin/.ssh/authorized_keys2
+        mode: '0644'
+
+    - name: Rename the login
+      ansible.builtin.include_role:
+        name: base
+      vars: {base_admin_user: postmaster2, base_admin_keys: "{{ __verify_base_keys }}"}
+
+    - name: Check that only the new one has access
+      ansible.builtin.command: "{{ __verify_base_access }}"
+      register: __verify_base_left
+      changed_when: false
+      failed_when: >-
+        __verify_base_left.stdout_lines
+        != ['/home/postmaster2/.ssh/authorized_keys', 'postmaster2 ALL=(ALL) NOPASSWD: ALL']
+
+    - name: Empty the list as root
+      ansible.builtin.include_role:
+        name: base
+
+    - name: Check that no login has access
+      ansible.builtin.command: "{{ __verify_base_access }}"
+      register: __verify_base_left
+      changed_when: false
+      failed_when: __verify_base_left.stdout != ''
+
 - name: Check that bad input is refused
   hosts: ops1
   gather_facts: true

@@ -1,3 +1,15 @@
+- name: Read which login has the role's sudo rule
+  ansible.builtin.command:
+    argv: [sed, -n, 's/ ALL=(ALL) NOPASSWD: ALL$//p', /etc/sudoers.d/ha-mail]
+  register: __base_sudo_rule
+  changed_when: false
+  check_mode: false
+  failed_when: __base_sudo_rule.rc not in [0, 2] # 2: no such file
+
+- name: Check that a login which the inventory no longer has can be closed
+  ansible.builtin.include_tasks: check_former_login.yml
+  when: __base_former_login | length > 0
+
 # The packages may come from a mirror that only the site's own name servers know.
 - name: Configure the name servers first
   ansible.builtin.import_tasks: name_servers.yml
@@ -43,4 +55,4 @@
 
 - name: Set up the administrators' login
   ansible.builtin.include_tasks: administrators.yml
-  when: base_admin_keys | length > 0
+  when: base_admin_keys | length > 0 or __base_former_login | length > 0
