@@ -2,7 +2,8 @@
 # with this. Firewalls of other platforms are upgraded by their vendor's way.
 #   ansible-playbook -i inventories/mysite playbooks/upgrade-firewalls.yml [--check --diff]
 #   -e upgrade=security     security updates only; all by default
-#   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
+#   -e reboot=never         auto by default: for a new kernel, an outdated network service, or at a package's request;
+#                           or always
 #   -e stop_after=1         the standby only, to see how it does before it carries traffic
 - name: Check the release and the secrets
   ansible.builtin.import_playbook: check-release.yml

@@ -1,7 +1,8 @@
 # Upgrades one node while mail goes on: takes it out of service, upgrades it, puts it back. upgrade.yml does this for all nodes, in the right order.
 #   ansible-playbook -i inventories/mysite playbooks/upgrade-node.yml -e node=mail2
 #   -e upgrade=security     security updates only; all by default
-#   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
+#   -e reboot=never         auto by default: for a new kernel, an outdated network service, or at a package's request;
+#                           or always
 #   -e configure=true       also apply this release's configuration
 #   -e accept_outage=true   with two sites: although the service stops while a node is down
 # If it stops, the node stays out of service; run it again, or put the node back with maintenance.yml.

@@ -3,7 +3,8 @@
 #   ansible-playbook -i inventories/mysite playbooks/upgrade.yml --check    # the plan only
 #   ansible-playbook -i inventories/mysite playbooks/upgrade.yml
 #   -e upgrade=security     security updates only; all by default
-#   -e reboot=never         auto by default: for a new kernel, and where packages ask for it; or always
+#   -e reboot=never         auto by default: for a new kernel, an outdated network service, or at a package's request;
+#                           or always
 #   -e stop_after=1         one node of each kind, to see how it does before the others follow
 #   -e only=mail2,lb1       these nodes only
 #   -e window=22:00-05:00   by the control node's clock; no node begins that would not be ready by its end, and the next run does the others

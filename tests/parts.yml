@@ -167,7 +167,8 @@ areas:
             'plugins/*/block_lists.py']
   queue_journal: [node/bin/queue-journal, 'node/ha_mail/postfix/journal/*', 'plugins/*/probe_accounts.py',
                   node/ha_mail/postfix/queue_events.py]
-  node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*']
+  node_monitor: [node/bin/node-monitor, 'node/ha_mail/monitoring/health/*', 'node/ha_mail/monitoring/remedies/*',
+                 'plugins/*/upgrade_restarts.py', 'plugins/*/node_upgrades.py']
   monitoring: [node/bin/cluster-verdict, 'node/ha_mail/monitoring/verdict/*', 'plugins/*/_monitoring/*', 'plugins/*/*alert*',
                playbooks/acknowledge.yml, playbooks/check-alerts.yml, playbooks/tasks/publish-metrics.yml,
                'plugins/*/runbooks_html.py']
@@ -388,6 +389,15 @@ parts:
     run: lab/enter pytest -q -s tests/e2e/test_nodes_come_and_go.py -k fourth
     covers: [new_machine, playbooks/add-node.yml, playbooks/remove-node.yml, 'roles/*/tasks/leave.yml', 'tests/layouts/internet/*']
     reads: ['tests/layouts/three/group_vars/*', 'tests/layouts/shared/files/*']
+    alters: true
+    lab: internet
+  # Stops and starts all nodes.
+  real-kernel:
+    run: >-
+      (command -v qemu-system-x86_64 || apt-get -qq install -y --no-install-recommends qemu-system-x86) &&
+      lab/enter pytest -q -s tests/e2e/test_real_kernel.py
+    covers: [base, unbound, postsrsd, 'roles/*/templates/*.service.j2', 'roles/*/templates/unit.conf.j2',
+             'roles/*/files/*.service', 'roles/*/files/*.socket', tests/e2e/real_kernel_guest.py]
     alters: true
     lab: internet
 

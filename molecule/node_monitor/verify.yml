@@ -25,6 +25,14 @@
           retries: 20
           delay: 5
 
+        - name: Expect a count of the pending security updates
+          ansible.builtin.uri:
+            url: "{{ __verify_health }}/metrics"
+          register: __verify_updates
+          until: __verify_updates.content is search('(?m)^ha_mail_security_updates_pending ')
+          retries: 50
+          delay: 5
+
         - name: Expect the metrics of each local daemon
           ansible.builtin.uri:
             url: "{{ __verify_health }}/metrics/{{ item.job }}"

@@ -19,7 +19,7 @@ options:
     type: bool
     default: false
   reboot:
-    description: Whether the machine is started anew; V(auto) does it for a new kernel and where packages ask for it.
+    description: Whether to reboot; V(auto) does so for a new kernel, an outdated network service, or if a package asks.
     type: str
     choices: [auto, always, never]
     default: auto

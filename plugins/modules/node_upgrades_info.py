@@ -66,7 +66,7 @@ kept_back:
   elements: str
   sample: []
 restart:
-  description: Services that run files which were replaced.
+  description: Services that run files which were replaced. D-Bus and the network's services are under RV(reboot).
   returned: success
   type: list
   elements: str
@@ -84,51 +84,27 @@ seconds:
   sample: 95
 '''
 
-import contextlib
-import os
 import pathlib
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.mail.ha.plugins.module_utils._health import asking
-from ansible_collections.mail.ha.plugins.module_utils._operations import node_upgrades
+from ansible_collections.mail.ha.plugins.module_utils._operations import node_upgrades, upgrade_restarts
 
 SIMULATE = ('apt-get', '--simulate', 'upgrade', '--with-new-pkgs')
 SECONDS = 60
 
 
-def _text(path: pathlib.Path) -> str | None:
-    """What a file says; None where there is none."""
-    with contextlib.suppress(OSError):
-        return path.read_text(encoding='utf-8', errors='replace')
-    return None
-
-
-def outdated(proc: pathlib.Path) -> list[str]:
-    """Services of which a process runs what was replaced."""
-    found: set[str] = set()
-    for place in proc.iterdir():
-        if not place.name.isdigit() or (_text(place / 'comm') or '').strip() in node_upgrades.SESSIONS:
-            continue
-        if node_upgrades.runs_replaced(_text(place / 'maps') or ''):
-            found |= {node_upgrades.unit(_text(place / 'cgroup') or '') or ''}
-    return sorted(found - {''})
-
-
 def answer(security: bool, run: t.Any, root: pathlib.Path = pathlib.Path('/')) -> dict[str, t.Any]:
     """The answer of this node. ``run`` is asking.run or a stand-in. Raises NoAnswer."""
     packages, kept_back = node_upgrades.packages(asking.ask(run, SIMULATE, SECONDS), security)
-    services = outdated(root / 'proc')
-    required = (_text(root / 'run/reboot-required.pkgs') or '') if (root / 'run/reboot-required').exists() else None
-    boot = os.listdir(root / 'boot') if (root / 'boot').is_dir() else []
-    seconds = (_text(root / 'etc/ha-mail/upgrade-seconds') or '').strip()
+    seconds = upgrade_restarts.read_text(root / 'etc/ha-mail/upgrade-seconds').strip()
     return {
         'seconds': int(seconds) if seconds.isdecimal() else None,
         'packages': packages,
         'kept_back': kept_back,
-        'restart': [name for name in services if name not in node_upgrades.NEVER_RESTARTED],
-        'reboot': node_upgrades.reboot_reasons(os.uname().release, boot, required, services),
+        **upgrade_restarts.due(root),
     }
 
 

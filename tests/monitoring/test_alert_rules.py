@@ -15,6 +15,8 @@ FOLDER = Path(__file__).with_name("rule_cases")
 CASES = yaml.safe_load("".join(path.read_text() for path in sorted(FOLDER.glob("*.yml")) if path.stem != "scenarios"))
 SCENARIOS = yaml.safe_load((FOLDER / "scenarios.yml").read_text())
 NODE = {"node": "n"}
+# promtool needs minutes for a day of all rules, so a longer case loads only its alert's group.
+LONG_CASE_MINUTES = 1000
 
 
 def input_series(series: dict, minutes: int, faulty: bool = True) -> list[dict]:
@@ -37,11 +39,14 @@ def expect(expression: str, minute: int, label_sets: list[dict]) -> dict:
     return {"expr": expression, "eval_time": f"{minute}m", "exp_samples": samples}
 
 
-def promtool(folder: Path, tests: list[dict]) -> None:
+def promtool(folder: Path, tests: list[dict], only_with: str = "") -> None:
+    loaded = [
+        group for group in groups() if not only_with or only_with in (rule.get("alert") for rule in group["rules"])
+    ]
     # The other groups read what "cluster" records.
-    order = sorted((group["name"] for group in groups()), key=lambda name: name != "cluster")
+    order = sorted((group["name"] for group in loaded), key=lambda name: name != "cluster")
     suite = {"rule_files": ["rules.yml"], "evaluation_interval": "1m", "group_eval_order": order, "tests": tests}
-    (folder / "rules.yml").write_text(json.dumps({"groups": groups()}))
+    (folder / "rules.yml").write_text(json.dumps({"groups": loaded}))
     (folder / "test.yml").write_text(json.dumps(suite))
     commands.run("promtool", "test", "rules", "test.yml", cwd=folder, timeout=None)
 
@@ -64,7 +69,8 @@ def test_alert_fires_on_time_and_not_below_its_threshold(name: str, tmp_path: Pa
         if name != "Heartbeat":
             healthy = input_series(case["series"], minute, faulty=False)
             tests.append({"input_series": healthy, "promql_expr_test": [expect(firing, minute, [])]})
-    promtool(tmp_path, tests)
+    is_long = max(case["at"] for case in CASES[name]) > LONG_CASE_MINUTES
+    promtool(tmp_path, tests, only_with=name if is_long else "")
 
 
 @pytest.mark.parametrize("name", SCENARIOS)

@@ -9,6 +9,7 @@ Shapes::
 
 from __future__ import annotations
 
+import fnmatch
 import re
 import typing as t
 
@@ -24,6 +25,19 @@ KERNEL = re.compile(r'^vmlinuz-(.+)$')
 SESSIONS = ('sshd-session',)
 # Everything hangs on it, and Debian restarts it with the machine only.
 NEVER_RESTARTED = ('dbus.service', 'dbus-broker.service')
+# The ssh connection of the upgrade may depend on these.
+NETWORK_UNITS = (
+    'networking',
+    'ifup@*',
+    'dhcpcd*',
+    'systemd-networkd',
+    'NetworkManager',
+    'ovs*',
+    'openvpn*',
+    'wg-quick@*',
+    'strongswan*',
+    'tailscaled',
+)
 
 
 def packages(text: str, security: bool = False) -> tuple[list[dict[str, t.Any]], list[str]]:
@@ -63,6 +77,12 @@ def unit(cgroup: str) -> str | None:
     return found[0] if found and not found[0].startswith('user@') else None
 
 
+def needs_reboot(service: str) -> bool:
+    """Whether a service that runs replaced files must get the new ones by a reboot, and not by a restart."""
+    name = service.removesuffix('.service')
+    return service in NEVER_RESTARTED or any(fnmatch.fnmatchcase(name, pattern) for pattern in NETWORK_UNITS)
+
+
 def _order(version: str) -> list[tuple[int, int | str]]:
     """Numbers count as numbers: 6.12.9 comes before 6.12.48."""
     return [(1, int(part)) if part.isdigit() else (0, part) for part in re.findall(r'\d+|[^\d.+~-]+', version)]
@@ -84,5 +104,5 @@ def reboot_reasons(running: str, boot: list[str], required: str | None, services
         told.append(f'kernel {running} runs, and {newest} is installed.')
     if required is not None:
         told.append('packages ask for it (%s).' % (', '.join(sorted(set(required.split()))) or 'they do not say which'))
-    told += [f'{name} runs files that were replaced.' for name in services if name in NEVER_RESTARTED]
+    told += [f'{name} runs files that were replaced.' for name in services if needs_reboot(name)]
     return told

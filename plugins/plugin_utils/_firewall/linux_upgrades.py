@@ -50,7 +50,7 @@ def found(run: Run, security: bool) -> dict[str, t.Any]:
     return {
         'packages': packages,
         'kept_back': kept_back,
-        'restart': [name for name in services if name not in node_upgrades.NEVER_RESTARTED],
+        'restart': [name for name in services if not node_upgrades.needs_reboot(name)],
         'reboot': reasons,
     }
 

@@ -41,7 +41,7 @@ argument_specs:
         type: str
         choices: [auto, always, never]
         required: true
-        description: Whether to reboot; auto does so for a new kernel, or if a package requires it.
+        description: Whether to reboot; auto does so for a new kernel, an outdated network service, or if a package asks.
       upgrade_reboot_timeout:
         type: int
         default: 900

@@ -239,6 +239,13 @@ UnitFailed:
   - at: 15
     labels: {node: n, name: ha-mail-backup.service}
     series: {'node_systemd_unit_state{name="ha-mail-backup.service",state="failed"}': [1, 0]}
+SecurityUpdatesPending:
+  - {at: 2880, labels: {}, series: {ha_mail_security_updates_pending: [3 _x30 3x2848, 0]}}  # with a reboot
+RestartPending:
+  - {at: 1440, labels: {}, series: {ha_mail_services_outdated: [2, 0], ha_mail_reboot_required: 0}}
+  - {at: 1440, labels: {}, series: {ha_mail_services_outdated: 0, ha_mail_reboot_required: [1, 0]}}
+UpdatesUnknown:
+  - {at: 1440, series: {ha_mail_security_list_timestamp_seconds: [-691201, -691140]}}
 HardwareDegraded:
   - at: 5
     labels: {node: n, kind: raid, name: md0}

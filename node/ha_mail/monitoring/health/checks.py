@@ -15,7 +15,7 @@ from ansible_collections.mail.ha.plugins.module_utils._health.model import Check
 from ansible_collections.mail.ha.plugins.module_utils._store import seat_placement
 from ha_mail import duplicates, maintenance
 from ha_mail.metrics import Gauges
-from ha_mail.monitoring.health import filesystems, hardware, tls
+from ha_mail.monitoring.health import filesystems, hardware, tls, updates
 from ha_mail.monitoring.health.programs import Programs
 from ha_mail.monitoring.health.queue_check import QueueCheck
 from ha_mail.monitoring.health.schedule import MAX_INTERVAL, MIN_INTERVAL, Job, is_good
@@ -83,7 +83,8 @@ class Health:
         for job, command in zip(self.commands, options["node"]["commands"], strict=True):
             job.relaxed = self.programs.interval(command)
         self.devices = [(device, _device_job(device)) for device in settings["hardware"]]
-        self.jobs = [*self.checks.values(), *self.commands, *(job for _, job in self.devices)]
+        self._updates = Job("updates", updates.Updates(), updates.INTERVAL_SECONDS, updates.INTERVAL_SECONDS)
+        self.jobs = [*self.checks.values(), *self.commands, *(job for _, job in self.devices), self._updates]
         self._placement, self._clock, self._started = settings["placement"], clock, clock()
         self._tls_directory = settings["tls_directory"]
 
@@ -154,4 +155,5 @@ class Health:
         gauges.add("hardware_working", "Disks, paths or links that work; 0 if unknown.", ["kind", "name"], working)
         suppressed: dict[tuple[str, ...], float] = {(kind,): count for kind, count in duplicates.counts().items()}
         gauges.add("duplicates_suppressed", "Duplicates suppressed since the node started.", ["kind"], suppressed)
+        updates.add_metrics(gauges, self._updates.result(now))
         return gauges.text()

@@ -19,4 +19,4 @@ node_monitor_probe_domain: "{{ prober_domain }}"
 
 __node_monitor_registers:
   - groups: [nodes]
-    alerts: [hardware, remedies]
+    alerts: [hardware, remedies, updates]

@@ -74,6 +74,18 @@ def test_services_that_run_what_was_replaced(tmp_path):
     assert found['reboot'] == ['dbus.service runs files that were replaced.'] and len(found['packages']) == 4
 
 
+def test_the_network_is_not_restarted_under_the_connection(tmp_path):
+    network = ['dhcpcd.service', 'ifup@ens3.service', 'networking.service', 'systemd-networkd.service']
+    for pid, unit in enumerate([*network, 'dovecot.service', 'networking-stats.service']):
+        place = tmp_path / 'proc' / str(pid)
+        place.mkdir(parents=True)
+        (place / 'maps').write_text(MAPS % ' (deleted)', encoding='utf-8')
+        (place / 'cgroup').write_text(f'0::/system.slice/{unit}\n', encoding='utf-8')
+    found = node_upgrades_info.answer(False, lambda argv: (0, '', ''), tmp_path)
+    assert found['restart'] == ['dovecot.service', 'networking-stats.service']
+    assert found['reboot'] == [f'{unit} runs files that were replaced.' for unit in network]
+
+
 def test_reasons_for_a_reboot():
     boot = ['vmlinuz-6.12.9+deb13-amd64', 'vmlinuz-6.12.48+deb13-amd64', 'config-6.12.57+deb13-amd64', 'grub']
     assert node_upgrades.reboot_reasons('6.12.48+deb13-amd64', boot, None, []) == []
