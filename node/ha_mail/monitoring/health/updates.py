@@ -36,7 +36,7 @@ def security_list_time(lists: pathlib.Path) -> float:
 
 
 class Updates:
-    """The job. It asks apt, which takes a second of CPU time, only after the lists or the packages have changed."""
+    """The job. It asks apt only after the lists or the packages have changed."""
 
     def __init__(self, root: pathlib.Path = pathlib.Path("/")) -> None:
         self._root = root
