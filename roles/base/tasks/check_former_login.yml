@@ -2,7 +2,7 @@
   ansible.builtin.shell:
     cmd: >-
       echo "${SUDO_USER:-$(id -un)}"; entry=$(getent passwd {{ __base_former_login | quote }}) || exit 0;
-      echo "$entry" | cut -d: -f6
+      entry=${entry%:*}; echo "${entry##*:}"
   vars: {ansible_become: false}
   register: __base_accounts
   changed_when: false
