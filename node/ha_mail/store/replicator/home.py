@@ -218,11 +218,13 @@ class Home:
 
     def remove_folder(self, name: str) -> None:
         """Remove a folder that has no message file."""
-        if self.uids(name):
-            raise OSError(errno.ENOTEMPTY, f"the folder {name!r} still has messages")
         directory = self.folder(name)
+        # One listing, so that a message that is saved meanwhile stays, and makes rmdir fail.
+        entries = disk.names(directory)
+        if any(map(MESSAGE_FILE.fullmatch, entries)):
+            raise OSError(errno.ENOTEMPTY, f"the folder {name!r} still has messages")
         # The log goes last: a folder with a log and no index is empty or unreadable, never a different one.
-        for entry in sorted(disk.names(directory), key=lambda entry: entry == index.LOG):
+        for entry in sorted(entries, key=lambda entry: entry == index.LOG):
             disk.remove(f"{directory}/{entry}")
         os.rmdir(directory)
         self._prune(name)
