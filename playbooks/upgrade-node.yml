@@ -68,6 +68,12 @@
         __replicator_run_hosts: ["{{ node }}"]
       when: __replicated and node in groups['mailservers'] and configure | default(false) | bool
 
+    - name: Find out what it must still carry afterwards
+      ansible.builtin.include_role: {name: rollout, tasks_from: before_upgrade}
+      when:
+        - not ansible_check_mode and __rollout_obstacle == ''
+        - group_names | intersect(hostvars[node].group_names) | intersect(['mailservers', 'loadbalancers']) | length > 0
+
     # The only machine of a site stays in service, so that the site can still take over.
     - name: Let the others take over
       ansible.builtin.include_role:
@@ -102,6 +108,7 @@
       vars:
         run_playbook: site.yml
         run_playbook_limit: ["--limit={{ node }}"]
+        run_playbook_vars: {__rollout_keep: true}
       when: configure | default(false) | bool and not ansible_check_mode
 
 - name: 5. Put it back in service
@@ -118,6 +125,18 @@
         tasks_from: filled
       when: __replicated and inventory_hostname == node and node in groups['mailservers'] and not ansible_check_mode
 
+    - name: Check that it carries mail before it gets any
+      ansible.builtin.include_role: {name: rollout, tasks_from: after_upgrade}
+      when: &checked inventory_hostname == node and __rollout_before.works | default(false)
+
+    - name: Stop, and leave it out of service
+      ansible.builtin.fail: &rejected
+        msg: >-
+          {{ hostvars[node].__rollout_failure }}If the upgrade is right although the check fails, add
+          -e mail_rollout=parallel.
+      when: hostvars[node].__rollout_failure is defined
+      run_once: true
+
     - name: Give it its share again, and wait until the cluster is fully redundant
       ansible.builtin.include_role:
         name: maintenance_exit
@@ -126,6 +145,30 @@
         maintenance_exit_alone: "{{ node == __only_machine }}"
         maintenance_exit_full: true
         maintenance_exit_patience: 600
+
+    # Only now does its Dovecot open mailboxes.
+    - name: Check that it carries mail for its own seats
+      ansible.builtin.include_role: {name: rollout, tasks_from: after_upgrade}
+      when:
+        - *checked
+        - __is_mailserver
+
+    - name: Take it out of service again
+      ansible.builtin.include_role:
+        name: maintenance_enter
+      vars:
+        maintenance_enter_node: "{{ node }}"
+      when: hostvars[node].__rollout_failure is defined and node != __only_machine
+
+    - name: Stop
+      ansible.builtin.fail: *rejected
+      when: hostvars[node].__rollout_failure is defined
+      run_once: true
+
+    - name: Delete its previous files
+      mail.ha.node_rollout:
+        state: finished
+      when: inventory_hostname == node
 
 - name: Unlock the cluster
   hosts: localhost:loadbalancers:mailservers:databases:monitors:backups

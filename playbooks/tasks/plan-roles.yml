@@ -12,7 +12,12 @@
   ansible.builtin.set_fact:
     __site_applied: "{{ __site_reasons | combine | list }}"
     __site_reasons_by_node: "{{ dict(ansible_play_hosts | zip(__site_reasons)) }}"
+    __site_staged: "{{ [] if ansible_check_mode else __site_rollout.staged }}"
+    __site_rollout_plan: "{{ __site_rollout }}"
   vars:
+    __site_rollout: >-
+      {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__site_configuration')))
+         | mail.ha.rollout_plan(__rollout_obstacle | default('')) }}
     __site_reasons: "{{ ansible_play_hosts | map('extract', hostvars, ['__site_configuration', 'apply']) }}"
   run_once: true
 
@@ -24,5 +29,11 @@
       {% set nodes = __site_reasons_by_node | dict2items | selectattr('value', 'contains', role) %}
         {{ role }}: {% for reason, group in nodes | groupby('value.' ~ role) %}{{ reason }} ({{
           group | map(attribute='key') | join(', ') }}){{ '' if loop.last else '; ' }}{% endfor +%}
+      {% endfor %}
+      {% if __site_rollout_plan.staged %}
+      To one node first, which is rolled back if it stops carrying mail: {{ __site_rollout_plan.staged | join(', ') }}
+      {% endif %}
+      {% for reason, roles in __site_rollout_plan.parallel.items() %}
+      To all nodes at once, without a rollback ({{ reason }}): {{ roles | join(', ') }}
       {% endfor %}
   run_once: true

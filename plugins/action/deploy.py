@@ -47,6 +47,7 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(str(error)) from None
         code = self._add_programs(request, options['programs'])
         request.update(record=self._record_path(options['record']), provided=False, archive=None)
+        request['staged'] = self._templar.template(self._variables.get('__rollout_saves', False))
 
         result = self._call(request)
         installed: dict[str, Any] = {'packages': [], 'diff': []}

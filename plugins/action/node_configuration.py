@@ -58,6 +58,7 @@ class ActionModule(ActionBase):
                 'inputs': wanted.inputs,
                 'forced': wanted.forced,
                 'off': wanted.off,
+                'shared': configuration.shared(node) if state != 'query' else {},
                 'untagged_run': 'all' in variables['ansible_run_tags'] and not variables['ansible_skip_tags'],
             },
             **self._task.args,

@@ -16,6 +16,7 @@ description:
     files then stay, and no unit is started, restarted or reloaded.
   - systemd is reloaded when a unit file has changed.
   - The node records the entries, so that C(mail.ha.site) can skip a role that has neither changed nor drifted.
+  - During a staged rollout of C(mail.ha.site), the node first saves each file that is about to change.
 author: ["ha-mail authors (@ha-mail)"]
 extends_documentation_fragment:
   - mail.ha.attributes

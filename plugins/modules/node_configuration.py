@@ -49,7 +49,7 @@ options:
     default: {}
     version_added: 1.4.0
   roles:
-    description: The roles that are on, off and forced. The action plugin sets it.
+    description: The roles that are on, off and forced, and the settings that all nodes must share. The action plugin sets it.
     type: dict
     version_added: 1.4.0
   records:
@@ -97,6 +97,13 @@ apply:
   returned: with O(state=started)
   type: dict
   sample: {postfix: /etc/postfix/main.cf differs in content}
+reconfigured:
+  description:
+    - Those of RV(apply) whose settings or code are new, each with the changed settings that all nodes must share.
+    - Null instead of that list if no earlier run of the role is recorded.
+  returned: with O(state=started)
+  type: dict
+  sample: {postfix: [], dovecot: [ports]}
 inputs:
   description: The checksum of each role's inputs. Empty for a new node, whose run may still create its secrets.
   returned: with O(state=started)
@@ -150,6 +157,7 @@ def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool
         **dict.fromkeys(roles['inputs'] if params['force'] else roles['forced'], 'forced'),
     }
     reasons = drift.find(directory, roles['inputs'], known)
+    reconfigured = drift.reconfigured(directory, roles['inputs'], roles['shared']) if reasons else {}
     for role in reasons if writable else ():
         drift.begin(directory, role)
     # Releases before 1.4.0 kept no records.
@@ -163,7 +171,8 @@ def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool
     for role in remove if writable and 'site.yml' in outdated else ():
         directory.mkdir(0o700, exist_ok=True)
         (directory / f'{role}.json').touch(0o600)
-    return {'apply': reasons, 'remove': remove, 'new': new, 'inputs': {} if new else roles['inputs']}
+    inputs = {} if new else roles['inputs']
+    return {'apply': reasons, 'reconfigured': reconfigured, 'remove': remove, 'new': new, 'inputs': inputs}
 
 
 def finish(params: dict[str, Any]) -> None:
@@ -171,7 +180,7 @@ def finish(params: dict[str, Any]) -> None:
     roles, directory = params['roles'], pathlib.Path(params['records'])
     for role in roles['inputs'].keys() & params['applied']:
         # A secret may have been replaced after its role has run.
-        drift.complete(directory, role, params['inputs'].get(role, roles['inputs'][role]))
+        drift.complete(directory, role, params['inputs'].get(role, roles['inputs'][role]), roles['shared'])
     for role in roles['off'] if roles['untagged_run'] else ():
         (directory / f'{role}.json').unlink(missing_ok=True)
 

@@ -14,6 +14,7 @@ from ansible_collections.mail.ha.plugins.module_utils._deploy import (
     commands,
     files,
     prerequisites,
+    previous,
     programs,
     record,
     units,
@@ -51,6 +52,7 @@ class Deployment:
             # A real run sees from their modification times which launchers were written.
             changing += [str(programs.ROOT / name) for name in outdated]
         due_before = dict(self._record.due)
+        self._save_previous([entry for entry, _found in changes])
         self._announce(changing)
 
         self._run_for_all(
@@ -91,6 +93,16 @@ class Deployment:
     def _save(self) -> None:
         if self._record_path and not self._check_mode:
             record.write(self._record_path, self._record)
+
+    def _save_previous(self, changing: list[files.Entry]) -> None:
+        if not self._record_path or self._check_mode:
+            return
+        path = previous.path_for(self._record_path)
+        if self._request['staged']:
+            previous.save(path, changing, self._request['units'], self._status)
+        else:
+            # What an interrupted rollout has saved no longer describes the last working state.
+            path.unlink(missing_ok=True)
 
     def _announce(self, changing: list[str]) -> None:
         """Record what the changes will need before the first one: a deleted file leaves no modification time."""

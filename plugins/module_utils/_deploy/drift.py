@@ -39,20 +39,30 @@ def find(directory: Path, inputs: Mapping[str, str], known: Mapping[str, str]) -
     return reasons
 
 
+def reconfigured(directory: Path, inputs: Mapping[str, str], shared: Mapping[str, str]) -> dict[str, list[str] | None]:
+    """The roles whose settings or code are new, each with the shared settings among them; None without a last run."""
+    records = {role: record.read(directory / f'{role}.json') for role in inputs}
+    return {
+        role: [name for name in shared if recorded.shared.get(name) != shared[name]] if recorded.shared else None
+        for role, recorded in records.items()
+        if recorded.completed != inputs[role]
+    }
+
+
 def begin(directory: Path, role: str) -> None:
     """Forget a role's entries before it is applied, because it may no longer have some of them."""
     path = directory / f'{role}.json'
     recorded = record.read(path)
-    record.write(path, record.Record(former_paths=recorded.written_paths(), due=recorded.due))
+    record.write(path, record.Record(former_paths=recorded.written_paths(), due=recorded.due, shared=recorded.shared))
 
 
-def complete(directory: Path, role: str, inputs: str) -> None:
+def complete(directory: Path, role: str, inputs: str, shared: Mapping[str, str] | None = None) -> None:
     """Note that a role was applied with these inputs."""
     path = directory / f'{role}.json'
     recorded = record.read(path)
     recorded.watch = {pattern: files.fingerprint(pattern) for pattern in recorded.watch}
     recorded.former_paths = []
-    recorded.completed = inputs
+    recorded.completed, recorded.shared = inputs, dict(shared or {})
     record.write(path, recorded)
 
 

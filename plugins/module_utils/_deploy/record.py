@@ -35,6 +35,8 @@ class Record:
     due: dict[str, float] = dataclasses.field(default_factory=dict)
     # The checksum of the inputs with which site.yml has completed the role. Any other change clears it.
     completed: str = ''
+    # The checksum of each setting that all nodes must share, from the last complete run.
+    shared: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def written_paths(self) -> list[str]:
         """The paths that the role is known to write."""
@@ -59,7 +61,7 @@ class Record:
 def read(path: Path) -> Record:
     """An empty record if the file is missing or damaged, so that the role is applied."""
     try:
-        data, empty = {'former_paths': [], **node_record.read(path)}, vars(Record())
+        data, empty = {'former_paths': [], 'shared': {}, **node_record.read(path)}, vars(Record())
     except (OSError, ValueError):
         return Record()
     valid = data.keys() == empty.keys() and all(isinstance(data[key], type(empty[key])) for key in empty)

@@ -9,12 +9,14 @@ it does not matter how the inventory is written or read, nor what else is in it.
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import hmac
 import json
 import pathlib
 from collections.abc import Callable, Collection
 from typing import Any
 
+from ansible_collections.mail.ha.plugins.module_utils._operations import release
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import configuration_index
 
 PLAYS = 'site.yml'
@@ -108,6 +110,15 @@ def wanted(
         lasting = {option: value for option, value in values.items() if option not in IGNORED_INPUTS}
         result.checksums[name] = checksum(role['checksum'], lasting)
     return result
+
+
+def shared(node: Node) -> dict[str, str]:
+    """The checksum of each setting whose change must reach all nodes together (wiring/rollout.yml)."""
+    settings = {'format': release.FORMAT, **node.values(['__rollout_shared']).get('__rollout_shared', {})}
+    return {
+        name: hashlib.sha256(json.dumps(value, sort_keys=True, default=str).encode()).hexdigest()[:16]
+        for name, value in settings.items()
+    }
 
 
 def checksums(

@@ -30,4 +30,4 @@
           The wanted rules of the host firewall were not confirmed, and this node rolled back to its previous rules. Step that failed:
           "{{ ansible_failed_task.name }}" ({{ ansible_failed_result.stderr | default(ansible_failed_result.msg, true) | default('no reason', true) }}).
           If it was "Reconnect", the rules would have cut ssh: let the control node in, by mail_admin_networks in the inventory or by a rule
-          for the ssh port in host_firewall_extra_rules. The refused rules are in /etc/ha-mail/host-firewall/wanted.nft on the node.
+          for the ssh port in host_firewall_extra_rules. --check --diff shows the refused rules.

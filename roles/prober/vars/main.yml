@@ -7,7 +7,7 @@ __prober_database: >-
 __prober_accounts: >-
   {{ dict(prober_seats | map('regex_replace', '$', '@' ~ prober_domain) | zip(prober_seats))
      | dict2items(key_name='address', value_name='seat')
-     | map('combine', {'password': prober_password, 'quota': '100MB'}) | list }}
+     | map('combine', {'password': __prober_account_password | default(prober_password), 'quota': '100MB'}) | list }}
 __prober_settings:
   node: "{{ inventory_hostname }}"
   server_name: "{{ prober_server_name }}"

@@ -90,6 +90,13 @@ argument_specs:
         description: >-
           Takes the cluster lock from its holder, and continues even if most database nodes are down. Give it with -e
           for one run, after making sure that no other run is active.
+      mail_rollout:
+        type: str
+        choices: [staged, parallel]
+        default: staged
+        description: >-
+          Whether new settings of the mail daemons go to one node first, which is rolled back if it stops carrying
+          mail; see docs/applying-changes.md.
       mail_force_roles:
         type: bool
         default: false

@@ -9,10 +9,11 @@ prober_address_owners: >-
 prober_services: >-
   {{ __services | selectattr('from', 'contains', 'any') | list | mail.ha.only_keys('protocol', 'port', 'tls') }}
 # Only the certificates, in case the file also holds the key.
-prober_certificates: >-
+prober_certificates: "{{ __service_certificates if __monitored else '' }}"
+__service_certificates: >-
   {{ lookup('ansible.builtin.file', certificates_service_file, errors='ignore') | default('', true)
      | regex_findall('-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----') | join(__prober_newline)
-     if __monitored and certificates_service_file else '' }}
+     if certificates_service_file else '' }}
 __prober_newline: "\n"
 prober_greeting_wait: "{{ hostvars[groups['mailservers'] | sort | first].postfix_greet_wait | default(2) }}"
 prober_seats: "{{ mail_seats | map(attribute='name') | sort }}"

@@ -3,6 +3,6 @@
 #   apply_when    a condition, which node_configuration evaluates. `when` would also bind the role's handlers.
 - name: Role {{ apply_role }}
   ansible.builtin.include_role:
-    name: "{{ apply_role }}"
+    name: "{{ 'rollout' if apply_role in __site_staged else apply_role }}"
     tasks_from: "{{ 'main' if apply_role in __site_applied else 'reconcile' }}"
   when: apply_role in __site_configuration['enabled' if apply_role in __site_applied else 'reconcile']
