@@ -171,6 +171,6 @@ def test_an_upgrade_puts_the_files_back_and_leaves_the_node_out_of_service(role,
         result = playbooks.run("playbooks/upgrade-node.yml", variables=variables, check=False, timeout=1800)
         assert result.returncode and expected in result.output, result.describe()
         assert state() == before
-        assert "drain" in nodes.on("mail2", "/usr/local/lib/ha-mail/maintenance", "status", check=False)
+        assert "drain" in nodes.on("mail2", "cat", "/etc/ha-mail/maintenance")
     finally:
         playbook("upgrade-node", "-e", "node=mail2", "-e", "configure=true", "-e", "reboot=never")
