@@ -20,7 +20,7 @@ options:
       - Each has C(name), C(address), C(port) and C(protocol), which is C(smtp), C(submission), C(imap), C(pop3),
         C(sieve) or C(tcp). The last one passes also if the connection is refused.
       - The others have C(account), and C(tls), which is C(implicit) or C(starttls).
-      - C(client) is the address for a PROXY header. With C(local), a VIP is reached on this host, whichever holds it.
+      - C(client) and C(public_port) are for a PROXY header. With C(local), a VIP is reached on this host, whichever holds it.
       - One that sends has C(imap), with these keys for reading. With C(foreign), its sender is of another domain.
     type: list
     elements: dict
@@ -58,7 +58,7 @@ EXAMPLES = r"""
   mail.ha.mail_path_check:
     probes:
       - {name: login, protocol: imap, address: 192.0.2.21, port: 10993, tls: implicit, client: 192.0.2.11,
-         account: seat01@probe.nodes.example.org}
+         public_port: 993, account: seat01@probe.nodes.example.org}
     password: "{{ password }}"
     server_name: mail.example.org
 """

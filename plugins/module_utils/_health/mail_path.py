@@ -34,12 +34,12 @@ _BODY = 'This message checks that the node still carries mail after a change.\r\
 _OUTSIDE_SENDER = 'probe@sender.invalid'
 
 
-def proxy_header(source: str, destination: tuple[Any, ...]) -> bytes:
-    """PROXY protocol version 2, as a load balancer sends it for a client at `source`."""
-    client, server = ipaddress.ip_address(source), ipaddress.ip_address(destination[0])
+def proxy_header(source: str, address: str, port: int) -> bytes:
+    """PROXY protocol version 2, as a load balancer sends it for a client at `source` that has connected to `port`."""
+    client, server = ipaddress.ip_address(source), ipaddress.ip_address(address)
     if client.version != server.version:
         server = client
-    addresses = client.packed + server.packed + struct.pack('!HH', 49152, destination[1])
+    addresses = client.packed + server.packed + struct.pack('!HH', 49152, port)
     family = 0x11 if client.version == 4 else 0x21
     return mail_clients.PROXY_LOCAL[:12] + struct.pack('!BBH', 0x21, family, len(addresses)) + addresses
 
@@ -125,7 +125,7 @@ class Check:
             connection.connect((endpoint['address'], endpoint['port']))
             connection.settimeout(max(1, self.deadline - time.monotonic()))
             if endpoint.get('client'):
-                connection.sendall(proxy_header(endpoint['client'], connection.getpeername()))
+                connection.sendall(proxy_header(endpoint['client'], endpoint['address'], endpoint['public_port']))
             if endpoint.get('tls') == 'implicit':
                 return self.context.wrap_socket(connection, server_hostname=self.server_name)
         except ERRORS:

@@ -84,13 +84,14 @@ def _mail_probes(
 ) -> Iterator[dict[str, Any]]:
     """One probe for each service. Messages go to a seat of the node and to one of another node in turn."""
     seats = [*held_seats[:1], *[seat for seat in node['seats'] if seat not in held_seats][:1]]
-    endpoints = [
-        (service['name'], {**route, 'protocol': service['protocol'], 'port': service[port], 'tls': service['tls']})
+    keys = {'protocol': 'protocol', 'tls': 'tls', 'port': port, 'public_port': 'port'}
+    endpoints = {
+        service['name']: {**route, **{key: service[source] for key, source in keys.items()}}
         for service in node['services']
-    ]
-    imap = next((endpoint for _name, endpoint in endpoints if endpoint['protocol'] == 'imap'), None)
+    }
+    imap = next((endpoint for endpoint in endpoints.values() if endpoint['protocol'] == 'imap'), None)
     sent = 0
-    for name, endpoint in endpoints:
+    for name, endpoint in endpoints.items():
         if endpoint['protocol'] not in ('smtp', 'submission'):
             yield {**endpoint, 'name': f'login to {name}', 'account': f'{seats[0]}@{node["domain"]}'}
         elif imap:

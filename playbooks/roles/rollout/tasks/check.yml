@@ -5,7 +5,7 @@
     server_name: "{{ mail_service_name }}"
     certificates: "{{ __service_certificates }}"
     timeout: "{{ __rollout_check_seconds }}"
-  delegate_to: "{{ item.source }}"
+  delegate_to: "{{ item.source | default(inventory_hostname) }}" # an empty loop has no item
   loop: >-
     {{ __rollout_node | combine({'reachable': __rollout_reachable})
        | mail.ha.rollout_probes(__rollout_role, __rollout_state.held_seats, __rollout_expected | default(none)) }}
