@@ -60,7 +60,7 @@
           {{ inventory_hostname }}: {{ item }} is valid for {{ __renew_lost | join(', ') }}, expected only names that
           are in the inventory; apply the changed inventory with mail.ha.site first.
         quiet: true
-      loop: "{{ __certificates_due | list }}"
+      loop: "{{ __certificates_due | intersect(['node.crt', 'service.crt']) | sort }}"
       vars:
         __renew_lost: >-
           {{ (__certificates_files[item] | community.crypto.x509_certificate_info).subject_alt_name | default([], true)

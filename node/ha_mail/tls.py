@@ -6,6 +6,14 @@ import ssl
 from ha_mail import log
 
 DIRECTORY = "/etc/ha-mail/tls"
+# Of the CA's certificates, only those of nodes have the first name, and only those of monitors the second.
+STATUS_READERS = frozenset({"localhost", "monitoring.client.invalid"})
+
+
+def peer_names(connection: ssl.SSLSocket) -> set[str]:
+    """The DNS names in the other side's verified certificate."""
+    certificate: dict = connection.getpeercert() or {}  # type: ignore[type-arg]
+    return {name.lower() for kind, name in certificate.get("subjectAltName", ()) if kind == "DNS"}
 
 
 def trusting(ca_file: str) -> ssl.SSLContext:
@@ -33,15 +41,15 @@ def unverified() -> ssl.SSLContext:
     return context
 
 
-def mutual(directory: str, server: bool = False) -> ssl.SSLContext:
-    """One side of a connection on which both present a node's certificate.
+def mutual(directory: str, server: bool = False, identity: str = "node") -> ssl.SSLContext:
+    """One side of a connection on which both present a certificate: this one that of the files ``identity``.
 
     :raises OSError: a file is unreadable, or the key does not match
     """
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version, context.verify_mode = ssl.TLSVersion.TLSv1_3, ssl.CERT_REQUIRED
     context.load_verify_locations(f"{directory}/ca.crt")
-    context.load_cert_chain(f"{directory}/node.crt", f"{directory}/node.key")
+    context.load_cert_chain(f"{directory}/{identity}.crt", f"{directory}/{identity}.key")
     return context
 
 
@@ -51,8 +59,8 @@ class Contexts:
     Each call of :meth:`get` touches the disk. Code that has to work while the disk hangs keeps the result.
     """
 
-    def __init__(self, directory: str) -> None:
-        self._directory = directory
+    def __init__(self, directory: str, identity: str = "node") -> None:
+        self._directory, self._identity = directory, identity
         self._loaded: dict[bool, tuple[list[int], ssl.SSLContext]] = {}
         self._failing: set[bool] = set()
 
@@ -62,15 +70,17 @@ class Contexts:
         :raises OSError: the files have never been usable
         """
         try:
-            changed = [os.stat(f"{self._directory}/{name}").st_ctime_ns for name in ("ca.crt", "node.crt", "node.key")]
+            names = ("ca.crt", f"{self._identity}.crt", f"{self._identity}.key")
+            changed = [os.stat(f"{self._directory}/{name}").st_ctime_ns for name in names]
             if server not in self._loaded or self._loaded[server][0] != changed:
-                self._loaded[server] = changed, mutual(self._directory, server)
+                self._loaded[server] = changed, mutual(self._directory, server, self._identity)
             self._failing.discard(server)
         except OSError as error:
             if server not in self._loaded:
                 raise
             # During a renewal, key and certificate do not match for a moment.
             if server not in self._failing:
-                log.warning("cannot load %s/node.crt (%s); keeping the previous certificate.", self._directory, error)
+                path = f"{self._directory}/{self._identity}.crt"
+                log.warning("cannot load %s (%s); keeping the previous certificate.", path, error)
             self._failing.add(server)
         return self._loaded[server][1]

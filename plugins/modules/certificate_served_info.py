@@ -77,6 +77,11 @@ options:
         description: That last part is the lifetime divided by this number.
         type: int
         default: 3
+      optional:
+        description: Whether the file may be missing.
+        type: bool
+        default: false
+        version_added: 1.4.0
       remedy:
         description: A sentence that says how to renew it.
         type: str

@@ -49,10 +49,14 @@ class _Handler(http_server.Handler):
         super().setup()
 
     def do_GET(self) -> None:
+        if not tls.peer_names(self.request) & tls.STATUS_READERS:
+            self.close_connection = True
+            self.respond(403, "Only nodes and monitors may read the status.")
+            return
         self.respond(*((200, self.server.status()) if self.path == "/status" else (404, None)))
 
     def do_POST(self) -> None:
-        names = {name.lower() for kind, name in self.request.getpeercert().get("subjectAltName", ()) if kind == "DNS"}
+        names = tls.peer_names(self.request)
         operation, length = self.server.operations.get(self.path[1:]), int(self.headers.get("Content-Length", 0))
         if not names & self.server.trusted or not operation or not 0 < length <= MAX_BODY_BYTES:
             self.close_connection = True

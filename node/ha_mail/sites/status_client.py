@@ -12,9 +12,9 @@ TIMEOUT_SECONDS = 3
 Status = dict[str, Any]
 
 
-def _fetch(agent: str, tls_directory: str) -> Status | None:
+def _fetch(agent: str, tls_directory: str, identity: str) -> Status | None:
     try:
-        context = tls.mutual(tls_directory)
+        context = tls.mutual(tls_directory, identity=identity)
         with contextlib.closing(http.client.HTTPSConnection(agent, timeout=TIMEOUT_SECONDS, context=context)) as link:
             link.request("GET", "/status")
             status = json.load(link.getresponse())
@@ -23,7 +23,7 @@ def _fetch(agent: str, tls_directory: str) -> Status | None:
         return None
 
 
-def ask(agents: Iterable[str], tls_directory: str) -> Status | None:
+def ask(agents: Iterable[str], tls_directory: str, identity: str = "node") -> Status | None:
     """``{site, mode, epoch, active}`` of a site; None if no agent answers.
 
     A node that has just booted is closed although its site is not, so such an answer counts only if none is better.
@@ -32,7 +32,7 @@ def ask(agents: Iterable[str], tls_directory: str) -> Status | None:
     """
     answers = []
     for agent in agents:
-        if status := _fetch(agent, tls_directory):
+        if status := _fetch(agent, tls_directory, identity):
             if status["mode"] in ("active", "passive"):
                 return status
             answers.append(status)

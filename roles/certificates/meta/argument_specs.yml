@@ -36,6 +36,17 @@ argument_specs:
         elements: str
         required: true
         description: IPv4 and IPv6 addresses of the node's certificate.
+      certificates_identities:
+        type: list
+        elements: dict
+        default: []
+        description: Further certificates, for daemons that must not have the node's key.
+        options:
+          file: {type: str, required: true, description: 'The name of its files, without .key and .crt.'}
+          group: {type: str, required: true, description: The system group that may read its key.}
+          usage: {type: str, required: true, choices: [serverAuth, clientAuth], description: Its only use.}
+          names: {type: list, elements: str, required: true, description: DNS names.}
+          addresses: {type: list, elements: str, required: true, description: IP addresses.}
       certificates_service_names:
         type: list
         elements: str

@@ -33,7 +33,11 @@
   mail.ha.deploy:
     files:
       - {path: "{{ __certificates_dir }}/acme.tlsa", content: "{{ certificates_service_tlsa | join(' ') }}"}
-      - {path: "{{ __certificates_dir }}/", template: acme.key.j2, group: ha-mail-tls, mode: '0640', secret: true}
+      - path: "{{ __certificates_dir }}/"
+        template: acme.key.j2
+        group: ha-mail-tls-service
+        mode: '0640'
+        secret: true
     # service.key and service.crt are not watched, because role acme's timer replaces them.
     probes:
       - >-
@@ -76,3 +80,8 @@
   when: __certificates_served.stdout == 'other-key'
   changed_when: true
   notify: Reload certificates
+
+- name: Keep the key that is served from the daemons that have the node's key
+  mail.ha.deploy:
+    files:
+      - {path: "{{ __certificates_dir }}/service.key", group: ha-mail-tls-service, mode: '0640'}

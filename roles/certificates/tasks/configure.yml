@@ -1,8 +1,9 @@
 - name: Deploy the CA certificate and the site's own service certificate
   mail.ha.deploy:
     packages: "{{ certificates_packages + (['python3-dnspython'] if __certificates_service_acme else []) }}"
-    groups:
-      - {name: ha-mail-tls}
+    groups: >-
+      {{ ([__certificates_node, __certificates_service] + certificates_identities) | items2dict('group', 'file')
+         | dict2items(key_name='name') | mail.ha.only_keys('name') }}
     files:
       - {path: ["{{ __certificates_dir }}/reload.d", /usr/local/lib/ha-mail], state: directory}
       - {path: /usr/local/lib/ha-mail/, src: check-certificates, mode: '0755'}
@@ -16,14 +17,14 @@
         when: "{{ certificates_service_wanted and not __certificates_service_acme }}"
       - path: "{{ __certificates_dir }}/service.key"
         src: "{{ certificates_service_key_file }}"
-        group: ha-mail-tls
+        group: ha-mail-tls-service
         mode: '0640'
         secret: true
         notify: Reload certificates
         when: "{{ __certificates_service_own }}"
       - path: "{{ __certificates_dir }}/service.crt"
         src: "{{ certificates_service_file }}"
-        group: ha-mail-tls
+        group: ha-mail-tls-service
         secret: true # a PEM file may contain the key too
         notify: Reload certificates
         when: "{{ __certificates_service_own }}"
@@ -56,6 +57,15 @@
       ansible.builtin.import_tasks: issue_if_needed.yml
       vars:
         __certificates_item: "{{ __certificates_node }}"
+
+    # Over the names, which are the same on all hosts.
+    - name: Issue the certificates of single daemons
+      ansible.builtin.include_tasks: issue_if_needed.yml
+      loop: "{{ __certificates_identity_names }}"
+      loop_control:
+        loop_var: __certificates_name
+      vars:
+        __certificates_item: "{{ __certificates_identity }}"
 
     - name: Issue the certificate of the service
       ansible.builtin.import_tasks: internal_service.yml

@@ -2,7 +2,9 @@
 - name: Read the certificates of the node
   ansible.builtin.slurp:
     src: "{{ __certificates_dir }}/{{ item }}"
-  loop: "{{ ['ca.crt', 'node.crt', 'reload-pending'] + (['service.crt'] if __certificates_service_issued else []) }}"
+  loop: >-
+    {{ ['ca.crt', 'node.crt', 'reload-pending'] + __certificates_identity_files
+       + (['service.crt'] if __certificates_service_issued else []) }}
   register: __certificates_read
   # A node that was never built has none.
   failed_when: false
@@ -14,7 +16,8 @@
       {{ __certificates_contents | dict2items | selectattr('key', 'in', __certificates_internal) | items2dict
          | mail.ha.certificates_due(certificates_renew_days) }}
   vars:
-    __certificates_internal: "{{ ['node.crt'] + ([] if __certificates_public else ['service.crt']) }}"
+    __certificates_internal: >-
+      {{ ['node.crt'] + __certificates_identity_files + ([] if __certificates_public else ['service.crt']) }}
     __certificates_public: >-
       {{ __certificates_service_acme and ['ca.crt', 'service.crt'] is subset(__certificates_contents | list)
          and (__certificates_contents['service.crt'] | community.crypto.x509_certificate_info).issuer

@@ -14,21 +14,9 @@
   when:
     - certificates_service_key_type | length > 0
     - __certificates_present_type.stdout not in ['', certificates_service_key_type]
-  block:
-    - name: Issue a certificate for a new key beside the present one
-      ansible.builtin.include_tasks: issue.yml
-      vars:
-        __certificates_key_type: "{{ certificates_service_key_type }}"
-        __certificates_key_file: service.key.new
-        __certificates_suffix: .new
-
-    # In one task, because Postfix reads both files whenever it starts a process.
-    - name: Switch to the new key and its certificate
-      ansible.builtin.shell:
-        cmd: mv service.key.new service.key && mv service.crt.new service.crt
-        chdir: "{{ __certificates_dir }}"
-      changed_when: true
-      notify: Reload certificates
+  ansible.builtin.include_tasks: replace_key.yml
+  vars:
+    __certificates_key_type: "{{ certificates_service_key_type }}"
 
 - name: Issue the certificate if it is missing, changed or due
   ansible.builtin.import_tasks: issue_if_needed.yml

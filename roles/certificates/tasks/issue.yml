@@ -6,7 +6,7 @@
     curve: secp256r1
     size: 2048
     owner: root
-    group: ha-mail-tls
+    group: "{{ __certificates_item.group }}"
     mode: '0640'
   register: __certificates_key
   notify: Reload certificates

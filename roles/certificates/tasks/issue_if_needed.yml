@@ -4,9 +4,13 @@
     cmd: |
       set -e
       key={{ __certificates_item.file }}.key crt={{ __certificates_item.file }}.crt
-      test "$(stat -c '%U %G %a' $key) $(stat -c %a $crt)" = 'root ha-mail-tls 640 644'
+      # The first certificate in ca.crt is that of the CA that signs.
+      if openssl x509 -noout -in $crt; then
+        openssl x509 -in ca.crt | openssl verify -trusted /dev/stdin -no_check_time $crt >&2 || exit 9
+      fi
+      test "$(stat -c '%U %G %a' $key) $(stat -c %a $crt)" = 'root {{ __certificates_item.group }} 640 644'
       {{ __certificates_not_due }} $crt >&2
-      openssl verify -trusted ca.crt -purpose sslclient $crt >&2
+      openssl verify -trusted ca.crt -purpose {{ __certificates_purpose }} $crt >&2
       test "$(openssl x509 -pubkey -in $crt)" = "$(openssl pkey -pubout -passin pass: -in $key; cat $crt)"
       cat $crt
     chdir: "{{ __certificates_dir }}"
@@ -15,10 +19,11 @@
   failed_when: false
   check_mode: false
 
+# A new CA comes with new keys, because a holder of the old CA's key may have had those too.
 - name: Issue the certificate of {{ __certificates_item.file }}
-  ansible.builtin.include_tasks: issue.yml
+  ansible.builtin.include_tasks: "{{ 'replace_key' if __certificates_valid.rc | default(1) == 9 else 'issue' }}.yml"
   when: >-
     __certificates_valid.rc | default(1) != 0
-    or __certificates_dir ~ '/ca.crt' in __certificates_deployed.paths
+    or __certificates_dir ~ '/ca.crt' in __certificates_deployed.paths and ansible_check_mode
     or (__certificates_valid.stdout | community.crypto.x509_certificate_info).subject_alt_name
        != __certificates_alt_names

@@ -37,6 +37,15 @@
     __certificates_item: "{{ __certificates_node }}"
   when: "'node.crt' in __certificates_due"
 
+- name: Renew the certificates of single daemons
+  ansible.builtin.include_tasks: sign.yml
+  loop: "{{ __certificates_identity_names }}"
+  loop_control:
+    loop_var: __certificates_name
+  vars:
+    __certificates_item: "{{ __certificates_identity }}"
+  when: __certificates_name ~ '.crt' in __certificates_due
+
 - name: Renew the certificate of the service
   ansible.builtin.import_tasks: sign.yml
   vars:

@@ -16,7 +16,7 @@
     subject_alt_name: "{{ __certificates_alt_names }}"
     # Without mail_internet, old devices may use RSA key exchange, which needs keyEncipherment (RFC 5246, 7.4.2).
     key_usage: "{{ ['digitalSignature'] + (['keyEncipherment'] if __certificates_rsa.rc | default(1) == 0 else []) }}"
-    extended_key_usage: [serverAuth, clientAuth]
+    extended_key_usage: "{{ [__certificates_item.usage | default(['serverAuth', 'clientAuth'])] | flatten }}"
   register: __certificates_request
   changed_when: false
   check_mode: false

@@ -5,12 +5,18 @@ __certificates_service_acme: "{{ __certificates_service_issued and certificates_
 __certificates_dir: /etc/ha-mail/tls
 __certificates_ca_key: "{{ certificates_authority_dir | expanduser }}/ca.key"
 __certificates_ca_crt: "{{ certificates_authority_dir | expanduser }}/ca.crt"
-__certificates_node: {file: node, names: "{{ certificates_node_names }}", addresses: "{{ certificates_node_addresses }}"}
-__certificates_service: {file: service, names: "{{ certificates_service_names }}", addresses: []}
+__certificates_node:
+  {file: node, group: ha-mail-tls, names: "{{ certificates_node_names }}", addresses: "{{ certificates_node_addresses }}"}
+__certificates_service: {file: service, group: ha-mail-tls-service, names: "{{ certificates_service_names }}", addresses: []}
+__certificates_identity_names: "{{ certificates_identities | map(attribute='file') | list }}"
+__certificates_identity_files: "{{ __certificates_identity_names | product(['.crt']) | map('join') | list }}"
+__certificates_identity: "{{ certificates_identities | selectattr('file', 'eq', __certificates_name) | first }}"
 __certificates_service_own: "{{ certificates_service_wanted and certificates_service_file | length > 0 }}"
 __certificates_service_internal: "{{ __certificates_service_issued and not __certificates_service_acme }}"
 # The certificates whose keys are generated on the node.
-__certificates_generated: "{{ ['node'] + (['service'] if __certificates_service_internal else []) }}"
+__certificates_generated: >-
+  {{ ['node'] + __certificates_identity_names + (['service'] if __certificates_service_internal else []) }}
+__certificates_purpose: "{{ 'sslserver' if __certificates_item.usage | default('') == 'serverAuth' else 'sslclient' }}"
 __certificates_alt_names: >-
   {{ __certificates_item.names | map('regex_replace', '^', 'DNS:') | list
      + __certificates_item.addresses | map('regex_replace', '^', 'IP:') | list }}

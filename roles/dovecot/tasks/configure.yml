@@ -13,7 +13,7 @@
   mail.ha.deploy:
     packages: "{{ dovecot_packages }}"
     # For Dovecot's sockets. Postfix drops its supplementary groups, and may be installed later.
-    groups: [{name: postfix}]
+    groups: [{name: postfix}, {name: ha-mail-tls-service}]
     programs: [delivered-already, end-sessions, sieve-sendmail]
     files:
       - {path: /etc/dovecot/, template: [directory.conf.j2, backup.conf.j2], mode: '0600', secret: true}

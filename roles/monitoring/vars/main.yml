@@ -17,8 +17,11 @@ __monitoring_login:
   basic_auth: {username: admin, password_file: "{{ __monitoring_directory }}/password"}
   tls_config: {ca_file: "{{ __monitoring_tls }}/ca.crt"}
 __monitoring_certificate:
-  cert_file: "{{ __monitoring_tls }}/node.crt"
-  key_file: "{{ __monitoring_tls }}/node.key"
+  cert_file: "{{ __monitoring_tls }}/monitoring.crt"
+  key_file: "{{ __monitoring_tls }}/monitoring.key"
+__monitoring_client_certificate:
+  cert_file: "{{ __monitoring_tls }}/monitoring-client.crt"
+  key_file: "{{ __monitoring_tls }}/monitoring-client.key"
 # Prefixes of our text file metrics that describe the node itself. All others are a monitor's view of the whole site.
 __monitoring_node_metrics:
   [ha_mail_acme_, ha_mail_archive_, ha_mail_dns_, ha_mail_ldap_, ha_mail_remed, ha_mail_sending_limit_, ha_mail_virus_]

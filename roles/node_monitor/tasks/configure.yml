@@ -6,6 +6,8 @@
     groups: [{name: ha-mail-metrics}]
     programs: [node-monitor]
     files:
+      # From role certificates, which a run with --tags may have left out.
+      - {path: /etc/ha-mail/tls/monitoring.key, group: ha-mail-tls-monitoring, mode: '0640', keep: true}
       # The environment of a check may contain a password.
       - {path: /etc/ha-mail/, template: node-monitor.json.j2, mode: '0600', secret: true}
       - {path: /etc/ha-mail/, template: node-exporter.yml.j2}

@@ -16,6 +16,7 @@ __prober_settings:
   address_owners: "{{ prober_address_owners }}"
   endpoints: "{{ prober_services }}"
   certificates: "{{ prober_certificates }}"
+  tls_identity: monitoring-client
   seats: "{{ prober_seats }}"
   domain: "{{ prober_domain }}"
   password: "{{ prober_password }}"

@@ -15,6 +15,9 @@
 
 - name: Deploy the replicator and its tunnel
   mail.ha.deploy:
+    groups: [{name: ha-mail-tls}]
+    users:
+      - {name: ha-mail-tunnel, home: /nonexistent, shell: /usr/sbin/nologin}
     files:
       - {path: /etc/ha-mail/, template: replicator.json.j2}
       - {path: /etc/ha-mail/replicator-tunnel.conf, template: tunnel.conf.j2}

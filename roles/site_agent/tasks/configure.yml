@@ -9,6 +9,9 @@
 
 - name: Deploy the site agent
   mail.ha.deploy:
+    groups: [{name: ha-mail-tls}]
+    users:
+      - {name: ha-mail-tunnel, home: /nonexistent, shell: /usr/sbin/nologin, when: "{{ __site_agent_is_mailserver }}"}
     files:
       - path: /etc/ha-mail/site.json
         content: >-

@@ -5,6 +5,8 @@
     packages: "{{ __valkey_packages }}"
     programs: [valkey-node]
     files:
+      # From role certificates, which a run with --tags may have left out.
+      - {path: /etc/ha-mail/tls/valkey-client.key, group: ha-mail-tls-valkey, mode: '0640', keep: true}
       - {path: /etc/systemd/system/, template: ha-mail-valkey-agent.service.j2}
       - {path: /etc/ha-mail/, template: valkey.json.j2, group: valkey, mode: '0640', secret: true}
       - path: /etc/ha-mail/

@@ -10,3 +10,5 @@ __valkey_settings:
   ports: "{{ valkey_ports }}"
   password: "{{ valkey_admin_password }}"
   down_after_ms: "{{ valkey_down_after_ms | int }}"
+  server_identity: valkey
+  client_identity: valkey-client

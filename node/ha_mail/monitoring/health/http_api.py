@@ -6,7 +6,7 @@ import urllib.parse
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ha_mail import Problem, http_server
+from ha_mail import Problem, http_server, tls
 from ha_mail.tls import Contexts
 
 # Seconds. An idle connection outlasts the scrape interval, because a handshake costs more than a response.
@@ -61,7 +61,7 @@ class Handler(http_server.Handler):
 
 
 class Server(http_server.Server):
-    """Serves clients that have a certificate of the internal CA."""
+    """Serves nodes and monitors."""
 
     def __init__(
         self, address: tuple[str, int], contexts: Contexts, routes: Mapping[str, Callable[[], Response]]
@@ -75,4 +75,5 @@ class Server(http_server.Server):
         request.settimeout(HANDSHAKE_TIMEOUT)
         context = self.contexts.get(server=True)
         with contextlib.suppress(OSError), context.wrap_socket(request, server_side=True) as connection:
-            super().finish_request(connection, client_address)
+            if tls.peer_names(connection) & tls.STATUS_READERS:
+                super().finish_request(connection, client_address)

@@ -30,6 +30,7 @@ class Settings:
     round_trip_interval: float = 60
     round_trip_timeout: float = 60
     ca_file: str = "/etc/ha-mail/tls/ca.crt"
+    tls_identity: str = "node"
     state: str = "/var/lib/ha-mail-prober"
     metrics: str = "/run/ha-mail-metrics/prober.prom"
 

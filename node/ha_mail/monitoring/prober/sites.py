@@ -24,7 +24,7 @@ class Site:
     def refresh(self) -> None:
         """Ask again."""
         tls_directory = str(pathlib.Path(self._settings.ca_file).parent)
-        status = status_client.ask(self._settings.site_agents, tls_directory)
+        status = status_client.ask(self._settings.site_agents, tls_directory, self._settings.tls_identity)
         if not status or not status["active"]:
             return
         self.is_other_active = status["active"] != status["site"]

@@ -90,7 +90,7 @@ class Observer:
     """Keeps its threads and connections from one round to the next."""
 
     def __init__(self, settings: Settings) -> None:
-        self._settings, self._contexts = settings, tls.Contexts(settings.tls_directory)
+        self._settings, self._contexts = settings, tls.Contexts(settings.tls_directory, settings.tls_identity)
         self._links = {host: Link(node["address"], settings.port) for host, node in settings.nodes.items()}
         self._pool = concurrent.futures.ThreadPoolExecutor(len(settings.nodes) + len(settings.firewalls))
 

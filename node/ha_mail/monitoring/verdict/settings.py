@@ -15,6 +15,7 @@ class Settings:
     port: int
     firewalls: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     tls_directory: str = tls.DIRECTORY
+    tls_identity: str = "node"
     metrics_file: str = "/run/ha-mail-metrics/verdict.prom"
     state_file: str = "/var/lib/ha-mail-verdict/maintenance.json"
 

@@ -33,6 +33,6 @@ def main(arguments: list[str]) -> None:
         case ["hand-over"]:
             handover.hand_over(cluster)
         case ["reload-certificates"]:
-            cluster.local.call("CONFIG", "SET", "tls-cert-file", f"{settings.TLS}/node.crt")
+            cluster.local.call("CONFIG", "SET", "tls-cert-file", f"{settings.TLS}/{config.server_identity}.crt")
         case _:
             sys.exit(__doc__)

@@ -51,8 +51,16 @@ class Client:
     """A connection that opens on demand. Every failure closes it and raises Problem."""
 
     def __init__(
-        self, address: str | tuple[str, int], login: Sequence[str], tls: str = "", source: str = "", timeout: float = 1
+        self,
+        address: str | tuple[str, int],
+        login: Sequence[str],
+        tls: str = "",
+        source: str = "",
+        timeout: float = 1,
+        *,
+        identity: str = "node",
     ) -> None:
+        self._identity = identity
         self._address, self._login, self._tls, self._source, self._timeout = address, login, tls, source, timeout
         self._connection: tuple[socket.socket, io.BufferedReader] | None = None
 
@@ -67,7 +75,8 @@ class Client:
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if self._tls:
                 # A context for each connection picks up renewed certificates.
-                connection = mutual(self._tls).wrap_socket(connection, server_hostname=self._address[0])
+                context = mutual(self._tls, identity=self._identity)
+                connection = context.wrap_socket(connection, server_hostname=self._address[0])
         replies = connection.makefile("rb")
         connection.sendall(encode(["AUTH", *self._login]))
         decode(replies)

@@ -48,7 +48,8 @@ class Cluster:
         }
 
     def _client(self, address: str, port: str) -> Client:
-        return Client((address, self.settings.ports[port]), [self.settings.password], TLS, self.settings.address)
+        ours = self.settings
+        return Client((address, ours.ports[port]), [ours.password], TLS, ours.address, identity=ours.client_identity)
 
     def views(self) -> dict[str, View]:
         """Return the views of the Sentinels that answer, by address."""

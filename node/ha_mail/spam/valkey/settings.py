@@ -19,6 +19,9 @@ class Settings(NamedTuple):
     ports: dict[str, int]  # server, sentinel, read, write
     password: str
     down_after_ms: int
+    # The names of certificate files in TLS.
+    server_identity: str = "node"
+    client_identity: str = "node"
 
     @property
     def quorum(self) -> int:

@@ -4,6 +4,24 @@ certificates_node_names: >-
      + (mail_seats | map(attribute='name') | map('regex_replace', '$', '.' ~ mail_internal_domain) | list if __is_mailserver else []) }}
 certificates_node_addresses: >-
   {{ [mail_address, '127.0.0.1', '::1'] + (mail_seats | map(attribute='address') | list if __is_mailserver else []) }}
+# Only a node's own certificate has the name localhost, by which etcd knows it. The daemons below serve under the node's
+# name, but cannot log in with it (docs/security.md).
+certificates_identities: >-
+  {{ [] if inventory_hostname in groups['witnesses'] | default([])
+     else __certificates_identities | selectattr('wanted') | mail.ha.only_keys('file', 'group', 'usage', 'names', 'addresses') }}
+__certificates_identities:
+  - &server
+    file: monitoring
+    group: ha-mail-tls-monitoring
+    usage: serverAuth
+    names: ["{{ inventory_hostname }}.{{ mail_internal_domain }}"]
+    addresses: ["{{ mail_address }}"]
+    wanted: "{{ __monitored }}"
+  - {<<: *server, file: valkey, group: ha-mail-tls-valkey, wanted: &valkey "{{ __internet and (__is_mailserver or __is_database) }}"}
+  - {file: monitoring-client, group: ha-mail-tls-monitoring, usage: clientAuth, names: [monitoring.client.invalid],
+     addresses: [], wanted: "{{ __is_monitor }}"}
+  - {file: valkey-client, group: ha-mail-tls-valkey, usage: clientAuth, names: [valkey.client.invalid], addresses: [],
+     wanted: *valkey}
 certificates_service_names: "{{ [mail_service_name] + mail_service_alternative_names | default([]) + __mx_names }}"
 # The clients' TLS connections end at the mailservers, so only these have the service certificate.
 certificates_service_wanted: "{{ __is_mailserver }}"
@@ -36,6 +54,11 @@ __certificates_watched:
     remedy: >-
       {{ 'Replace mail_service_certificate_file, and run mail.ha.site with --tags certificates.' if certificates_service_file
          else 'See "journalctl -u ha-mail-acme".' if __acme_service else 'Run mail.ha.renew_certificates.' }}
+# Optional, because a node that is not upgraded yet lacks them.
+__certificates_further: >-
+  {{ dict(['/etc/ha-mail/tls/'] | product(certificates_identities | map(attribute='file'), ['.crt']) | map('join')
+          | product([true])) | dict2items('path', 'optional')
+     | map('combine', {'warn_days': __certificates_warn_days, 'remedy': 'Run mail.ha.renew_certificates.'}) | list }}
 __certificates_registers:
   - groups: [nodes]
     alerts: [certificates]
@@ -50,7 +73,7 @@ __certificates_registers:
         timeout: 3
         # A warning leaves the exit code at 0, so in the last week it becomes a problem, which a cron job notices.
         min_days: 7
-        files: "{{ __certificates_watched if __is_mailserver else __certificates_watched[:2] }}"
+        files: "{{ (__certificates_watched if __is_mailserver else __certificates_watched[:2]) + __certificates_further }}"
   - groups: [loadbalancers]
     drift:
       # The mailservers accept a PROXY header only from the loadbalancers.

@@ -33,6 +33,7 @@ ARGUMENTS = {
         "warn_days": {"type": "int", "required": True},
         "warn_divisor": {"type": "int", "default": 3},
         "remedy": {"type": "str", "required": True},
+        "optional": {"type": "bool", "default": False},
     }},
     "timeout": {"type": "float", "default": 5},
 }
@@ -109,7 +110,9 @@ def expiry_warning(file: dict, now: datetime.datetime) -> str:
     try:
         with open(file["path"], "rb") as pem:
             certificate = x509.load_pem_x509_certificate(pem.read())
-    except (OSError, ValueError):
+    except (OSError, ValueError) as error:
+        if file.get("optional") and isinstance(error, FileNotFoundError):
+            return ""
         return f"{file['path']} holds no readable certificate. Run mail.ha.site."
     end = certificate.not_valid_after_utc
     lifetime = end - certificate.not_valid_before_utc
