@@ -26,6 +26,7 @@ ROOT = Path(__file__).resolve().parent.parent
 TABLE = re.compile(r"^<!-- variables(?: (?P<entry>\w+))? -->\n.*?^<!-- /variables -->$", re.MULTILINE | re.DOTALL)
 OBJECTIVES = re.compile(r"(?<=^<!-- objectives -->\n).*?(?=^<!-- /objectives -->$)", re.MULTILINE | re.DOTALL)
 PLATFORMS = re.compile(r"(?<=^<!-- platforms -->\n).*?(?=^<!-- /platforms -->$)", re.MULTILINE | re.DOTALL)
+SECRETS = re.compile(r"(?<=^<!-- secrets -->\n).*?(?=^<!-- /secrets -->$)", re.MULTILINE | re.DOTALL)
 SETTINGS = re.compile(r"(?<=^<!-- settings -->\n).*?(?=^<!-- /settings -->$)", re.MULTILINE | re.DOTALL)
 GROUP_VARS = ROOT / "playbooks/group_vars/all"
 LONGEST_DEFAULT = 100
@@ -35,6 +36,7 @@ SITE_ENTRIES = ("site", "node")
 sys.path.append(str(ROOT / "collections"))
 from ansible_collections.mail.ha.plugins.plugin_utils._firewall import platforms as firewall_platforms  # noqa: E402  pylint: disable=wrong-import-position
 from ansible_collections.mail.ha.plugins.plugin_utils._objectives import objectives  # noqa: E402  pylint: disable=wrong-import-position
+from ansible_collections.mail.ha.plugins.plugin_utils._operations import secrets_table  # noqa: E402  pylint: disable=wrong-import-position
 
 
 def load(path: Path) -> dict:
@@ -105,6 +107,11 @@ def render_objectives(text: str) -> str:
     return OBJECTIVES.sub(lambda _: "\n".join(["", *objectives.table(objectives.derive({"rpo": {"queue": 0}}, shared=False)), "", ""]), text)
 
 
+def render_secrets(text: str) -> str:
+    """The page with its table of secrets filled."""
+    return SECRETS.sub(lambda _: "\n".join(["", *secrets_table.markdown(), "", ""]), text)
+
+
 def render_platforms(text: str) -> str:
     """The page with its table of firewall platforms filled; a page without that table stays as it is."""
     rows = [f"| `{name}` | {dialect.product} | {dialect.tried} | {dialect.rollback} |" for name, dialect in sorted(firewall_platforms.DIALECTS.items())]
@@ -135,7 +142,7 @@ def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(description=(__doc__ or "").splitlines()[0])
     parser.add_argument("--check", action="store_true", help="write nothing, exit 1 if a page is out of date")
     check = parser.parse_args(arguments).check
-    pages = {ROOT / "docs/objectives.md": render_objectives}
+    pages = {ROOT / "docs/objectives.md": render_objectives, ROOT / "docs/secrets.md": render_secrets}
     for readme in sorted(ROOT.glob("roles/*/README.md")):
         specs = load(readme.parent / "meta/argument_specs.yml").get("argument_specs", {})
         if readme.parent.name == "validate_inventory":

@@ -268,6 +268,10 @@
             tasks_from: leave
           when: inventory_hostname in groups['mailservers'] | default([])
 
+        # Last, because leaving needs them.
+        - name: Delete the secrets of the site
+          ansible.builtin.import_tasks: tasks/delete-secrets.yml
+
         - name: Note that the node has left
           ansible.builtin.set_fact:
             __remove_finished: true

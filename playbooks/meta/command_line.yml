@@ -21,6 +21,7 @@ options:
   ledger-stop: [ledger_name, ledger_from]
   legal-hold: [state, case, address, since, before, reason, person, output]
   new-site: [domain, machines, free, user, backup, encrypt, alerts, source, directory]
+  rotate-secrets: [secrets, again, urgent, clients_trust_ca]
   search-archive: [address, since, before, message_id, subject, words, unindexed, limit, reason, person, output]
   show-audit-trail: [since, before, limit, person, output]
   show-firewall-policy: [show_firewall_format]
@@ -33,8 +34,8 @@ options:
   upgrade-node: [node, upgrade, reboot, configure, accept_outage]
 
 # Those of the above that are true or false.
-booleans: [accept_clock, accept_outage, awx_new_secrets, configure, ledger_judge, ledger_keep, ledger_rehearse,
-           return_seats, test_cluster_lose, unindexed]
+booleans: [accept_clock, accept_outage, again, awx_new_secrets, clients_trust_ca, configure, ledger_judge, ledger_keep,
+           ledger_rehearse, return_seats, test_cluster_lose, unindexed, urgent]
 
 # Options that narrow a run, so that ignoring one does more than was asked for. They must not be empty. A playbook that
 # lacks one refuses it, and suggests its own from the same line.
@@ -48,7 +49,7 @@ selectors:
   text: [subject, words, message_id]
   action: [state, step, what]
   count: [limit, stop_after]
-  other: [alert, case, folder, reboot, receiver, seat, unindexed, upgrade, window]
+  other: [alert, case, folder, reboot, receiver, seat, secrets, unindexed, upgrade, window]
 
 # Options that name hosts, where the playbook does not check the names itself.
 host_options: [check_service_from, lab_only, test_again_limit]

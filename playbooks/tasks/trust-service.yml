@@ -10,7 +10,9 @@
   ansible.builtin.copy:
     content: |-
       {{ lookup('ansible.builtin.file', certificates_authority_dir ~ '/ca.crt') }}
+      {{ certificates_further_authorities | join(__trust_newline) }}
       {{ __trust_system.content | default('') | b64decode }}
     dest: "{{ __trust_file }}"
     mode: '0644'
   diff: false
+  vars: {__trust_newline: "\n"}

@@ -60,8 +60,9 @@ class ActionModule(ActionBase):
         )
         if result.get('failed'):
             return result
+        states = Comparison(node, key, variable).states(result.pop('fingerprints'))
         result['secrets'] = secret_verdict.with_replacements(
-            Comparison(node, key, variable).states(result.pop('fingerprints')),
+            secret_verdict.with_rotation(states, variable('__rotation') or {}),
             variable('mail_secrets_replace') or [],
             only_overlay=variable('ansible_run_tags') == ['overlay'] and not variable('ansible_limit'),
         )

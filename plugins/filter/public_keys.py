@@ -1,12 +1,13 @@
 # Copyright: the ha-mail authors
 # GNU General Public License v3.0+ (see https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Public digests of the site's ACME keys."""
+"""What is public of the site's ACME keys and of the archive's key."""
 
 from __future__ import annotations
 
 import base64
 import contextlib
 import hashlib
+import hmac
 import json
 import typing as t
 
@@ -14,7 +15,7 @@ from ansible.errors import AnsibleFilterError
 
 # ansible-core requires the library, but ansible-test imports every plugin without it.
 with contextlib.suppress(ImportError):
-    from cryptography.hazmat.primitives.asymmetric import ec, rsa
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
     from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
 
 SMALLEST_RSA_BITS = 2048
@@ -49,6 +50,12 @@ def tlsa_digest(pem: str) -> str:
     """See the file tlsa_digest.yml beside this one."""
     key = _public_key(pem, rsa_allowed=True)
     return hashlib.sha256(key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)).hexdigest()
+
+
+def archive_public_key(secret: str) -> str:
+    """The key with which the archive signs, as node/ha_mail/archive/heads.py derives it."""
+    key = ed25519.Ed25519PrivateKey.from_private_bytes(hmac.digest(secret.encode(), b'signing', 'sha256'))
+    return key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
 
 
 class FilterModule:

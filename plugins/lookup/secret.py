@@ -34,6 +34,11 @@ options:
     type: bool
     default: true
     vars: [{name: mail_secrets_make}]
+  optional:
+    description: Whether a file that does not exist is left out of the result, instead of being made.
+    type: bool
+    default: false
+    version_added: 1.4.0
   kind:
     description: What a new secret is, a password, an ECDSA P-256 key or an RSA 2048 key. Keys are in PEM form.
     type: str
@@ -90,7 +95,10 @@ class LookupModule(LookupBase):
         """One secret for each path."""
         self.set_options(var_options=variables, direct=kwargs)
         check_mode = bool((variables or {}).get('ansible_check_mode'))
-        return [self._secret(self._loader.path_dwim(term), check_mode) for term in terms]
+        paths = [self._loader.path_dwim(term) for term in terms]
+        return [
+            self._secret(path, check_mode) for path in paths if os.path.lexists(path) or not self.get_option('optional')
+        ]
 
     def _secret(self, path: str, check_mode: bool) -> str:
         if os.path.lexists(path):

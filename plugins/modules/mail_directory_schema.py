@@ -40,6 +40,10 @@ options:
         description: Password, ASCII.
         type: str
         required: true
+      member_of:
+        description: An earlier role of this list, whose rights it gets when it is created.
+        type: str
+        version_added: 1.4.0
       connection_limit:
         description: How many connections it may have on one node.
         type: int
@@ -235,6 +239,7 @@ def main():
             'roles': {'type': 'list', 'elements': 'dict', 'required': True, 'options': {
                 'name': {'type': 'str', 'required': True},
                 'password': {'type': 'str', 'required': True, 'no_log': True},
+                'member_of': {'type': 'str'},
                 'connection_limit': {'type': 'int', 'default': -1},
                 'settings': {'type': 'dict', 'default': {}},
             }},

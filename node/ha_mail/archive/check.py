@@ -85,6 +85,10 @@ class Check:
         sent = self.root / f"heads/{state.read(self.settings, 'heads').get('sent', 0):010}.txt"
         if int(sent.stem) and sent not in own:
             self.result.add(f"{sent} is missing.")
+        # A holder of a former key could have signed all the others.
+        for path in own[-1:] if self.settings.former_keys else ():
+            with self.result.noting():
+                heads.parse(self.settings, path.read_bytes(), f"The latest head, {path},", former_keys=False)
         for path in [*own, *sorted(self.root.glob(f"state/{heads.GIVEN}*.txt"))]:
             with self.result.noting():
                 position = heads.parse(self.settings, path.read_bytes(), str(path))

@@ -14,7 +14,7 @@ import syslog
 from collections.abc import Callable
 
 from ha_mail import Problem
-from ha_mail.archive import creation, heads, nightly, operations, query, service, settings, status, store
+from ha_mail.archive import creation, heads, nightly, operations, query, second_copy, service, settings, status, store
 from ha_mail.archive.operations import Outcome
 from ha_mail.archive.settings import Settings
 
@@ -55,6 +55,18 @@ def _initialise(ours: Settings, _given: argparse.Namespace) -> Outcome:
     return Outcome(done, changed=bool(done))
 
 
+def _try_secret(ours: Settings, _given: argparse.Namespace) -> Outcome:
+    if ours.second_copy:
+        with second_copy.opened(dataclasses.replace(ours, secret=sys.stdin.read().strip())) as mirror:
+            mirror.summary()
+    return Outcome("")
+
+
+def _adopt_key(ours: Settings, _given: argparse.Namespace) -> Outcome:
+    is_new = creation.adopt_key(ours)
+    return Outcome("adopted" * is_new, changed=is_new)
+
+
 def _run(ours: Settings, _given: argparse.Namespace) -> Outcome:
     service.Service(ours).run()
     return Outcome("")
@@ -82,7 +94,7 @@ COMMANDS = {
     "holds": Command(operations.list_holds, "list the legal holds", (), True),
     "check": Command(operations.verify, "verify everything", ("head", "repair", "reindex"), True),
     "head": Command(operations.show_head, "print the present head, signed", (), True),
-    "key": Command(lambda ours, _given: Outcome(heads.public_key(ours)), "print the public key", (), True),
+    "key": Command(lambda ours, _given: Outcome(heads.public_keys(ours)), "print the public keys", (), True),
     "status": Command(_status, "say what is wrong", (), True),
     "hold": Command(operations.place_hold, "place a hold", ("case", "address", "since", "before", "reason", "look")),
     "release": Command(operations.release_hold, "request or complete a release", ("case", "reason", "look")),
@@ -92,6 +104,8 @@ COMMANDS = {
     "expire": Command(operations.expire, "apply the retention", ("reason", "confirm", "accept_clock", "look")),
     "take-in": Command(operations.take_in, "archive what mailboxes hold", ("address", "reason", "look")),
     "ssh-key": Command(lambda ours, _given: Outcome(heads.public_key(ours, heads.SSH)), "for the second copy"),
+    "try-secret": Command(_try_secret, "log in at the second copy with the key of the secret on standard input"),
+    "adopt-key": Command(_adopt_key, "record a new signing key, and sign the present head with it"),
     "init": Command(_initialise, "create the archive, or restore it"),
     "nightly": Command(lambda ours, _given: Outcome("", problems=nightly.run(ours)), "ha-mail-archive-nightly"),
     "run": Command(_run, "ha-mail-archive.service"),

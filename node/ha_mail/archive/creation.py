@@ -33,9 +33,25 @@ def initialise(settings: Settings) -> str:
                 f"disk. To begin a new archive, remove {marker}."
             )
         key = heads.public_key(settings)
-        if found and any(event.data["key"] != key for event in session.index.events("start")):
+        if found and any(event.data["key"] not in (key, *settings.former_keys) for event in session.index.events("start")):
             raise Problem(f"The archive in {root} has another key. Restore the file archive in mail_secrets_dir.")
         session.record("rebuild" if found else "start", store.Actor("archive", "site.yml"), key=key)
     files.replace(str(marker), "", durable=True)
     files.replace(f"{root}/state/ready", "", durable=True)
     return f"restored {found} entries" if found else "created"
+
+
+def adopt_key(settings: Settings) -> bool:
+    """Have a new key vouch for all that former ones have signed. Returns whether that was still to do."""
+    latest = heads.paths(settings.root)[-1:]
+    try:
+        if latest and heads.parse(settings, latest[0].read_bytes(), "", former_keys=False):
+            return False
+    except chain.Damaged:
+        signed = heads.parse(settings, latest[0].read_bytes(), str(latest[0]))
+        if chain.position_at(settings.root, signed.number) != signed:
+            raise chain.Damaged(f"The chain differs from {latest[0]}. {store.REPAIR}") from None
+    with store.session(settings) as session:
+        session.record("new-key", store.Actor("archive", "site.yml"), key=heads.public_key(settings))
+    heads.seal(settings)
+    return True

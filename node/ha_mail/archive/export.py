@@ -157,7 +157,7 @@ def write(settings: Settings, numbers: array.array[int], summary: records.Data, 
                     writer.add(f"messages/{entry.number:010}.eml", message, signed=False)
                 del message  # it may be large
         writer.add("verify.py", pathlib.Path(verifier.__file__).read_bytes())
-        writer.add("key.pub", f"{heads.public_key(settings)}\n".encode())
+        writer.add("key.pub", f"{heads.public_keys(settings)}\n".encode())
         writer.finish()
         statement = json.dumps({**summary, "messages": count, "files": writer.hashes}, indent=1) + "\n"
         writer.add("export.txt", heads.sign(settings, statement).encode(), signed=False)

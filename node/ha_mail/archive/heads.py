@@ -33,6 +33,11 @@ def public_key(settings: Settings, purpose: str = SIGNING) -> str:
     return key.public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH).decode()
 
 
+def public_keys(settings: Settings) -> str:
+    """The signing key and the former ones, one in each line."""
+    return "\n".join([public_key(settings), *settings.former_keys])
+
+
 @contextlib.contextmanager
 def key_file(settings: Settings, purpose: str) -> Iterator[str]:
     """The path of a private key, for OpenSSH's programs."""
@@ -53,10 +58,10 @@ def sign(settings: Settings, statement: str) -> str:
     return statement + done.stdout
 
 
-def parse(settings: Settings, signed: bytes, name: str) -> Position:
-    """:raises Damaged: the archive's key has not signed this head"""
+def parse(settings: Settings, signed: bytes, name: str, *, former_keys: bool = True) -> Position:
+    """:raises Damaged: no key of the archive has signed this head"""
     try:
-        return Position(*verifier.read_head(signed, public_key(settings), name))
+        return Position(*verifier.read_head(signed, (public_keys if former_keys else public_key)(settings), name))
     except verifier.Failure as failure:
         raise Damaged(str(failure)) from None
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import pathlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from ha_mail import configuration
@@ -20,6 +20,8 @@ class Settings:
     path: str
     # The signing key and the SSH key follow from it, so that a rebuilt host has the same ones.
     secret: str = dataclasses.field(repr=False)
+    # The public signing keys of earlier secrets, the latest first.
+    former_keys: Sequence[str] = ()
     sources: tuple[Member, ...] = ()
     journal_port: int = 0
     probe_domain: str = ""

@@ -4,12 +4,14 @@
     python3 verify.py [DIRECTORY] [--key FILE] [--heads DIRECTORY]
 
 An export that comes with its own key proves only that it is consistent. --key names the archive's public key as you
-got it earlier, and --heads a directory with the signed heads that were kept elsewhere, one in each file.
+got it earlier, and --heads a directory with the signed heads that were kept elsewhere, one in each file. After a
+rotation the key file has several lines: the current key, and then the former ones.
 """
 
 from __future__ import annotations
 
 import argparse
+import contextlib
 import hashlib
 import json
 import pathlib
@@ -39,12 +41,26 @@ def digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()
 
 
+def _lines(keys: str) -> list[str]:
+    return [line.strip() for line in keys.splitlines() if line.strip()]
+
+
+def _signer(signed: bytes, keys: str) -> str:
+    """Which of the keys has signed a text that one of them has."""
+    *others, last = _lines(keys)
+    for key in others:
+        with contextlib.suppress(Failure):
+            read_signed(signed, key, "")
+            return key
+    return last
+
+
 def read_signed(signed: bytes, key: str, name: str) -> str:
     """The text before a signature. Mail clients and editors change line ends, so those do not count."""
     statement, mark, rest = signed.replace(b"\r\n", b"\n").lstrip(b"\xef\xbb\xbf \n").partition(SIGNATURE)
     with tempfile.TemporaryDirectory() as folder:
         signers, signature = pathlib.Path(folder, "signers"), pathlib.Path(folder, "signature")
-        signers.write_text(f"archive {key.strip()}\n", encoding="utf-8")
+        signers.write_text("".join(f"archive {line}\n" for line in _lines(key)), encoding="utf-8")
         signature.write_bytes(mark + rest.rstrip() + b"\n")
         command = ["ssh-keygen", "-Y", "verify", "-n", NAMESPACE, "-I", "archive", "-f", signers, "-s", signature]
         if subprocess.run(list(map(str, command)), input=statement, capture_output=True, check=False).returncode:
@@ -144,10 +160,13 @@ def verify(folder: pathlib.Path, key: str, kept_heads: pathlib.Path | None) -> s
     if kept_heads and (lacking := sorted(reached - {number for number, _head in kept.values()})):
         raise Failure(f"{kept_heads} lacks the heads {lacking}, so the messages that lead to these are not proven.")
     notes = "".join(f"Note: {summary[name]} {what}.\n" for name, what in GAPS.items() if summary.get(name))
+    signer = _signer((folder / "export.txt").read_bytes(), key)
+    if signer != _lines(key)[0]:
+        notes += "Note: a former key has signed this export. Trust it only if you got it before that key was replaced.\n"
     compared = "All were" if kept_heads else "None was"
     return (
         f"OK: {summary['messages']} messages are unchanged, and lead to the signed heads {sorted(reached)}. "
-        f"{compared} compared with a head from elsewhere.\n{notes}Key: {key.strip()}"
+        f"{compared} compared with a head from elsewhere.\n{notes}Key: {signer}"
     )
 
 

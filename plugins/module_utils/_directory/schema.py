@@ -51,7 +51,8 @@ def role_statements(name, wanted, present):
     """
     result = []
     if present is None:
-        result.append((f'CREATE ROLE {name}', (), f'role {name}: create'))
+        member = f" IN ROLE {wanted['member_of']}" if wanted.get('member_of') else ''
+        result.append((f'CREATE ROLE {name}{member}', (), f'role {name}: create'))
         present = {'password': None, 'connection_limit': -1, 'login': False, 'plain': True, 'settings': {}}
     if not (present['login'] and present['plain']):
         result.append((f'ALTER ROLE {name} LOGIN NOSUPERUSER NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS', (),

@@ -113,10 +113,16 @@ class Comparison:
         return tlsa_digest(secret) if form == 'tlsa' else secret
 
     def _authority(self, pem: str) -> dict[str, str]:
+        """The first CA of a node signs. Until it has had the switch of a rotation, ours is its second."""
         try:
-            trusted = x509.load_pem_x509_certificate(pem.encode())
+            certificates = x509.load_pem_x509_certificates(pem.encode())
         except ValueError:
             return {}
+        is_switching = (self.variable('__rotation') or {}).get('ca') == 'switched'
+        found = [self._states_against(trusted) for trusted in (certificates if is_switching else certificates[:1])]
+        return next((states for states in found if states['ca/ca.key'] == SAME), found[0])
+
+    def _states_against(self, trusted: x509.Certificate) -> dict[str, str]:
         key_file, certificate_file = (self._path(name, 'certificates_authority_dir') for name in ('ca.key', 'ca.crt'))
         try:
             key = load_pem_private_key((_read(key_file) or '').encode(), None)

@@ -5,7 +5,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from fnmatch import fnmatchcase
 from typing import Any
+
+from ansible_collections.mail.ha.plugins.plugin_utils._operations.secrets_table import BY_NAME, PLANNED
 
 SAME, REPLACED = 'same', 'replaced'
 MISSING, DIFFERENT, OUTDATED, UNREADABLE = 'missing', 'different', 'outdated', 'unreadable'
@@ -37,6 +40,17 @@ def with_replacements(states: Mapping[str, str], names: str | Collection[str], o
     }
 
 
+def with_rotation(states: Mapping[str, str], phases: Mapping[str, str]) -> dict[str, str]:
+    """A node's states, with REPLACED for what differs because the node has not had this phase of a rotation yet."""
+    paths = [BY_NAME[name].path for name, phase in phases.items() if phase != PLANNED and name not in ('ca', 'web_keys')]
+    return {
+        name: REPLACED
+        if state == DIFFERENT and any(fnmatchcase(name, path) or name.startswith(f'{path}/') for path in paths)
+        else state
+        for name, state in states.items()
+    }
+
+
 def secrets_refusal(nodes: Mapping[str, Mapping[str, Any]]) -> str:
     """Why the run must stop, or ''. ``nodes`` maps each node that answered to the states of its secrets."""
     problems: dict[str, set[str]] = {state: set() for state in _LABELS}
@@ -55,6 +69,6 @@ def secrets_refusal(nodes: Mapping[str, Mapping[str, Any]]) -> str:
     return (
         f'The secrets of this run are not those in use on {", ".join(sorted(affected))}, expected the same. {found} '
         "Copy the site's current secrets into mail_secrets_dir, from another administrator or from a backup; git "
-        'ignores them by default. To replace one on purpose, read docs/secrets.md and run mail.ha.site with '
-        '-e mail_secrets_replace=NAME.'
+        'ignores them by default. To replace one on purpose, run mail.ha.rotate_secrets; for a lost one, read '
+        'docs/secrets.md and run mail.ha.site with -e mail_secrets_replace=NAME.'
     )

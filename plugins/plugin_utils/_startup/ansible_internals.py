@@ -251,3 +251,8 @@ class DefaultCallback(CallbackModule):
     def print_warnings(self, result: Any) -> None:
         """Print the warnings in a task's result."""
         self._handle_warnings(result.result)
+
+
+def raw_variable(hostvars: Any, host: str, name: str) -> Any:
+    """A variable of a host as it was written, with its template."""
+    return hostvars.raw_get(host).get(name)

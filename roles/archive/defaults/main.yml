@@ -8,3 +8,5 @@ archive_second_copy: {}
 archive_head_command: ""
 archive_auditors: []
 archive_forward: {}
+archive_directory_user: mail_reader
+archive_former_keys: []

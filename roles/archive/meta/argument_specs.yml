@@ -14,6 +14,10 @@ argument_specs:
       archive_journal_port: {type: int, required: true, description: Port of their queue journals.}
       archive_directory_hosts: {type: list, elements: str, required: true, description: Names of this site's databases.}
       archive_directory_port: {type: int, required: true, description: TCP port of the databases.}
+      archive_directory_user:
+        type: str
+        default: mail_reader
+        description: The database login for lookups.
       archive_directory_password:
         type: str
         required: true
@@ -25,11 +29,16 @@ argument_specs:
         required: true
         no_log: true
         description: doveadm password for reading mailboxes.
+      archive_former_keys:
+        type: list
+        elements: str
+        default: []
+        description: The public signing keys of earlier secrets, the latest first.
       archive_secret:
         type: str
         required: true
         no_log: true
-        description: The signing key and the SSH key follow from it, so it must never change.
+        description: The signing key and the SSH key follow from it, so only mail.ha.rotate_secrets may change it.
       archive_packages:
         type: list
         elements: str

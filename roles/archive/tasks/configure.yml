@@ -37,6 +37,7 @@
         state: unmanaged
         restart_on:
           - /etc/ha-mail/archive/settings.json
+          - /etc/ha-mail/tls/ca.crt
           - /etc/systemd/system/ha-mail-archive.service
           - /usr/local/lib/ha-mail/archive
         restart_handler: Restart ha-mail-archive

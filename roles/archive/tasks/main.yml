@@ -13,6 +13,12 @@
     cmd: /usr/local/lib/ha-mail/archive init
     creates: "{{ archive_path }}/state/ready"
 
+- name: Sign the archive with its new key
+  ansible.builtin.command: /usr/local/lib/ha-mail/archive adopt-key
+  register: __archive_adopted
+  changed_when: __archive_adopted.stdout != ''
+  when: archive_former_keys | length > 0
+
 - name: Start the archive
   mail.ha.deploy:
     units:

@@ -1,6 +1,7 @@
 __archive_settings:
   path: "{{ archive_path }}"
   secret: "{{ archive_secret }}"
+  former_keys: "{{ archive_former_keys }}"
   sources: "{{ archive_sources | mail.ha.only_keys('name', 'address', 'fqdn') }}"
   journal_port: "{{ archive_journal_port }}"
   probe_domain: "{{ archive_probe_domain | lower }}"
@@ -8,7 +9,7 @@ __archive_settings:
     host: "{{ archive_directory_hosts | join(',') }}"
     port: "{{ archive_directory_port }}"
     dbname: mail
-    user: mail_reader
+    user: "{{ archive_directory_user }}"
     password: "{{ archive_directory_password }}"
     sslmode: verify-full
     sslrootcert: /etc/ha-mail/tls/ca.crt

@@ -15,3 +15,5 @@ backup_replicator_port: 0
 backup_deleted_folder: Recently deleted
 backup_valkey: {}
 backup_site_agents: []
+backup_reader_user: mail_reader
+backup_adds_key: false

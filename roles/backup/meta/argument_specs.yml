@@ -15,6 +15,10 @@ argument_specs:
         type: int
         required: true
         description: TCP port of the databases.
+      backup_reader_user:
+        type: str
+        default: mail_reader
+        description: The database login for lookups.
       backup_reader_password:
         type: str
         required: true
@@ -31,6 +35,10 @@ argument_specs:
         type: int
         required: true
         description: doveadm port of the seats.
+      backup_adds_key:
+        type: bool
+        default: false
+        description: Whether the repositories first get backup_archive_key as a further password, during a rotation.
       backup_archive_key:
         type: str
         required: true

@@ -34,6 +34,16 @@
     creates: /var/lib/ha-mail-backup/.ssh/id_ed25519
   when: backup_places | map(attribute='repository') | select('match', 'sftp:') | list | length > 0
 
+# For a repository that was created after the rotation had added it to the others.
+- name: Add the new key to the repositories
+  ansible.builtin.command:
+    cmd: /usr/local/lib/ha-mail/backup-check-key --add
+    stdin: "{{ backup_archive_key }}"
+  register: __backup_key_added
+  changed_when: __backup_key_added.stdout != ''
+  no_log: true
+  when: backup_adds_key
+
 # Not with deploy, which hides why the validator of a secret file refuses it.
 - name: Install the key of the repositories, if it opens them
   ansible.builtin.template:

@@ -36,6 +36,11 @@ argument_specs:
         elements: str
         required: true
         description: IPv4 and IPv6 addresses of the node's certificate.
+      certificates_further_authorities:
+        type: list
+        elements: str
+        default: []
+        description: Certificates in PEM form that nodes trust beside that of the CA, during its rotation.
       certificates_identities:
         type: list
         elements: dict

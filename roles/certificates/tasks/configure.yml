@@ -8,7 +8,7 @@
       - {path: ["{{ __certificates_dir }}/reload.d", /usr/local/lib/ha-mail], state: directory}
       - {path: /usr/local/lib/ha-mail/, src: check-certificates, mode: '0755'}
       - path: "{{ __certificates_dir }}/ca.crt"
-        src: "{{ __certificates_ca_crt }}"
+        template: ca.crt.j2
         notify: Reload certificates
         when: "{{ not ansible_check_mode or __certificates_ca_crt is exists }}"
       # Without this key, role acme's timer leaves service.crt alone.

@@ -8,6 +8,8 @@
       if openssl x509 -noout -in $crt; then
         openssl x509 -in ca.crt | openssl verify -trusted /dev/stdin -no_check_time $crt >&2 || exit 9
       fi
+      # Patroni reads the trusted CAs again only if its own certificate has changed.
+      test $crt != node.crt -o ! ca.crt -nt $crt || exit 8
       test "$(stat -c '%U %G %a' $key) $(stat -c %a $crt)" = 'root {{ __certificates_item.group }} 640 644'
       {{ __certificates_not_due }} $crt >&2
       openssl verify -trusted ca.crt -purpose {{ __certificates_purpose }} $crt >&2

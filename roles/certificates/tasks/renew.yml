@@ -9,7 +9,7 @@
     - name: Check the CA key
       ansible.builtin.import_tasks: authority_key.yml
 
-    # The other nodes would reject certificates of another authority.
+    # The other nodes would reject certificates of another authority. The first one in ca.crt signs.
     - name: Check that the node trusts the CA of the control node
       ansible.builtin.assert:
         that: >-

@@ -41,8 +41,9 @@
     ownca_not_before: -1h
     ownca_not_after: "+{{ certificates_days }}d"
     force: >-
-      {{ not __certificates_content or {__certificates_item.file ~ '.crt': __certificates_content}
-                                       | mail.ha.certificates_due(certificates_renew_days) | length > 0 }}
+      {{ not __certificates_content or __certificates_valid.rc | default(0) == 8
+         or {__certificates_item.file ~ '.crt': __certificates_content}
+            | mail.ha.certificates_due(certificates_renew_days) | length > 0 }}
   register: __certificates_signed
   no_log: true
   check_mode: false

@@ -13,3 +13,5 @@ directory_writer_timeout: 30s
 directory_timeout: 60
 directory_removed_mailbox_days: 30
 directory_adopt_stores: ""
+directory_reader_previous_password: ''
+directory_spare_password: ''

@@ -49,6 +49,16 @@ argument_specs:
         type: str
         required: true
         description: Password of the database role mail_reader, which Postfix and Dovecot use on other nodes. ASCII.
+      directory_reader_previous_password:
+        type: str
+        no_log: true
+        default: ''
+        description: During a rotation, the password that mail_reader keeps while the clients have the new one.
+      directory_spare_password:
+        type: str
+        no_log: true
+        default: ''
+        description: During a rotation, the password of the login mail_reader_spare, which has the same rights.
       directory_writer_password:
         type: str
         required: true

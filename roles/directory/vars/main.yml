@@ -2,9 +2,13 @@ __directory_files: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/mig
 __directory_migrations: >-
   {{ dict(__directory_files | map('basename') | zip(query('ansible.builtin.file', *__directory_files, rstrip=false))) }}
 # Messages in English, because the modules recognise PostgreSQL's warning about a replica that did not confirm.
-__directory_roles:
+__directory_roles: "{{ __directory_logins + ([__directory_spare] if directory_spare_password else []) }}"
+__directory_spare: >-
+  {{ __directory_logins[0] | combine({'name': 'mail_reader_spare', 'password': directory_spare_password,
+                                      'member_of': 'mail_reader'}) }}
+__directory_logins:
   - name: mail_reader
-    password: "{{ directory_reader_password }}"
+    password: "{{ directory_reader_previous_password or directory_reader_password }}"
     connection_limit: "{{ directory_reader_connections }}"
     settings:
       default_transaction_read_only: "on"

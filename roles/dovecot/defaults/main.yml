@@ -59,3 +59,4 @@ dovecot_far_peers: []
 dovecot_far_seats: []
 dovecot_ldap: false
 dovecot_password_page: false
+dovecot_directory_user: mail_reader

@@ -111,6 +111,10 @@ argument_specs:
         type: int
         required: true
         description: TCP port of the databases, and the number in the name of their UNIX socket.
+      dovecot_directory_user:
+        type: str
+        default: mail_reader
+        description: The database login for lookups.
       dovecot_directory_password:
         type: str
         required: true

@@ -17,7 +17,8 @@
       - name: etcd.service
         state: "{{ 'started' if __etcd_data.stat.exists else 'unmanaged' }}"
         wait: false # a member is ready only when a quorum is
-        restart_on: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf]
+        # etcd reads its certificate for each connection, but the CAs only at its start.
+        restart_on: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf, /etc/ha-mail/tls/ca.crt]
         restart_handler: Restart etcd
     probes:
       - test -d {{ etcd_data_dir | quote }}/member/wal

@@ -30,5 +30,6 @@
       - name: ha-mail-health.service
         restart_on:
           - /etc/ha-mail/node-monitor.json
+          - /etc/ha-mail/tls/ca.crt
           - /etc/systemd/system/ha-mail-health.service
           - /usr/local/lib/ha-mail/node-monitor

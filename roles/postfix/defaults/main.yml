@@ -71,3 +71,5 @@ postfix_lmtp_processes: 6
 postfix_smtp_processes: 100
 postfix_import_relay: ""
 postfix_probe_domain: ""
+postfix_directory_user: mail_reader
+postfix_directory_further_logins: {}

@@ -86,6 +86,15 @@ argument_specs:
       postfix_directory_port:
         type: int
         description: TCP port of PostgreSQL on these hosts.
+      postfix_directory_user:
+        type: str
+        default: mail_reader
+        description: The database login for lookups.
+      postfix_directory_further_logins:
+        type: dict
+        no_log: true
+        default: {}
+        description: Passwords by login, for processes that have not read a new login yet.
       postfix_directory_password:
         type: str
         required: true

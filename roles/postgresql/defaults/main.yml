@@ -24,3 +24,4 @@ postgresql_parameters: {}
 postgresql_health_timeout: 180
 postgresql_health_max_lag: 16777216
 postgresql_far_members: []
+postgresql_changed_passwords: []

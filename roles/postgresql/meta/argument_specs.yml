@@ -29,6 +29,12 @@ argument_specs:
         elements: str
         required: true
         description: Client endpoints of etcd, as name:port.
+      postgresql_changed_passwords:
+        type: list
+        elements: str
+        no_log: false
+        default: []
+        description: Of superuser, replication and rewind, those whose password is set in the database first.
       postgresql_superuser_password:
         type: str
         required: true

@@ -27,6 +27,7 @@
       # All members may restart it at once: without it, a failover only takes longer.
       - name: ha-mail-patroni-fence.service
         restart_on:
+          - /etc/ha-mail/tls/ca.crt
           - /etc/patroni/ha-mail-fence.json
           - /etc/systemd/system/ha-mail-patroni-fence.service
           - /usr/local/lib/ha-mail/patroni-fence

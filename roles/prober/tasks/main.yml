@@ -10,6 +10,17 @@
       {{ __prober_settings | dict2items | selectattr('key', 'search', 'interval|timeout')
          | selectattr('value', 'lt', 1) | map(attribute='key') | list }}
 
+# With the old password, it would record an outage.
+- name: Stop a prober whose password changes
+  ansible.builtin.shell:
+    cmd: |
+      [ -e /etc/ha-mail/prober.json ] && ! grep -qFf - /etc/ha-mail/prober.json || exit 0
+      systemctl stop ha-mail-prober.service && echo stopped
+    stdin: '"password": {{ prober_password | to_json }}'
+  register: __prober_stopped
+  changed_when: __prober_stopped.stdout == 'stopped'
+  no_log: true
+
 # Before the prober starts, which would record a missing account as an outage.
 - name: Reconcile the probe accounts
   ansible.builtin.import_tasks: reconcile.yml

@@ -15,3 +15,4 @@ rspamd_public_suffixes: []
 rspamd_header_rules: []
 rspamd_scanners: 2
 rspamd_extra_settings: {}
+rspamd_directory_user: mail_reader

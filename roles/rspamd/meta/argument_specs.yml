@@ -139,6 +139,10 @@ argument_specs:
         type: dict
         required: true
         description: Hosts of the directory in order of preference, and its port.
+      rspamd_directory_user:
+        type: str
+        default: mail_reader
+        description: The database login for lookups.
       rspamd_directory_password:
         type: str
         required: true

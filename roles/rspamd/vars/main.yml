@@ -36,6 +36,7 @@ __rspamd_settings:
 __rspamd_lookup_settings:
   hosts: "{{ rspamd_directory.hosts }}"
   port: "{{ rspamd_directory.port | int }}"
+  user: "{{ rspamd_directory_user }}"
   password: "{{ rspamd_directory_password }}"
   service_name: "{{ rspamd_service_name }}"
   node_names: "{{ rspamd_node_names }}"

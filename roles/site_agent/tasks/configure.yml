@@ -27,7 +27,11 @@
     units:
       # All nodes may restart it at once: a ticket outlasts the restart.
       - name: ha-mail-site.service
-        restart_on: [/etc/ha-mail/site.json, "{{ __site_agent_program }}", /etc/systemd/system/ha-mail-site.service]
+        restart_on:
+          - /etc/ha-mail/site.json
+          - /etc/ha-mail/tls/ca.crt
+          - /etc/systemd/system/ha-mail-site.service
+          - "{{ __site_agent_program }}"
       - name: ha-mail-site-tunnel.service
         restart_on: [/etc/ha-mail/site-tunnel.conf, /etc/systemd/system/ha-mail-site-tunnel.service]
         when: "{{ __site_agent_is_mailserver }}"

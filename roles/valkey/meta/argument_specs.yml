@@ -34,6 +34,11 @@ argument_specs:
         type: bool
         required: true
         description: Whether haproxy.service is in use on this node. If not, it is disabled.
+      valkey_further_passwords:
+        type: dict
+        no_log: true
+        default: {}
+        description: For admin, client and backup, lists of passwords that are accepted too during a rotation.
       valkey_admin_password:
         type: str
         required: true

@@ -12,3 +12,4 @@ __valkey_settings:
   down_after_ms: "{{ valkey_down_after_ms | int }}"
   server_identity: valkey
   client_identity: valkey-client
+  further_passwords: "{{ valkey_further_passwords.admin | default([]) }}"

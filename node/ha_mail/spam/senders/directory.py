@@ -13,7 +13,7 @@ FAILBACK_SECONDS = 60
 # Requests that arrive meanwhile fail at once, instead of each waiting for all databases.
 RETRY_SECONDS = 1
 DSN = (
-    "dbname=mail user=mail_reader application_name=sender-lookup connect_timeout=2 "
+    "dbname=mail application_name=sender-lookup connect_timeout=2 "
     "sslmode=verify-full sslrootcert=/etc/ha-mail/tls/ca.crt"
 )
 # The keys are those of Postfix's smtpd_sender_login_maps: the address, and only then the one without its subaddress.
@@ -39,6 +39,7 @@ class Directory:
     password: str = dataclasses.field(repr=False)
     service_name: str
     node_names: list[str]
+    user: str = "mail_reader"
     _connection: Any = None
     _reconnect_at: float = 0.0
 
@@ -73,7 +74,7 @@ class Directory:
             systemd.notify("WATCHDOG=1")
             try:
                 self._connection = database.connect(
-                    dsn=DSN, host=host, port=self.port, password=self.password, tcp_user_timeout=2000
+                    dsn=DSN, host=host, port=self.port, user=self.user, password=self.password, tcp_user_timeout=2000
                 )
                 with database.errors():
                     self._connection.cursor().execute(PREPARE)

@@ -29,6 +29,14 @@ def _epoch(text: str, kind: str) -> int:
     return int(found[1]) if found else 0
 
 
+def _login(settings: Settings, quoted_password: str) -> list[str]:
+    """requirepass is also what a Sentinel sends to the others, but takes only one password."""
+    if not settings.further_passwords:
+        return [f"requirepass {quoted_password}"]
+    hashes = (hashlib.sha256(text.encode()).hexdigest() for text in (settings.password, *settings.further_passwords))
+    return [f"user default on #{' #'.join(hashes)} ~* &* +@all", f"sentinel sentinel-pass {quoted_password}"]
+
+
 def render(settings: Settings, previous: str, views: Sequence[View], fallback: str) -> str:
     """Return the configuration.
 
@@ -54,7 +62,7 @@ def render(settings: Settings, previous: str, views: Sequence[View], fallback: s
         "tls-replication yes",
         "supervised systemd",
         "maxclients 500",
-        f"requirepass {password}",
+        *_login(settings, password),
         f"sentinel myid {_identifier(settings.address)}",
         f"sentinel announce-ip {settings.address}",
         f"sentinel monitor {SERVICE} {view.primary} {server_port} {settings.quorum}",

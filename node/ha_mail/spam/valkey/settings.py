@@ -1,6 +1,7 @@
 """The configuration that role valkey writes."""
 
 import socket
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ha_mail import configuration, tls
@@ -22,6 +23,7 @@ class Settings(NamedTuple):
     # The names of certificate files in TLS.
     server_identity: str = "node"
     client_identity: str = "node"
+    further_passwords: Sequence[str] = ()  # accepted too, during a rotation
 
     @property
     def quorum(self) -> int:

@@ -11,10 +11,13 @@ archive_sources: "{{ __mailservers + __far_mailservers }}"
 archive_journal_port: "{{ mail_ports.queue_journal }}"
 archive_directory_hosts: "{{ directory_hosts }}"
 archive_directory_port: "{{ mail_ports.postgresql }}"
+archive_directory_user: "{{ __directory_reader }}"
 archive_directory_password: "{{ directory_reader_password }}"
 archive_dovecot_port: "{{ mail_ports.doveadm }}"
 archive_dovecot_password: "{{ dovecot_backup_password }}"
 archive_secret: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/archive') if __archived else '' }}"
+archive_former_keys: >-
+  {{ query('mail.ha.secret', mail_secrets_dir ~ '/archive_former_keys', optional=true) | map('split', ',') | flatten }}
 archive_probe_domain: "{{ prober_domain }}"
 archive_path: "{{ __archive_site.path | default('/srv/mail-archive', true) }}"
 archive_retention: "{{ __archive_site.retention | default({}, true) }}"

@@ -1,5 +1,6 @@
 backup_directory_hosts: "{{ __databases | map(attribute='fqdn') | list }}"
 backup_directory_port: "{{ mail_ports.postgresql }}"
+backup_reader_user: "{{ __directory_reader }}"
 backup_reader_password: "{{ directory_reader_password }}"
 backup_writer_password: "{{ directory_writer_password }}"
 backup_replicator_port: "{{ mail_ports.replicator_backups if __replicated and not __moving else 0 }}"
@@ -19,6 +20,7 @@ __own_site_agents: >-
      if __two_sites else [] }}
 backup_site_agents: "{{ __own_site_agents }}"
 backup_archive_key: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/backup_archive') }}"
+backup_adds_key: "{{ 'backup_archive' in __rotation_switched }}"
 # What mail_backups says, with what it leaves out.
 __backup_site: "{{ mail_backups | default({}) }}"
 backup_path: "{{ __backup_site.path | default('/srv/mail-backup') }}"

@@ -1,4 +1,7 @@
 certificates_authority_dir: "{{ mail_secrets_dir }}/ca"
+certificates_further_authorities: >-
+  {{ query('mail.ha.secret', certificates_authority_dir ~ '/ca.crt.next', certificates_authority_dir ~ '/ca.crt.previous',
+           optional=true) }}
 certificates_node_names: >-
   {{ [inventory_hostname ~ '.' ~ mail_internal_domain, 'localhost']
      + (mail_seats | map(attribute='name') | map('regex_replace', '$', '.' ~ mail_internal_domain) | list if __is_mailserver else []) }}

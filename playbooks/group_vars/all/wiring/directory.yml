@@ -3,6 +3,13 @@ directory_port: "{{ mail_ports.postgresql }}"
 directory_seats: "{{ mail_seats | mail.ha.members_of_seats(mail_internal_domain) }}"
 directory_reader_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_reader') }}"
 directory_writer_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_writer') }}"
+# PostgreSQL has one password for a login. During a rotation, lookups use a spare login while mail_reader's is changed.
+directory_reader_previous_password: >-
+  {{ query('mail.ha.secret', mail_secrets_dir ~ '/directory_reader.previous', optional=true) | join }}
+directory_spare_password: >-
+  {{ directory_reader_password if directory_reader_previous_password
+     else query('mail.ha.secret', mail_secrets_dir ~ '/directory_reader.next', optional=true) | join }}
+__directory_reader: "{{ 'mail_reader_spare' if directory_reader_previous_password else 'mail_reader' }}"
 # Only the active site changes the directory. The passive one has a copy, and a closed one may have anything.
 __directory_access: >-
   {{ {'active': 'write', 'passive': 'read'}.get(__site_mode | default('closed'), 'none') if __two_sites else 'write' }}

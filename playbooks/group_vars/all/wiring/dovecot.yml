@@ -6,6 +6,7 @@ __mail_places: "{{ [dovecot_mail_path, dovecot_next_mail_path] | select | join('
 dovecot_directory_sockets: "{{ __directory_socket }}"
 dovecot_directory_hosts: "{{ __directory_remote }}"
 dovecot_directory_port: "{{ mail_ports.postgresql }}"
+dovecot_directory_user: "{{ __directory_reader }}"
 dovecot_directory_password: "{{ directory_reader_password }}"
 dovecot_address: "{{ mail_address }}"
 dovecot_guard_secret: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/login_guard') }}"

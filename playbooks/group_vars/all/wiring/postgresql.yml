@@ -18,6 +18,8 @@ postgresql_fence_timeout: "{{ __objectives.timers.postgresql_fence_timeout }}"
 postgresql_superuser_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/postgresql_superuser') }}"
 postgresql_replication_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/postgresql_replication') }}"
 postgresql_rewind_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/postgresql_rewind') }}"
+postgresql_changed_passwords: >-
+  {{ __rotation_switched | select('match', 'postgresql_') | map('replace', 'postgresql_', '') | list }}
 postgresql_patroni_api_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/patroni_api') }}"
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).

@@ -19,6 +19,7 @@ rspamd_message_size_limit: "{{ postfix_message_size_limit | default(52428800) }}
 rspamd_directory:
   hosts: "{{ directory_hosts | reject('in', __directory_remote) | list + __directory_remote }}"
   port: "{{ mail_ports.postgresql }}"
+rspamd_directory_user: "{{ __directory_reader }}"
 rspamd_directory_password: "{{ directory_reader_password }}"
 rspamd_valkey_ports: {read: "{{ mail_ports.valkey_read }}", write: "{{ mail_ports.valkey_write }}"}
 rspamd_valkey_password: "{{ valkey_client_password }}"

@@ -12,6 +12,16 @@ valkey_on_load_balancer: "{{ __is_loadbalancer }}"
 valkey_admin_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/valkey_admin') if __internet else '' }}"
 valkey_client_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/valkey_client') if __internet else '' }}"
 valkey_backup_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/valkey_backup') if __internet else '' }}"
+valkey_further_passwords:
+  admin: >-
+    {{ query('mail.ha.secret', mail_secrets_dir ~ '/valkey_admin.next', mail_secrets_dir ~ '/valkey_admin.previous',
+             optional=true) }}
+  client: >-
+    {{ query('mail.ha.secret', mail_secrets_dir ~ '/valkey_client.next', mail_secrets_dir ~ '/valkey_client.previous',
+             optional=true) }}
+  backup: >-
+    {{ query('mail.ha.secret', mail_secrets_dir ~ '/valkey_backup.next', mail_secrets_dir ~ '/valkey_backup.previous',
+             optional=true) }}
 
 __valkey_registers:
   - groups: [mailservers, databases]

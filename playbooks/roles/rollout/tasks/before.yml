@@ -12,7 +12,9 @@
 
 - name: Provide the probe accounts
   ansible.builtin.include_tasks: accounts.yml
-  when: __rollout_accounts_tried is not defined and (not __monitored or 'prober' in __site_applied | default([]))
+  when:
+    - __rollout_accounts_tried is not defined and (not __monitored or 'prober' in __site_applied | default([]))
+    - not __monitored or 'prober' not in __rotation_switched # the running probers still have the old password
 
 # The repair of a site that is down waits for the long timeout only once.
 - name: Check the node

@@ -58,12 +58,21 @@ def valid_for(name, names):
         return name.lower() in [item.lower() for item in names] or wildcard.lower() in [item.lower() for item in names]
 
 
+def is_signed_by(certificate, authority):
+    """Whether one certificate has signed the other."""
+    try:
+        certificate.verify_directly_issued_by(authority)
+    except Exception:  # pylint: disable=broad-except # the library raises several unrelated types for "not signed"
+        return False
+    return True
+
+
 def judge(endpoint, certificate, authority, min_days, now):
     """Return the sentences about what is wrong with a certificate (list of str).
 
     :param endpoint: the endpoint asked (dict).
     :param certificate: the certificate served (cryptography.x509.Certificate).
-    :param authority: the certificate that must have signed it, or None.
+    :param authority: the certificates of which one must have signed it, or None.
     :param min_days: least number of days it must still be valid (int).
     :param now: the present time (datetime, UTC).
     """
@@ -77,10 +86,8 @@ def judge(endpoint, certificate, authority, min_days, now):
         problems.append(f"{place}: valid for {', '.join(names) or 'no name'}, expected {endpoint['server_name']}. "
                         "Run mail.ha.site to issue and reload.")
     if authority is not None:
-        try:
-            certificate.verify_directly_issued_by(authority)
-        except Exception:  # pylint: disable=broad-except # the library raises several unrelated types for "not signed"
-            problems.append(f"{place}: not signed by {authority.subject.rfc4514_string()}. Run mail.ha.site to issue and reload.")
+        if not any(is_signed_by(certificate, trusted) for trusted in authority):
+            problems.append(f"{place}: not signed by {authority[0].subject.rfc4514_string()}. Run mail.ha.site to issue and reload.")
     return problems
 
 
@@ -129,7 +136,7 @@ def answer(parameters):
     if parameters["ca_file"]:
         try:
             with open(parameters["ca_file"], "rb") as file:
-                authority = x509.load_pem_x509_certificate(file.read())
+                authority = x509.load_pem_x509_certificates(file.read())
         except (OSError, ValueError) as error:
             raise CheckError("ca_file: found %s at %s, expected a certificate in PEM. Run mail.ha.site." % (error, parameters["ca_file"])) from error
     now = datetime.datetime.now(datetime.timezone.utc)
