@@ -256,17 +256,37 @@
                | select('match', 'ha-mail-(?!host-firewall|resolver|unbound|overlay|wireguard)|mail-store|clamav-'
                                  ~ '|(postfix|dovecot|haproxy|keepalived|patroni|rspamd|postsrsd)[.]') | list }}
 
+        - name: Look whether an earlier run has already deleted its key
+          ansible.builtin.stat:
+            path: /etc/ha-mail/tls/node.key
+            get_checksum: false
+          register: __remove_key
+
+        - name: Look whether it had left by then
+          ansible.builtin.stat:
+            path: /etc/ha-mail/removed
+            get_checksum: false
+          register: __remove_mark
+
         - name: Leave etcd
           ansible.builtin.include_role:
             name: etcd
             tasks_from: leave
-          when: inventory_hostname in groups['databases'] | default([])
+          when:
+            - inventory_hostname in groups['databases'] | default([])
+            - __remove_key.stat.exists or not __remove_mark.stat.exists
 
         - name: Leave the mail store
           ansible.builtin.include_role:
             name: mail_store
             tasks_from: leave
           when: inventory_hostname in groups['mailservers'] | default([])
+
+        - name: Note on the node that it has left
+          ansible.builtin.copy:
+            content: ''
+            dest: /etc/ha-mail/removed
+            mode: '0644'
 
         # Last, because leaving needs them.
         - name: Delete the secrets of the site
@@ -300,7 +320,9 @@
     - name: Say what is left to do
       mail.ha.show:
         text: >-
-          {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off.' }} Then delete it from the
+          {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off. Its secrets are
+          deleted, but its disks still hold mail and password hashes, and perhaps deleted keys: erase them before you return the
+          machine, or run mail.ha.rotate_secrets.' }} Then delete it from the
           inventory, and run mail.ha.site to update the other nodes.{{ ' Until then the monitors expect it, and its peers
           apply no remedies.' if __monitored else '' }}{{ ' Delete it from mail_sites in both inventories too, and run mail.ha.site at both
           sites. Until then a switch takes it for a failed node.' if __remove_listed else '' }}

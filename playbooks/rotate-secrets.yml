@@ -66,7 +66,7 @@
         # The first round brings the nodes to the present state, and each of the others to one more phase.
         - name: Go through the phases
           ansible.builtin.include_tasks: tasks/rotation-round.yml
-          loop: [0, 1, 2, 3]
+          loop: "{{ range(8) | list }}" # four are enough, unless a wait ends meanwhile
           loop_control:
             loop_var: __rotate_round
           when: __rotate_plan.phases | length > 0 and not ansible_check_mode

@@ -17,6 +17,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._operations.secrets_table 
 from ansible_collections.mail.ha.plugins.plugin_utils._startup import ansible_internals
 from ansible_collections.mail.ha.plugins.plugin_utils.plain import plain
 
+_SHORT_WAIT_SECONDS = 60
 _SPEC = {
     'state': {'choices': ['resumed', 'planned', 'cleared', 'held', 'advanced', 'finished'], 'required': True},
     'secrets': {'type': 'list', 'elements': 'str', 'default': [], 'no_log': False},
@@ -52,6 +53,8 @@ class ActionModule(ActionBase):
         for name in options['secrets'] if state == 'held' else ():
             if options['seconds'] is None:
                 rotation.hold(name, options['reason'], options['first'])
+            elif options['seconds'] <= _SHORT_WAIT_SECONDS:
+                time.sleep(options['seconds'])
             else:
                 rotation.delay(name, options['reason'], options['seconds'], now)
         if not self._task.check_mode:

@@ -40,7 +40,7 @@ options:
     type: bool
     default: false
   seconds:
-    description: With V(held), ends the hold so long after it was first asked for.
+    description: With V(held), ends the hold so long after it was first asked for. The task itself waits up to a minute.
     type: int
 author: ["ha-mail authors (@ha-mail)"]
 extends_documentation_fragment:

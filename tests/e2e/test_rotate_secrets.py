@@ -1,0 +1,169 @@
+"""All secrets of a healthy lab (LAB) are rotated under the ledger, and the playbook is killed twice."""
+
+import json
+import os
+import signal
+import time
+import uuid
+
+import pytest
+
+from tests.support import ROOT, nodes, playbooks
+from tests.support.commands import one_line
+from tests.support.lab import LAB, MAILSERVERS, backups, internet
+from tests.support.lab.ledger import ledger
+from tests.support.lab.operations import TIMEOUT_SECONDS, playbook
+from tests.support.waiting import wait_for
+
+SECRETS = ROOT / "inventories/lab/secrets" / LAB
+LOG = ROOT / ".cache/rotate-secrets.log"
+# Of the lab itself, and of its users.
+NOT_ROTATED = ("accounts/", "internet/", "known_hosts", "old-servers", "site_dns", "ssh/")
+ALL = {"secrets": "all", "urgent": True, "clients_trust_ca": True, "mail_lock_force": True}
+USER = "anna@alpha.test"
+HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()
+TLS = "/etc/ha-mail/tls"
+
+
+def files():
+    found = {str(path.relative_to(SECRETS)): path for path in SECRETS.rglob("*") if path.is_file()}
+    return {name: path.read_text().strip() for name, path in found.items() if not name.startswith(NOT_ROTATED)}
+
+
+def node_keys():
+    script = f"shopt -s nullglob; sha256sum {TLS}/*.key /var/lib/ha-mail-acme/web/*/key.pem"
+    return {line for node in MAILSERVERS for line in nodes.shell(node, script).stdout.splitlines()}
+
+
+def rotate(variables, kill_when=None):
+    """The exit code, or None if it was killed."""
+    with LOG.open("a") as log:
+        run = playbooks.start("playbooks/rotate-secrets.yml", variables=variables, output=log)
+        try:
+            wait_for(lambda: run.poll() is not None or (kill_when and kill_when()), TIMEOUT_SECONDS, "the end", 3)
+            return run.poll()
+        finally:
+            if run.poll() is None:
+                os.killpg(run.pid, signal.SIGKILL)
+                run.wait()
+                time.sleep(5)  # its child playbook ends by itself
+
+
+def waiting():
+    return {name: entry["holds"] for name, entry in json.loads(files()["rotation"])["secrets"].items() if entry["holds"]}
+
+
+@pytest.fixture(scope="module")
+def old():
+    """What was there before the rotation."""
+    LOG.unlink(missing_ok=True)
+    before = {"files": files(), "keys": node_keys(), "subject": f"before-{uuid.uuid4().hex}"}
+    nodes.shell("mail1", f"rm -rf /root/old-tls; cp -a {TLS} /root/old-tls")
+    if HAS_BACKUPS:
+        backups.put(USER, before["subject"], before["subject"])
+        before["backup"] = backups.save()
+        nodes.on("mail1", "doveadm", "expunge", "-u", USER, "mailbox", before["subject"], "all")
+    if not HAS_INTERNET:
+        # The ledger is a mail client, which has to trust the next CA.
+        assert rotate({"secrets": "ca"}) and "ca.crt.next" in waiting()["ca"][0], LOG.read_text()[-3000:]
+    yield before
+    nodes.run("mail1", "rm", "-rf", "/root/old-tls")
+
+
+def test_bad_names_are_refused_before_anything_changes():
+    before = files()
+    for secrets, expected in [("", "found none"), ("ca,directroy_reader", "found 'directroy_reader'")]:
+        result = playbooks.run("playbooks/rotate-secrets.yml", *(["-e", f"secrets={secrets}"] if secrets else []), code=2)
+        assert expected in one_line(result.output)
+    assert "directory_reader: planned" in playbook("rotate-secrets", "-e", "secrets=all", "--check")
+    assert files() == before
+
+
+def test_all_secrets_are_replaced_while_mail_flows_although_the_run_is_killed_twice(old):
+    began, node_key = time.monotonic(), nodes.on("mail1", "sha256sum", f"{TLS}/node.key")
+    moments = (
+        # Some nodes have the new password of the database, and others not yet.
+        lambda: old["files"]["postgresql_replication"] not in nodes.on("mail2", "cat", "/etc/patroni/config.yml"),
+        # The nodes have some keys of the new CA, and no daemon has reloaded.
+        lambda: nodes.on("mail1", "sha256sum", f"{TLS}/node.key") != node_key,
+    )
+    with ledger("rotation"):
+        for moment in moments if HAS_INTERNET else reversed(moments):
+            assert rotate(ALL, moment) is None, LOG.read_text()[-3000:]
+            if HAS_INTERNET and moment is moments[0]:
+                internet.republish()
+        if HAS_INTERNET:
+            assert rotate(ALL) and waiting().keys() == {"dkim", "service_key"}, LOG.read_text()[-3000:]
+            internet.republish()
+        assert rotate(ALL) == 0, LOG.read_text()[-3000:]
+    print(f"\nthe rotation took {time.monotonic() - began:.0f} s")
+    now = files()
+    kept = {name for name in now if name.startswith(("backup_archive.until-", "archive_former_keys"))}
+    assert now.keys() - kept == old["files"].keys() - kept
+    assert not {now[name] for name in now.keys() - kept} & set(old["files"].values())
+    assert not node_keys() & old["keys"]
+    assert not [name for name, value in {**old["files"], **now}.items() if name != "ca/ca.crt" and value in LOG.read_text()]
+
+
+@pytest.mark.parametrize(
+    ("secret", "target"),
+    [
+        ("directory_reader", "user=mail_reader dbname=mail"),
+        ("directory_writer", "user=mail_writer dbname=mail"),
+        ("postgresql_superuser", "user=postgres dbname=mail"),
+        ("postgresql_rewind", "user=rewind dbname=postgres"),
+        ("postgresql_replication", "user=replicator replication=true"),
+    ],
+)
+def test_the_database_takes_only_the_new_password(old, secret, target):
+    script = f"read -r PGPASSWORD; export PGPASSWORD; psql -Xw 'host=mail2.nodes.ha.test sslmode=require {target}' -c '\\q'"
+    assert "password authentication failed" in nodes.shell("mail1", script, stdin=old["files"][secret] + "\n", check=False).stderr
+    nodes.shell("mail1", script, stdin=files()[secret] + "\n")
+
+
+def test_the_spare_login_is_gone(old):
+    assert "spare" not in nodes.on("mail1", "psql", "-XAtU", "postgres", "-c", "SELECT rolname FROM pg_roles")
+
+
+@pytest.mark.parametrize("port", [2379, 2380, 8008, 24246, 24248])
+def test_a_certificate_of_the_old_ca_is_refused(old, port):
+    script = (
+        "cd $0; (printf 'GET /version HTTP/1.0\\r\\n\\r\\n'; sleep 3) | timeout 20 openssl s_client -quiet -no_ign_eof "
+        f"-cert node.crt -key node.key -connect mail2.nodes.ha.test:{port} 2>&1"
+    )
+    assert "HTTP/1" in nodes.on("mail1", "bash", "-c", script, TLS, check=False)
+    assert "HTTP/1" not in nodes.on("mail1", "bash", "-c", script, "/root/old-tls", check=False)
+
+
+def test_no_node_has_an_old_secret_in_a_file(old):
+    """So no daemon can accept one that it compares with its configuration."""
+    lines = [max(value.splitlines(), key=len) for name, value in old["files"].items() if name != "ca/ca.crt"]
+    script = "grep -rlsFf - /etc /var/lib/ha-mail-* /var/lib/postgresql/.pgpass-patroni || true"
+    for node in (*MAILSERVERS, *(["ops1"] if HAS_BACKUPS else [])):
+        assert not nodes.shell(node, script, stdin="\n".join(lines) + "\n").stdout, node
+
+
+def test_valkey_takes_only_the_new_passwords(old):
+    if not HAS_INTERNET:
+        pytest.skip("only with Internet mail")
+    for user, secret in [("default", "valkey_admin"), ("rspamd", "valkey_client"), ("backup", "valkey_backup")]:
+        for password, expected in [(old["files"][secret], "WRONGPASS"), (files()[secret], "OK")]:
+            script = "valkey-cli -s /run/ha-mail-valkey/server.sock"
+            assert expected in nodes.shell("mail2", script, stdin=f"AUTH {user} {password}\n", check=False).output
+
+
+def test_dns_matches_and_mail_is_signed(old):
+    if not HAS_INTERNET:
+        pytest.skip("only with Internet mail")
+    assert "dkim" not in playbooks.run("playbooks/check-dns.yml", check=False).stdout.lower().partition("differences")[2]
+    playbook("check-service")
+
+
+def test_a_backup_from_before_restores_and_the_old_password_is_refused(old):
+    if not HAS_BACKUPS:
+        pytest.skip("only with a backup host")
+    script = "cat >/root/old.key; /usr/local/lib/ha-mail/backup-check-key /root/old.key 2>&1; rm /root/old.key"
+    assert "wrong password" in nodes.run("ops1", "sh", "-c", script, stdin=old["files"]["backup_archive"]).stdout
+    backups.restore(what="folder", address=USER, folder=old["subject"], at=old["backup"])
+    assert nodes.on("mail1", "doveadm", "search", "-u", USER, "subject", old["subject"])
+    backups.save()
