@@ -186,6 +186,11 @@ areas:
   site: [playbooks/site.yml, 'playbooks/_site_*', 'playbooks/roles/*', playbooks/tasks/admit-node.yml,
          playbooks/tasks/plan-roles.yml, 'playbooks/tasks/*-conversion.yml', playbooks/tasks/check-vrrp-peers.yml,
          playbooks/tasks/read-site-mode.yml, playbooks/tasks/check-node-health.yml]
+  rollout: ['playbooks/roles/rollout/*', 'plugins/*rollout.py', 'plugins/*/mail_path*', 'plugins/*/_deploy/previous.py',
+            playbooks/group_vars/all/wiring/rollout.yml]
+  rotation: ['playbooks/rotate?secrets.yml', playbooks/_rotation_steps.yml, playbooks/tasks/rotation-round.yml,
+             playbooks/group_vars/all/wiring/rotation.yml, 'plugins/*/secret_rotation.py', 'plugins/*/secrets_table.py',
+             'plugins/*/dns_keys_info.py', 'plugins/*/key_records.py']
   lock: ['playbooks/tasks/*lock.yml', 'plugins/*/cluster_lock.py', 'plugins/*/lock_verdict.py', 'plugins/*/lease.py',
          'plugins/*/process.py']
   package: [tools/dist, tools/allow-list, 'plugins/*new_site*', 'playbooks/new?site.yml', tests/e2e/release_source.py,
@@ -571,6 +576,22 @@ parts:
     run: lab/enter pytest -q tests/e2e/test_extra_settings.py
     covers: [extra_settings]
     lab: cluster
+  rollout:
+    run: lab/enter pytest -q -s tests/e2e/test_rollout.py -k 'not upgrade'
+    covers: [rollout]
+    lab: internet
+  rollout-in-upgrade:
+    run: lab/enter pytest -q -s tests/e2e/test_rollout.py -k upgrade
+    covers: [rollout, playbooks/upgrade-node.yml]
+    lab: internet
+  least-privilege:
+    run: lab/enter pytest -q tests/e2e/test_least_privilege.py
+    covers: [certificates, node/ha_mail/tls.py]
+    lab: internet
+  rotation:
+    run: lab/enter pytest -q -s tests/e2e/test_rotate_secrets.py -k 'not backup'
+    covers: [rotation]
+    lab: internet
   service-key:
     run: lab/enter pytest -q -s tests/e2e/test_service_key.py
     covers: [acme, certificates]
@@ -959,6 +980,10 @@ parts:
     alters: true
     lab: two-sites
   # Leaves site_a as a single site.
+  rotation-two-sites:
+    run: lab/enter pytest -q -s tests/e2e/test_rotate_secrets.py -k 'not valkey and not dns'
+    covers: [rotation]
+    lab: two-sites
   remove-site:
     run: export WITNESS=1 && lab/site-witness && lab/enter pytest -qsx tests/e2e/test_remove_site.py
     covers: [site_agent, witness, site]

@@ -107,7 +107,9 @@ def main() -> None:
             context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
             context.load_verify_locations(cadata=params['certificates'])
     except OSError as error:
-        module.exit_json(errors={probe['name']: f'cannot load the CAs: {error}' for probe in params['probes']}, seconds=0)
+        module.exit_json(
+            errors={probe['name']: f'cannot load the CAs: {error}' for probe in params['probes']}, seconds=0
+        )
     start = time.monotonic()
     check = mail_path.Check(params['server_name'], params['password'], context, start + params['timeout'])
     module.exit_json(errors=check.run(params['probes']), seconds=round(time.monotonic() - start, 1))

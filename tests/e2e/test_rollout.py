@@ -22,7 +22,9 @@ FILES = {
     "haproxy": "/etc/haproxy/haproxy.cfg",
     "host_firewall": "/etc/ha-mail/host-firewall/wanted.nft",
 }
-DIRECTORIES = "/etc/postfix /etc/dovecot /etc/ha-mail/rspamd /etc/haproxy /etc/ha-mail/host-firewall /etc/systemd/system"
+DIRECTORIES = (
+    "/etc/postfix /etc/dovecot /etc/ha-mail/rspamd /etc/haproxy /etc/ha-mail/host-firewall /etc/systemd/system"
+)
 WITHOUT_PROXIED_PORTS = (
     "{{ mail_service_catalogue | rejectattr('name', 'eq', 'mail behind the balancers') | list"
     " | mail.ha.firewall_rules(inventory_hostname, groups, hostvars, mail_admin_networks) }}"

@@ -50,7 +50,9 @@ def rotate(variables, kill_when=None):
 
 
 def waiting():
-    return {name: entry["holds"] for name, entry in json.loads(files()["rotation"])["secrets"].items() if entry["holds"]}
+    return {
+        name: entry["holds"] for name, entry in json.loads(files()["rotation"])["secrets"].items() if entry["holds"]
+    }
 
 
 @pytest.fixture(scope="module")
@@ -61,7 +63,7 @@ def old():
     nodes.shell("mail1", f"rm -rf /root/old-tls; cp -a {TLS} /root/old-tls")
     if HAS_BACKUPS:
         backups.put(USER, before["subject"], before["subject"])
-        before["backup"] = backups.save()
+        backups.save()
         nodes.on("mail1", "doveadm", "expunge", "-u", USER, "mailbox", before["subject"], "all")
     if not HAS_INTERNET:
         # The ledger is a mail client, which has to trust the next CA.
@@ -73,7 +75,9 @@ def old():
 def test_bad_names_are_refused_before_anything_changes():
     before = files()
     for secrets, expected in [("", "found none"), ("ca,directroy_reader", "found 'directroy_reader'")]:
-        result = playbooks.run("playbooks/rotate-secrets.yml", *(["-e", f"secrets={secrets}"] if secrets else []), code=2)
+        result = playbooks.run(
+            "playbooks/rotate-secrets.yml", *(["-e", f"secrets={secrets}"] if secrets else []), code=2
+        )
         assert expected in one_line(result.output)
     assert "directory_reader: planned" in playbook("rotate-secrets", "-e", "secrets=all", "--check")
     assert files() == before
@@ -102,7 +106,9 @@ def test_all_secrets_are_replaced_while_mail_flows_although_the_run_is_killed_tw
     assert now.keys() - kept == old["files"].keys() - kept
     assert not {now[name] for name in now.keys() - kept} & set(old["files"].values())
     assert not node_keys() & old["keys"]
-    assert not [name for name, value in {**old["files"], **now}.items() if name != "ca/ca.crt" and value in LOG.read_text()]
+    assert not [
+        name for name, value in {**old["files"], **now}.items() if name != "ca/ca.crt" and value in LOG.read_text()
+    ]
 
 
 @pytest.mark.parametrize(
@@ -116,8 +122,13 @@ def test_all_secrets_are_replaced_while_mail_flows_although_the_run_is_killed_tw
     ],
 )
 def test_the_database_takes_only_the_new_password(old, secret, target):
-    script = f"read -r PGPASSWORD; export PGPASSWORD; psql -Xw 'host=mail2.nodes.ha.test sslmode=require {target}' -c '\\q'"
-    assert "password authentication failed" in nodes.shell("mail1", script, stdin=old["files"][secret] + "\n", check=False).stderr
+    script = (
+        f"read -r PGPASSWORD; export PGPASSWORD; psql -Xw 'host=mail2.nodes.ha.test sslmode=require {target}' -c '\\q'"
+    )
+    assert (
+        "password authentication failed"
+        in nodes.shell("mail1", script, stdin=old["files"][secret] + "\n", check=False).stderr
+    )
     nodes.shell("mail1", script, stdin=files()[secret] + "\n")
 
 
@@ -155,7 +166,9 @@ def test_valkey_takes_only_the_new_passwords(old):
 def test_dns_matches_and_mail_is_signed(old):
     if not HAS_INTERNET:
         pytest.skip("only with Internet mail")
-    assert "dkim" not in playbooks.run("playbooks/check-dns.yml", check=False).stdout.lower().partition("differences")[2]
+    assert (
+        "dkim" not in playbooks.run("playbooks/check-dns.yml", check=False).stdout.lower().partition("differences")[2]
+    )
     playbook("check-service")
 
 
@@ -164,6 +177,6 @@ def test_a_backup_from_before_restores_and_the_old_password_is_refused(old):
         pytest.skip("only with a backup host")
     script = "cat >/root/old.key; /usr/local/lib/ha-mail/backup-check-key /root/old.key 2>&1; rm /root/old.key"
     assert "wrong password" in nodes.run("ops1", "sh", "-c", script, stdin=old["files"]["backup_archive"]).stdout
-    backups.restore(what="folder", address=USER, folder=old["subject"], at=old["backup"])
+    backups.restore(what="mail", address=USER, folder=old["subject"], merge=True)
     assert nodes.on("mail1", "doveadm", "search", "-u", USER, "subject", old["subject"])
     backups.save()

@@ -8,7 +8,7 @@ import shutil
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.mail.ha.plugins.module_utils._deploy import arguments, deployment, drift, record, units
+from ansible_collections.mail.ha.plugins.module_utils._deploy import arguments, deployment, drift, previous, record, units
 from ansible_collections.mail.ha.plugins.module_utils._deploy.commands import DeployError
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import deploy_request
 
@@ -25,9 +25,9 @@ def fixture_root(tmp_path):
     return tmp_path / "node"
 
 
-def deploy(root, *files, check=False, **options):
+def deploy(root, *files, check=False, staged=False, **options):
     request = request_of(files=[{**entry, "path": f"{root}/{entry['path']}"} for entry in files], **options)
-    request.update(programs={}, record=str(root.parent / "records/role.json"), provided=False)
+    request.update(programs={}, record=str(root.parent / "records/role.json"), provided=False, staged=staged)
     call = deployment.Deployment(json.loads(json.dumps(request)), check)
     call.run()
     return call.result
@@ -96,12 +96,48 @@ def test_any_damage_is_found_predicted_and_repaired(root, seed):
     assert deploy(root, *ROLE)["diff"] == []
 
 
+def saved(root):
+    return previous.read(root.parent / "records/role.previous")
+
+
+@pytest.mark.parametrize("seed", range(30))
+def test_a_staged_change_is_undone_whatever_was_there_before(root, seed):
+    generator = random.Random(seed)
+    deploy(root, *ROLE)
+    for _ in range(generator.randrange(5)):
+        damage(root, generator)
+    before = tree(root)
+    deploy(root, *ROLE, staged=True)
+    changed = [{"path": "etc/key", "content": "psst\n", "mode": "0600"}, {"path": "etc/empty", "content": "visible\n"}]
+    deploy(root, *changed, {"path": "etc/new", "state": "directory"}, {"path": "etc/new/a", "content": ""}, staged=True)
+    difference = previous.difference(saved(root))
+    assert "hush" not in difference and "psst" not in difference and "etc/key" in difference
+    assert previous.restore(saved(root)) == [] and tree(root) == before
+
+
+def test_a_rollback_shows_public_lines_and_keeps_what_a_daemon_has_written(root):
+    deploy(root, {"path": "main.cf", "content": "a = 1\n"})
+    spool = {"path": "spool", "content": "", "force": False}
+    deploy(root, {"path": "main.cf", "content": "a = 2\n"}, spool, staged=True)
+    (root / "spool").write_text("data")
+    assert "-a = 1\n+a = 2" in previous.difference(saved(root))
+    previous.restore(saved(root))
+    assert {path.name: path.read_text() for path in root.iterdir()} == {"main.cf": "a = 1\n", "spool": "data"}
+
+
+def test_a_run_that_is_not_staged_forgets_the_saved_files(root):
+    deploy(root, {"path": "a", "content": "1"}, staged=True)
+    assert saved(root).files
+    deploy(root, {"path": "a", "content": "2"})
+    assert not saved(root).files
+
+
 def test_modes_do_not_depend_on_the_umask(root):
-    previous = os.umask(0o077)
+    umask = os.umask(0o077)
     try:
         deploy(root, {"path": "a/b/c", "content": "x"})
     finally:
-        os.umask(previous)
+        os.umask(umask)
     assert {name: mode & 0o777 for name, (mode, _) in tree(root).items()} == {"a": 0o755, "a/b": 0o755, "a/b/c": 0o644}
 
 

@@ -6,7 +6,11 @@ import yaml
 
 from tests.support import ROOT
 
-VARIABLES = {"{{ __certificates_dir }}": "/etc/ha-mail/tls", "{{ __dns_check_key_file }}": "/etc/ha-mail/dns-check-spamhaus.key", "{{ __monitoring_directory }}": "/etc/ha-mail/monitoring"}
+VARIABLES = {
+    "{{ __certificates_dir }}": "/etc/ha-mail/tls",
+    "{{ __dns_check_key_file }}": "/etc/ha-mail/dns-check-spamhaus.key",
+    "{{ __monitoring_directory }}": "/etc/ha-mail/monitoring",
+}
 
 
 def entries(data):
