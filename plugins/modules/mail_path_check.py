@@ -45,6 +45,10 @@ options:
     description: Seconds for all probes.
     type: float
     default: 15
+  retry_seconds:
+    description: For how long a probe is repeated after its first error, within O(timeout).
+    type: float
+    default: 8
 author: ["ha-mail authors (@ha-mail)"]
 extends_documentation_fragment:
   - mail.ha.attributes.check_mode
@@ -94,6 +98,7 @@ def main() -> None:
             'ca_file': {'type': 'path', 'default': '/etc/ha-mail/tls/ca.crt'},
             'certificates': {'type': 'str', 'default': ''},
             'timeout': {'type': 'float', 'default': 15},
+            'retry_seconds': {'type': 'float', 'default': 8},
         },
         supports_check_mode=True,
     )
@@ -111,7 +116,8 @@ def main() -> None:
             errors={probe['name']: f'cannot load the CAs: {error}' for probe in params['probes']}, seconds=0
         )
     start = time.monotonic()
-    check = mail_path.Check(params['server_name'], params['password'], context, start + params['timeout'])
+    deadline = start + params['timeout']
+    check = mail_path.Check(params['server_name'], params['password'], context, deadline, params['retry_seconds'])
     module.exit_json(errors=check.run(params['probes']), seconds=round(time.monotonic() - start, 1))
 
 

@@ -27,7 +27,7 @@ Probe = Mapping[str, Any]
 
 ERRORS = (OSError, ValueError, imaplib.IMAP4.error, poplib.error_proto)
 HEADER = 'X-HA-Mail-Rollout'
-RETRY_SECONDS = 1
+PAUSE_SECONDS = 1
 CONNECT_TIMEOUT_SECONDS = 3
 # About 50 kB, so that a size limit in the wrong unit is noticed.
 _BODY = 'This message checks that the node still carries mail after a change.\r\n' * 700
@@ -85,6 +85,8 @@ class Check:
     password: str
     context: ssl.SSLContext
     deadline: float
+    # For how long a probe is repeated after its first error.
+    retry_seconds: float
 
     def run(self, probes: Sequence[Probe]) -> dict[str, str]:
         """The error of each probe by name; empty for one that has passed."""
@@ -92,7 +94,7 @@ class Check:
             return dict(zip((probe['name'] for probe in probes), pool.map(self._repeat, probes), strict=True))
 
     def _repeat(self, probe: Probe) -> str:
-        token, is_sent, errors = uuid.uuid4().hex, False, []
+        token, is_sent, errors, deadline = uuid.uuid4().hex, False, [], self.deadline
         while True:
             try:
                 if probe['protocol'] not in ('smtp', 'submission'):
@@ -100,17 +102,18 @@ class Check:
                     return ''
                 if not is_sent:
                     self._send(probe, token)
-                    is_sent, errors = True, []
+                    is_sent, errors, deadline = True, [], self.deadline
                 self._receive(probe, token)
             except ERRORS as error:
                 errors.append(error)
+                deadline = min(deadline, time.monotonic() + self.retry_seconds)
             else:
                 return ''
-            if time.monotonic() + RETRY_SECONDS >= self.deadline:
+            if time.monotonic() + PAUSE_SECONDS >= deadline:
                 # The last attempt may have timed out only because it had little time left.
                 error = next((error for error in reversed(errors) if not isinstance(error, TimeoutError)), errors[-1])
                 return ('the message was accepted, but reading it failed: ' if is_sent else '') + _text(error)
-            time.sleep(RETRY_SECONDS)
+            time.sleep(PAUSE_SECONDS)
 
     def _connect(self, endpoint: Probe) -> socket.socket:
         connection = socket.socket(socket.AF_INET6 if ':' in endpoint['address'] else socket.AF_INET)
@@ -207,7 +210,7 @@ class Check:
             folders = mail_clients.folders(client)
             searched = folders if probe.get('foreign') else ['INBOX']
             while not (uids := next(filter(None, (_search(client, name, token) for name in searched)), [])):
-                if time.monotonic() + RETRY_SECONDS >= self.deadline:
+                if time.monotonic() + PAUSE_SECONDS >= self.deadline:
                     raise ValueError('it has not arrived')
                 time.sleep(0.3)
             parts = _checked(client.uid('FETCH', uids[0], '(BODY.PEEK[TEXT])'))

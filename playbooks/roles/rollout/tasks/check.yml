@@ -5,6 +5,7 @@
     server_name: "{{ mail_service_name }}"
     certificates: "{{ __service_certificates }}"
     timeout: "{{ __rollout_check_seconds }}"
+    retry_seconds: "{{ __rollout_retry_seconds | default(omit) }}"
   delegate_to: "{{ item.source | default(inventory_hostname) }}" # an empty loop has no item
   loop: >-
     {{ __rollout_node | combine({'reachable': __rollout_reachable})

@@ -14,6 +14,7 @@
   ansible.builtin.import_tasks: check.yml
   vars:
     __rollout_check_seconds: "{{ 2 * __rollout_timeout_seconds }}"
+    __rollout_retry_seconds: 30 # a daemon may still be reading its files
     __rollout_expected: "{{ __rollout_before.passed }}"
 
 - name: Describe the failure

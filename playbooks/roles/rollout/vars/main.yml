@@ -7,4 +7,4 @@ __rollout_reachable: >-
   {{ groups['all'] | map('extract', hostvars) | selectattr('__release_read.results', 'defined')
      | map(attribute='__release_read.results') | flatten | selectattr('refusal', 'defined') | map(attribute='item') }}
 # A bad change is in effect for this long, so it is short. A node that was slow before gets more.
-__rollout_timeout_seconds: "{{ [15, 3 * __rollout_before.seconds if not __rollout_before.failures else 0] | max }}"
+__rollout_timeout_seconds: "{{ [20, 2 * __rollout_before.seconds if not __rollout_before.failures else 0] | max }}"
