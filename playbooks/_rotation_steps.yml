@@ -33,7 +33,7 @@
       ansible.builtin.include_role: {name: prober, tasks_from: reconcile}
       vars:
         __prober_account_password: "{{ __rollout_password }}"
-      when: "'prober' in __rotation_switched and not __monitored and inventory_hostname == ansible_play_hosts[0]"
+      when: "'directory_writer' in __rotation_switched and not __monitored and inventory_hostname == ansible_play_hosts[0]"
 
 - name: Backups and the archive
   hosts: backups:!mailservers:!databases

@@ -14,7 +14,7 @@ DOCUMENTATION:
       elements: str
       required: true
     eligible:
-      description: Those that may go first.
+      description: Those that may go first, the best one first.
       type: list
       elements: str
       required: true

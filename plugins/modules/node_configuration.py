@@ -160,6 +160,8 @@ def start(params: dict[str, Any], outdated: list[str], new: bool, writable: bool
     reconfigured = drift.reconfigured(directory, roles['inputs'], roles['shared']) if reasons else {}
     for role in reasons if writable else ():
         drift.begin(directory, role)
+    for role in roles['inputs'].keys() - reasons.keys() if writable else ():
+        drift.note_shared(directory, role, roles['shared'])
     # Releases before 1.4.0 kept no records.
     unknown = not new and (params['force'] or not params['complete'] or 'site.yml' in outdated)
     remove = [

@@ -17,7 +17,8 @@ notes:
 options:
   state:
     description:
-      - V(started) restores the files of an interrupted rollout that had not passed its check.
+      - V(started) restores the files of an interrupted rollout that had not passed its check. It deletes others,
+        unless the node is out of service.
       - V(query) changes no file.
       - V(passed) marks the saved files as no longer needed, unless a later check fails. V(finished) deletes them.
       - V(restored) puts them back, has the daemons read them, and makes the next run apply the roles again.
@@ -34,7 +35,7 @@ options:
     default: {}
   seat_timeout:
     description:
-      - If the node holds no seat and has changed files, ends its hold-down and waits this many seconds for one.
+      - If the node holds no seat, ends its hold-down and waits this many seconds for one.
       - A restart of Dovecot moves the seats, and a node without any serves no mailbox that a check could open.
     type: int
     default: 0
@@ -122,9 +123,15 @@ def held_seats(seats: Mapping[str, str], timeout_seconds: int) -> list[str]:
     return []
 
 
+def is_drained(params: Mapping[str, Any]) -> bool:
+    """If so, an upgrade has stopped on this node, and its last check is still to come."""
+    switch = pathlib.Path(params['path']).with_name('maintenance')
+    return switch.exists() and switch.read_text(encoding='utf-8').strip() in ('drain', 'maint')
+
+
 def restore(params: Mapping[str, Any], role: str, saved: previous.Previous, result: dict[str, Any]) -> None:
     """The records come first, so that no later run takes the previous files for mere drift."""
-    drift.begin(pathlib.Path(params['records']), role)
+    drift.begin(pathlib.Path(params['records']), role, is_rolled_back=True)
     with contextlib.suppress(FileNotFoundError, ValueError):
         path = pathlib.Path(params['path'])
         node_record.write(path, {name: value for name, value in node_record.read(path).items() if name != role}, 0o600)
@@ -147,9 +154,9 @@ def run(params: Mapping[str, Any], result: dict[str, Any]) -> None:
         if state == 'passed':
             saved.passed = True
             previous.write(path, saved)
-        elif state != 'query':
+        elif state != 'query' and not (state == 'started' and saved.passed and is_drained(params)):
             path.unlink()
-    result['held_seats'] = held_seats(params['seats'], params['seat_timeout'] if result['paths'] else 0)
+    result['held_seats'] = held_seats(params['seats'], params['seat_timeout'])
 
 
 def main() -> None:

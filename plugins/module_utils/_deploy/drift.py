@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import dataclasses
 import subprocess
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -45,15 +46,22 @@ def reconfigured(directory: Path, inputs: Mapping[str, str], shared: Mapping[str
     return {
         role: [name for name in shared if recorded.shared.get(name) != shared[name]] if recorded.shared else None
         for role, recorded in records.items()
-        if recorded.completed != inputs[role]
+        if recorded.last_inputs != inputs[role]
     }
 
 
-def begin(directory: Path, role: str) -> None:
+def note_shared(directory: Path, role: str, shared: Mapping[str, str]) -> None:
+    """For a role that is up to date, and so does not depend on the shared settings that have changed."""
+    path = directory / f'{role}.json'
+    record.write(path, dataclasses.replace(record.read(path), shared=dict(shared)))
+
+
+def begin(directory: Path, role: str, is_rolled_back: bool = False) -> None:
     """Forget a role's entries before it is applied, because it may no longer have some of them."""
     path = directory / f'{role}.json'
     recorded = record.read(path)
-    record.write(path, record.Record(former_paths=recorded.written_paths(), due=recorded.due, shared=recorded.shared))
+    kept = record.Record(former_paths=recorded.written_paths(), due=recorded.due, shared=recorded.shared)
+    record.write(path, kept if is_rolled_back else dataclasses.replace(kept, last_inputs=recorded.last_inputs))
 
 
 def complete(directory: Path, role: str, inputs: str, shared: Mapping[str, str] | None = None) -> None:
@@ -62,7 +70,7 @@ def complete(directory: Path, role: str, inputs: str, shared: Mapping[str, str] 
     recorded = record.read(path)
     recorded.watch = {pattern: files.fingerprint(pattern) for pattern in recorded.watch}
     recorded.former_paths = []
-    recorded.completed, recorded.shared = inputs, dict(shared or {})
+    recorded.completed, recorded.last_inputs, recorded.shared = inputs, inputs, dict(shared or {})
     record.write(path, recorded)
 
 

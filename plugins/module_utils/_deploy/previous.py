@@ -74,6 +74,7 @@ def save(
         for name in (entry['path'], *files.strays(entry)):
             if all(name != saved['path'] for saved in previous.files) and (saved := _present(Path(name), entry)):
                 previous.files.append(saved)
+                previous.passed = False
     for entry in entries:
         found = status[entry['name']]
         state = {'running': found.active in RUNNING, 'enabled': found.enablement == 'enabled'}

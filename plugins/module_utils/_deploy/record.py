@@ -35,7 +35,9 @@ class Record:
     due: dict[str, float] = dataclasses.field(default_factory=dict)
     # The checksum of the inputs with which site.yml has completed the role. Any other change clears it.
     completed: str = ''
-    # The checksum of each setting that all nodes must share, from the last complete run.
+    # The same checksum, kept until the next complete run or a rollback.
+    last_inputs: str = ''
+    # The checksum of each setting that all nodes must share, from when the role was last up to date.
     shared: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def written_paths(self) -> list[str]:
@@ -61,7 +63,7 @@ class Record:
 def read(path: Path) -> Record:
     """An empty record if the file is missing or damaged, so that the role is applied."""
     try:
-        data, empty = {'former_paths': [], 'shared': {}, **node_record.read(path)}, vars(Record())
+        data, empty = {'former_paths': [], 'last_inputs': '', 'shared': {}, **node_record.read(path)}, vars(Record())
     except (OSError, ValueError):
         return Record()
     valid = data.keys() == empty.keys() and all(isinstance(data[key], type(empty[key])) for key in empty)

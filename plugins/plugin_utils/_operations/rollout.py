@@ -40,12 +40,12 @@ def plan(configurations: Mapping[str, Mapping[str, Any]], obstacle: str = '') ->
     return result
 
 
-def waves(nodes: Sequence[str], eligible: Collection[str], groups: Mapping[str, Sequence[str]]) -> list[list[str]]:
-    """One eligible node of each kind, one after the other, and then all others."""
+def waves(nodes: Sequence[str], eligible: Sequence[str], groups: Mapping[str, Sequence[str]]) -> list[list[str]]:
+    """The first eligible node of each kind, one after the other, and then all others."""
     first: list[str] = []
     for members in (groups.get(kind, []) for kind in KINDS):
         if not any(node in members for node in first):
-            first += [node for node in sorted(nodes) if node in members and node in eligible][:1]
+            first += [node for node in eligible if node in members][:1]
     return [wave for wave in (*([node] for node in first), [node for node in nodes if node not in first]) if wave]
 
 

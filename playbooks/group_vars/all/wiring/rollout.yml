@@ -29,5 +29,5 @@ __rollout_node:
   flows: "{{ mail_service_catalogue }}"
   seats: "{{ prober_seats }}"
   domain: "{{ prober_domain }}"
-# A site without monitoring gets the probe accounts with its first staged change.
-__rollout_password: "{{ prober_password or lookup('mail.ha.secret', mail_secrets_dir ~ '/prober') }}"
+# A site without monitoring gets the probe accounts with its first staged change. A job of AWX could create no secret.
+__rollout_password: "{{ prober_password or ('probe accounts ' ~ directory_writer_password) | hash('sha256') }}"

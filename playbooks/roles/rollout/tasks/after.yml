@@ -1,5 +1,5 @@
 # Fails unless the node passes all that __rollout_before has.
-- name: Read what has changed on the node
+- name: Find the seats of the node
   mail.ha.node_rollout:
     state: query
     roles: "{{ __rollout_roles }}"
@@ -7,22 +7,19 @@
     seat_timeout: "{{ 30 if __rollout_role and __rollout_had_seats else 0 }}"
   register: __rollout_state
 
-- name: Check the changed node
-  when: __rollout_state.paths | length > 0 or not __rollout_role
-  block:
-    - name: Check the node
-      ansible.builtin.import_tasks: check.yml
-      vars:
-        __rollout_check_seconds: "{{ __rollout_timeout_seconds }}"
-        __rollout_expected: "{{ __rollout_before.passed }}"
+- name: Check the node
+  ansible.builtin.import_tasks: check.yml
+  vars:
+    __rollout_check_seconds: "{{ __rollout_timeout_seconds }}"
+    __rollout_expected: "{{ __rollout_before.passed }}"
 
-    - name: Check that the node still carries mail
-      ansible.builtin.assert:
-        that: __rollout_failures | length == 0
-        fail_msg: "{{ __rollout_failures | join('\n') }}"
-        quiet: true
-      vars:
-        __rollout_failures: >-
-          {{ (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before.passed)).failures
-             + (['it has lost all its seats'] if __rollout_role and __rollout_had_seats and not __rollout_state.held_seats
-                else []) }}
+- name: Check that the node still carries mail
+  ansible.builtin.assert:
+    that: __rollout_failures | length == 0
+    fail_msg: "{{ __rollout_failures | join('\n') }}"
+    quiet: true
+  vars:
+    __rollout_failures: >-
+      {{ (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before.passed)).failures
+         + (['it has lost all its seats'] if __rollout_role and __rollout_had_seats and not __rollout_state.held_seats
+            else []) }}

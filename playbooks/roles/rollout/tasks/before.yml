@@ -1,7 +1,7 @@
 # Sets __rollout_before. A change must keep what passes here; what fails already says nothing about it.
 - name: Undo an interrupted rollout
   mail.ha.node_rollout:
-    state: "{{ __rollout_first_state | default('started') }}"
+    state: started
     roles: "{{ __rollout_roles }}"
     seats: "{{ __rollout_seats }}"
   register: __rollout_state

@@ -1,9 +1,6 @@
 # Runs on `node` and on the others of its kind, because a stopped upgrade may have left the node broken.
 - name: Check the nodes before the upgrade
   ansible.builtin.import_tasks: before.yml
-  vars:
-    # What a stopped upgrade has saved is still needed.
-    __rollout_first_state: query
 
 - name: Expect of the node what passes on any of them
   ansible.builtin.set_fact:
