@@ -258,13 +258,13 @@
 
         - name: Look whether an earlier run has already deleted its key
           ansible.builtin.stat:
-            path: /etc/ha-mail/tls/node.key
+            path: "{{ __site_root | default('') }}/etc/ha-mail/tls/node.key"
             get_checksum: false
           register: __remove_key
 
         - name: Look whether it had left by then
           ansible.builtin.stat:
-            path: /etc/ha-mail/removed
+            path: &mark "{{ __site_root | default('') }}/etc/ha-mail/removed"
             get_checksum: false
           register: __remove_mark
 
@@ -285,7 +285,7 @@
         - name: Note on the node that it has left
           ansible.builtin.copy:
             content: ''
-            dest: /etc/ha-mail/removed
+            dest: *mark
             mode: '0644'
 
         # Last, because leaving needs them.

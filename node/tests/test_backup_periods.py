@@ -182,5 +182,5 @@ def test_backups_are_due_from_when_the_site_was_last_idle() -> None:
 def test_one_closed_node_does_not_speak_for_its_site(
     monkeypatch: pytest.MonkeyPatch, modes: list[str], expected: str | None
 ) -> None:
-    monkeypatch.setattr(status_client, "_fetch", lambda mode, _tls: {"mode": mode, "epoch": 1} if mode else None)
+    monkeypatch.setattr(status_client, "_fetch", lambda mode, *_: {"mode": mode, "epoch": 1} if mode else None)
     assert (status_client.ask(modes, "") or {}).get("mode") == expected

@@ -37,7 +37,7 @@ def issue(directory):
     """A self-signed certificate that is its own CA."""
     directory.mkdir(exist_ok=True)
     command = (
-        "openssl req -x509 -newkey ed25519 -nodes -subj /CN=node -addext subjectAltName=IP:127.0.0.1 "
+        "openssl req -x509 -newkey ed25519 -nodes -subj /CN=node -addext subjectAltName=IP:127.0.0.1,DNS:localhost "
         "-keyout node.key -out node.crt"
     )
     subprocess.run(command.split(), cwd=directory, check=True, capture_output=True)

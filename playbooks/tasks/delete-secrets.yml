@@ -1,17 +1,8 @@
 # For a node that has left. Mail, backups and the database stay, because nothing here proves that they have a copy.
-- name: Leave the overlay network
-  mail.ha.deploy:
-    state: absent
-    removes: /etc/ha-mail/overlay/wireguard.conf
-    files:
-      - {path: /etc/ha-mail/overlay/wireguard.conf}
-    units:
-      - {name: [ha-mail-overlay.service, ha-mail-wireguard.service]}
-
 - name: Delete the files that hold a secret
   ansible.builtin.shell: |
     set -e
-    for path in {{ __delete_secrets | join(' ') }}; do
+    for path in {{ [__site_root | default('')] | product(__delete_secrets) | map('join') | join(' ') }}; do
       if [ -e "$path" ]; then rm -r "$path"; echo "$path"; fi
     done
     sync
@@ -54,3 +45,20 @@
       - /etc/ha-mail/tls/service.crt # a site's own PEM file may hold the key
       - /etc/ha-mail/tls/web
       - /etc/ha-mail/tls/*.key*
+
+# Last, because a repeated run that still finds the node's key leaves etcd again, through this network.
+- name: Leave the overlay network
+  when: __overlay | default(false)
+  block:
+    - name: Stop the overlay network, and delete its key
+      mail.ha.deploy:
+        state: absent
+        files:
+          - {path: /etc/ha-mail/overlay/wireguard.conf}
+        units:
+          - {name: [ha-mail-overlay.service, ha-mail-wireguard.service]}
+
+    - name: Delete the interface, in which the kernel keeps that key
+      ansible.builtin.command:
+        cmd: ip link delete hamail-wg
+        removes: /sys/class/net/hamail-wg

@@ -62,5 +62,6 @@ def test_the_renewal_job_renews_only_what_is_due(job):
     stats = job("renew-certificates", "--limit=mail2", certificates_renew_days=398)
     assert stats["artifact_data"]["renew_certificates_result"] == {"due": ["mail2"]}
     internal = {"node.crt"} if "acme.key" in before else {"node.crt", "service.crt"}
+    internal |= {name for name in before if name.startswith(("monitoring", "valkey")) and name.endswith(".crt")}
     assert {name for name, checksum in checksums().items() if checksum != before[name]} == internal
     job("check-certificates")

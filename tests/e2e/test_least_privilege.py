@@ -12,7 +12,7 @@ IDENTITIES = ("node", "monitoring", "monitoring-client", "valkey", "valkey-clien
 LISTENERS = {
     "etcd": (2379, "GET /version", {"node"}),
     "etcd's peers": (2380, "GET /version", {"node"}),
-    "replicator": (24246, "GET /status", {"node"}),
+    "replicator": (24246, "FRAME", {"node"}),
     "queue journal": (24248, f"GET /copies/{NODE}.0", {"node"}),
     "health daemon": (9198, "GET /report", {"node", "monitoring-client"}),
     "node exporter": (9100, "GET /", {"node", "monitoring-client"}),
@@ -26,8 +26,10 @@ for identity in identities:
     context.load_cert_chain(f"/etc/ha-mail/tls/{identity}.crt", f"/etc/ha-mail/tls/{identity}.key")
     try:
         with context.wrap_socket(socket.create_connection((host, int(port)), 20), server_hostname=host) as link:
-            link.sendall(f"{request} HTTP/1.1\\r\\nHost: {host}\\r\\nConnection: close\\r\\n\\r\\n".encode())
-            answers[identity] = link.recv(12).decode()
+            header = json.dumps({"operation": "unknown", "sizes": []}).encode()
+            link.sendall(b"HAR3" + len(header).to_bytes(4) + header if request == "FRAME" else
+                         f"{request} HTTP/1.1\\r\\nHost: {host}\\r\\nConnection: close\\r\\n\\r\\n".encode())
+            answers[identity] = link.recv(12).decode("latin-1")
     except (ssl.SSLError, ConnectionResetError, BrokenPipeError) as error:
         assert not isinstance(error, ssl.SSLCertVerificationError), error
         answers[identity] = ""

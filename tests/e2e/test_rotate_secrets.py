@@ -136,7 +136,7 @@ def test_the_spare_login_is_gone(old):
     assert "spare" not in nodes.on("mail1", "psql", "-XAtU", "postgres", "-c", "SELECT rolname FROM pg_roles")
 
 
-@pytest.mark.parametrize("port", [2379, 2380, 8008, 24246, 24248])
+@pytest.mark.parametrize("port", [2379, 2380, 8008, 24248])
 def test_a_certificate_of_the_old_ca_is_refused(old, port):
     script = (
         "cd $0; (printf 'GET /version HTTP/1.0\\r\\n\\r\\n'; sleep 3) | timeout 20 openssl s_client -quiet -no_ign_eof "

@@ -123,9 +123,12 @@ class Site:
         for arguments in (
             "-subj /CN=ca -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign",
             "-subj /CN=node -keyout node.key -out node.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE "
-            "-addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2",
+            "-addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2,DNS:monitoring.client.invalid",
         ):
             commands.run(*f"{request} {arguments}".split(), timeout=None, cwd=self.directory)
+        for name in ("monitoring", "monitoring-client"):
+            for suffix in (".key", ".crt"):
+                (self.directory / f"{name}{suffix}").symlink_to(f"node{suffix}")
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=self.directory / "ca.crt")
         context.load_cert_chain(self.directory / "node.crt", self.directory / "node.key")
         context.verify_mode = ssl.CERT_REQUIRED

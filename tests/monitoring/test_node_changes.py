@@ -28,6 +28,7 @@ def run(directory, playbook, steps, groups, child="true", **variables):
         "mail_state_dir": str(directory),
         "__monitored": True,
         "__replicated": False,
+        "__site_root": str(directory),
         "__two_sites": False,
         "__only_machine": "",
         "__mailserver_order": [],
@@ -104,8 +105,13 @@ def test_a_monitor_is_not_removed_while_the_other_is_dead(tmp_path):
 def test_a_node_that_was_never_a_monitor_leaves(tmp_path):
     (tmp_path / "systemctl").write_text("#!/bin/sh\necho ssh.service enabled\n")
     (tmp_path / "systemctl").chmod(0o755)
+    tls = tmp_path / "etc/ha-mail/tls"
+    tls.mkdir(parents=True)
+    for name in ("node.key", "node.key.new", "ca.crt"):
+        (tls / name).touch()
     code, output = run(tmp_path, "remove-node.yml", "67", {"a": ["monitors"], "b": ["loadbalancers"]}, node="b")
     assert code == 0 and "b has left the cluster" in output, output
+    assert [path.name for path in tls.iterdir()] == ["ca.crt"]
 
 
 def test_a_node_that_dropped_out_of_the_run_is_not_reported_as_removed(tmp_path):

@@ -33,7 +33,7 @@ def secret_paths():
 
 
 def test_a_removed_node_loses_every_file_that_a_role_marks_as_secret():
-    patterns = yaml.safe_load((ROOT / "playbooks/tasks/delete-secrets.yml").read_text())[1]["vars"]["__delete_secrets"]
+    patterns = yaml.safe_load((ROOT / "playbooks/tasks/delete-secrets.yml").read_text())[0]["vars"]["__delete_secrets"]
     patterns += ["/etc/ha-mail/overlay/wireguard.conf"]
     found = set(secret_paths())
     assert len(found) > 20

@@ -25,7 +25,8 @@
       - path: "{{ __certificates_dir }}/service.crt"
         src: "{{ certificates_service_file }}"
         group: ha-mail-tls-service
-        secret: true # a PEM file may contain the key too
+        mode: '0640' # a PEM file may contain the key too
+        secret: true
         notify: Reload certificates
         when: "{{ __certificates_service_own }}"
     watch: "{{ [__certificates_dir ~ '/'] | product(__certificates_generated, ['.key', '.crt']) | map('join') | list }}"

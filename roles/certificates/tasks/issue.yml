@@ -6,7 +6,8 @@
     curve: secp256r1
     size: 2048
     owner: root
-    group: "{{ __certificates_item.group }}"
+    # Check mode has not created a new group, and the module would fail on it.
+    group: "{{ omit if ansible_check_mode and __certificates_deployed is changed else __certificates_item.group }}"
     mode: '0640'
   register: __certificates_key
   notify: Reload certificates

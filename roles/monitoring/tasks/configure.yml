@@ -5,8 +5,8 @@
     packages: "{{ monitoring_packages }}"
     programs: [cluster-verdict]
     files:
-      # From role certificates, which a run with --tags may have left out.
-      - {path: /etc/ha-mail/tls/monitoring-client.key, group: ha-mail-tls-monitoring, mode: '0640', keep: true}
+      # From role certificates, which a run with --tags may have left out. A former monitor loses it.
+      - {path: /etc/ha-mail/tls/monitoring-client.key, group: ha-mail-tls-monitoring, mode: '0640'}
       - {path: /etc/systemd/system/, template: '{item}.j2', each: "{{ __monitoring_units }}"}
       - {path: /etc/ha-mail/tls/reload.d/monitoring, src: tls-reload, mode: '0755'}
       - {path: ["{{ __monitoring_directory }}", "{{ __monitoring_directory }}/consoles"], state: directory, purge: true}
