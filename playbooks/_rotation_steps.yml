@@ -22,6 +22,23 @@
       throttle: 1
       when: __rotate_logins | length > 0
 
+    # No health check uses two of them.
+    - name: Log in with the new passwords of PostgreSQL
+      ansible.builtin.shell:
+        cmd: IFS= read -r PGPASSWORD && export PGPASSWORD && psql -Xwc '\q' {{ __rotate_target | quote }}
+        stdin: "{{ lookup('ansible.builtin.vars', 'postgresql_' ~ item ~ '_password') }}"
+      loop: "{{ postgresql_changed_passwords }}"
+      vars:
+        __rotate_target: >-
+          host=127.0.0.1 port={{ directory_port }} sslmode=require connect_timeout=10
+          {{ {'superuser': 'user=postgres dbname=mail', 'rewind': 'user=rewind dbname=postgres',
+              'replication': 'user=replicator replication=true'}[item] }}
+      register: __rotate_login
+      until: __rotate_login is success
+      retries: 5
+      changed_when: false
+      no_log: true
+
     - name: Drop the spare login
       ansible.builtin.command:
         argv: *psql
@@ -34,6 +51,30 @@
       vars:
         __prober_account_password: "{{ __rollout_password }}"
       when: "'directory_writer' in __rotation_switched and not __monitored and inventory_hostname == ansible_play_hosts[0]"
+
+- name: Members of the witness's etcd, whose restart waits while another one is down
+  hosts: databases{{ ':witnesses' if 'witnesses' in groups else '' }}
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the members
+      when: __witnessed and 'ca' in __rotation and inventory_hostname in __witness_members | map(attribute='name')
+      block:
+        - name: Find out whether the member has read the trusted CAs
+          mail.ha.unit_outdated_info:
+            unit: ha-mail-witness.service
+            files: [/etc/ha-mail/tls/ca.crt]
+            since: start
+          register: __rotate_member
+
+        - name: Wait for its restart
+          mail.ha.secret_rotation:
+            state: held
+            secrets: [ca]
+            first: true
+            reason: The witness's etcd has not been restarted on {{ inventory_hostname }}. All three members must be up.
+          throttle: 1
+          when: __rotate_member.files | length > 0
 
 - name: Backups and the archive
   hosts: backups:!mailservers:!databases
@@ -69,22 +110,33 @@
       throttle: 1
       when: __rotate_backup_phase in ['prepared', 'switched'] and __rotate_backup.rc | default(1) != 0
 
-    - name: Log in at the second copy of the archive with the next key
-      ansible.builtin.command:
-        cmd: /usr/local/lib/ha-mail/archive try-secret
-        stdin: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/archive.next', make=false) }}"
-      register: __rotate_archive
-      changed_when: false
-      failed_when: false
-      no_log: true
-      when: __is_archive_host and __rotation.archive | default('') == 'prepared'
+    - name: Check that the second copy of the archive accepts the next key, and then that it refuses the previous one
+      when: __is_archive_host and __rotate_phase in ['prepared', 'switched'] and ':' in __rotate_copy
+      vars:
+        __rotate_phase: "{{ __rotation.archive | default('') }}"
+        __rotate_copy: "{{ archive_second_copy.location | default('') }}"
+      block:
+        - name: Log in at the second copy
+          ansible.builtin.command:
+            cmd: /usr/local/lib/ha-mail/archive try-secret
+            stdin: >-
+              {{ lookup('mail.ha.secret', mail_secrets_dir ~ '/archive.' ~ ('next' if __rotate_phase == 'prepared' else 'previous'),
+                        make=false) }}
+          register: __rotate_archive
+          changed_when: false
+          failed_when: false
+          no_log: true
 
-    - name: Wait for the second copy
-      mail.ha.secret_rotation:
-        state: held
-        secrets: [archive]
-        reason: "{{ __rotate_archive.stderr | default('') }} After the rotation, remove the old key there."
-      when: __rotate_archive is not skipped and __rotate_archive.rc | default(1) != 0
+        - name: Wait for the second copy
+          mail.ha.secret_rotation:
+            state: held
+            secrets: [archive]
+            reason: >-
+              {{ __rotate_archive.stderr | default('', true)
+                 or 'Remove the old key from authorized_keys of ' ~ __rotate_copy ~ '. "archive ssh-key" prints the new one.' }}
+          when: >-
+            __rotate_archive.rc | default(1) != 0 if __rotate_phase == 'prepared'
+            else 'Permission denied (' not in __rotate_archive.stderr | default('')
 
 - name: Public certificates
   hosts: loadbalancers:mailservers

@@ -1,6 +1,6 @@
 # Replaces secrets while mail flows, at both sites (docs/secrets.md). All nodes must be up.
 #   -e secrets=all | NAME,NAME    without it, a rotation that is under way continues
-#   -e again=true                 also those that the rotation under way has already replaced
+#   -e again=true                 also those that the rotation under way has begun or done
 #   -e urgent=true                refuse old SRS addresses now, and not in seven days
 #   -e clients_trust_ca=true      the mail clients have imported the next CA
 # It fails while a secret waits for you, and says for what. After that, or after an interruption, run it again.
@@ -66,7 +66,7 @@
         # The first round brings the nodes to the present state, and each of the others to one more phase.
         - name: Go through the phases
           ansible.builtin.include_tasks: tasks/rotation-round.yml
-          loop: "{{ range(8) | list }}" # four are enough, unless a wait ends meanwhile
+          loop: "{{ range(12) | list }}" # four for each pass, and some for a wait that ends meanwhile
           loop_control:
             loop_var: __rotate_round
           when: __rotate_plan.phases | length > 0 and not ansible_check_mode
@@ -87,12 +87,20 @@
                 'docs/secrets.md says what a former holder can still read, and which credentials only you can replace.'] }}
       when: not ansible_check_mode
 
-    - name: Check that nothing is left
+    - name: Check that nothing waits
       ansible.builtin.assert:
-        that: __rotate_end.phases | length == 0 and __rotate_plan.own | length == 0
+        that: __rotate_end.phases | length == 0
         fail_msg: >-
-          Not replaced yet: {{ (__rotate_end.phases | list + __rotate_plan.own | map('split', ':') | map('first') | list)
-          | join(', ') }}. Mail is not affected. Do what is said above, and run this playbook again. To replace the
-          others once more, add -e again=true.
+          Not replaced yet: {{ __rotate_end.phases | join(', ') }}. Mail is not affected. Do what is said above, and run
+          this playbook again without -e secrets. If someone else has left meanwhile, use -e secrets=all -e again=true.
+        quiet: true
+      when: not ansible_check_mode
+
+    - name: Check that nothing was left out
+      ansible.builtin.assert:
+        that: __rotate_plan.own | length == 0
+        fail_msg: >-
+          Left out, as said above: {{ __rotate_plan.own | map('split', ':') | map('first') | join(', ') }}. All others are
+          replaced, so do not repeat this command.
         quiet: true
       when: not ansible_check_mode

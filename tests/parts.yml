@@ -979,11 +979,14 @@ parts:
     covers: [site_agent, witness, upgrade, 'playbooks/upgrade*', playbooks/tasks/check-site.yml]
     alters: true
     lab: two-sites
-  # Leaves site_a as a single site.
   rotation-two-sites:
-    run: lab/enter pytest -q -s tests/e2e/test_rotate_secrets.py -k 'not valkey and not dns'
+    run: >-
+      export WITNESS=1 && lab/site-witness &&
+      lab/enter pytest -qs tests/e2e/test_rotate_secrets.py -k 'not valkey and not dns'
     covers: [rotation]
+    alters: true
     lab: two-sites
+  # Leaves site_a as a single site.
   remove-site:
     run: export WITNESS=1 && lab/site-witness && lab/enter pytest -qsx tests/e2e/test_remove_site.py
     covers: [site_agent, witness, site]

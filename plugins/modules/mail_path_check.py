@@ -73,6 +73,11 @@ errors:
   returned: success
   type: dict
   sample: {message through smtp: 554 5.7.1 Access denied, login to imaps: ''}
+scores:
+  description: The spam score of each message that the filter has scored, by the name of its probe.
+  returned: success
+  type: dict
+  sample: {message from outside through smtp: 8.3}
 seconds:
   description: How long the slowest probe took.
   returned: success
@@ -118,7 +123,7 @@ def main() -> None:
     start = time.monotonic()
     deadline = start + params['timeout']
     check = mail_path.Check(params['server_name'], params['password'], context, deadline, params['retry_seconds'])
-    module.exit_json(errors=check.run(params['probes']), seconds=round(time.monotonic() - start, 1))
+    module.exit_json(errors=check.run(params['probes']), scores=check.scores, seconds=round(time.monotonic() - start, 1))
 
 
 if __name__ == '__main__':

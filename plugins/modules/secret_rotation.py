@@ -29,7 +29,7 @@ options:
     elements: str
     default: []
   again:
-    description: With V(planned), whether secrets that this rotation has already replaced are planned once more.
+    description: With V(planned), whether secrets that this rotation has begun or done are replaced once more.
     type: bool
     default: false
   reason:

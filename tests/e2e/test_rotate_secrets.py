@@ -15,10 +15,11 @@ from tests.support.lab.ledger import ledger
 from tests.support.lab.operations import TIMEOUT_SECONDS, playbook
 from tests.support.waiting import wait_for
 
-SECRETS = ROOT / "inventories/lab/secrets" / LAB
+LAYOUT = os.environ.get("LAYOUT")
+SECRETS = ROOT / (f"tests/layouts/{LAYOUT}" if LAYOUT else "inventories/lab") / "secrets" / LAB
 LOG = ROOT / ".cache/rotate-secrets.log"
 # Of the lab itself, and of its users.
-NOT_ROTATED = ("accounts/", "internet/", "known_hosts", "old-servers", "site_dns", "ssh/")
+NOT_ROTATED = ("accounts/", "internet/", "known_hosts", "lab_dns_key", "old-servers", "ssh/")
 ALL = {"secrets": "all", "urgent": True, "clients_trust_ca": True, "mail_lock_force": True}
 USER = "anna@alpha.test"
 HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()

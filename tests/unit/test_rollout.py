@@ -93,6 +93,15 @@ def test_a_probe_that_did_not_run_has_failed():
     item = {"source": "lb1", "probes": [{"name": "message through smtp"}, {"name": "login to imaps"}]}
     result = {"item": item, "errors": {"message through smtp": "451", "login to imaps": ""}, "seconds": 3}
     assert not rollout.verdict([result])["works"]
-    assert rollout.verdict([result], ["login to imaps"])["failures"] == []
-    assert rollout.verdict([{"item": item, "unreachable": True}], ["login to imaps"])["failures"]
-    assert rollout.verdict([], ["login to imaps"])["failures"]
+    assert rollout.verdict([result], {"passed": ["login to imaps"]})["failures"] == []
+    assert rollout.verdict([{"item": item, "unreachable": True}], {"passed": ["login to imaps"]})["failures"]
+    assert rollout.verdict([], {"passed": ["login to imaps"]})["failures"]
+
+
+@pytest.mark.parametrize(("score", "fails"), [(-2, False), (15, False), (15.3, True)])
+def test_a_message_that_arrives_with_a_much_higher_spam_score_has_failed(score, fails):
+    def result(score):
+        item = {"source": "lb1", "probes": [{"name": "message"}]}
+        return [{"item": item, "errors": {"message": ""}, "scores": {"message": score}}]
+
+    assert bool(rollout.verdict(result(score), rollout.verdict(result(8.25)))["failures"]) == fails

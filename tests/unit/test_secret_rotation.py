@@ -103,6 +103,18 @@ def test_a_repeated_command_replaces_nothing_twice_unless_it_is_told_to(site):
     assert rotation.phases == {"monitoring": "switched", "srs": "switched"}
 
 
+def test_a_secret_that_is_under_way_is_replaced_twice_if_someone_else_has_left(site):
+    rotation = Rotation(site)
+    rotation.add(["archive"], 0)
+    rotation.advance(0)
+    known = set(contents(site).values())
+    rotation.add(["archive"], 0, again=True)
+    while rotation.advance(0):
+        pass
+    assert not rotation.phases and contents(site)["archive"] not in known
+    assert contents(site)["archive_former_keys"].count("ssh-ed25519") == 2
+
+
 def test_the_table_has_every_secret_that_the_wiring_generates():
     wiring = "".join(path.read_text() for path in (ROOT / "playbooks/group_vars/all/wiring").glob("*.yml"))
     generated = set(re.findall(r"mail_secrets_dir ~ '/([a-z_]+(?:/account.key|/service-)?)", wiring))

@@ -12,6 +12,7 @@ import email.utils
 import imaplib
 import ipaddress
 import poplib
+import re
 import smtplib
 import socket
 import ssl
@@ -87,6 +88,8 @@ class Check:
     deadline: float
     # For how long a probe is repeated after its first error.
     retry_seconds: float
+    # By probe, the spam score of its message, if the filter has given one.
+    scores: dict[str, float] = dataclasses.field(default_factory=dict)
 
     def run(self, probes: Sequence[Probe]) -> dict[str, str]:
         """The error of each probe by name; empty for one that has passed."""
@@ -213,9 +216,12 @@ class Check:
                 if time.monotonic() + PAUSE_SECONDS >= self.deadline:
                     raise ValueError('it has not arrived')
                 time.sleep(0.3)
-            parts = _checked(client.uid('FETCH', uids[0], '(BODY.PEEK[TEXT])'))
-            if not any(isinstance(part, tuple) and _BODY.encode() in part[1] for part in parts):
+            parts = _checked(client.uid('FETCH', uids[0], '(BODY.PEEK[])'))
+            message = b''.join(part[1] for part in parts if isinstance(part, tuple))
+            if _BODY.encode() not in message:
                 raise ValueError('its text has changed')
+            if score := re.search(rb'(?m)^X-Spam-Status: \w+, score=(-?[0-9.]+)', message):
+                self.scores[probe['name']] = float(score[1])
             with contextlib.suppress(*ERRORS):
                 _purge(client, folders, token)
 

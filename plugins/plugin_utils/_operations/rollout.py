@@ -10,6 +10,8 @@ from typing import Any
 # These write only files of their own node, and work beside nodes that still have the previous ones.
 STAGED_ROLES = ('host_firewall', 'dovecot', 'clamav', 'rspamd', 'postsrsd', 'mta_sts', 'postfix', 'haproxy')
 KINDS = ('mailservers', 'loadbalancers', 'databases')
+# The default of rspamd_junk_score: a rise by so much would put clean mail into Junk.
+JUNK_SCORE = 7
 _MESSAGE = 'message'
 # In no trusted network, so that rspamd scores the message (RFC 5737).
 _OUTSIDE_ADDRESS = '203.0.113.254'
@@ -69,7 +71,9 @@ def probes(
     if 'loadbalancers' in node['groups'] and (role in ('', 'haproxy') or is_balancer_only) and node['vips']:
         route = {'address': node['vips'][0], 'local': True}
         for probe in _mail_probes(node, route, 'port', [], False):
-            calls.setdefault(name, []).append({**probe, 'name': f'{probe["name"]} of HAProxy'})
+            # Its client is 127.0.0.1, from which our own domain would count as forged.
+            named = {**probe, 'name': f'{probe["name"]} of HAProxy', 'foreign': probe['protocol'] == 'smtp'}
+            calls.setdefault(name, []).append(named)
     for kind in KINDS if role == 'host_firewall' else ():
         for source in [other for other in groups[kind] if other != name][:1]:
             found = calls.setdefault(source, [])
@@ -117,16 +121,21 @@ def _port_probes(node: Mapping[str, Any], kind: str, source: str) -> Iterator[di
         yield {'name': f'port {port} from {source}', 'protocol': 'tcp', 'address': address, 'port': port}
 
 
-def verdict(results: Sequence[Mapping[str, Any]], expected: Collection[str] | None = None) -> dict[str, Any]:
+def verdict(results: Sequence[Mapping[str, Any]], before: Mapping[str, Any] | None = None) -> dict[str, Any]:
     """Judge the calls of mail_path_check, each with its `item` from :func:`probes`.
 
-    :param expected: the probes that must pass; by default all
-    :returns: the names that `passed`, whether the node `works` at all, `failures` as text, and the slowest `seconds`
+    :param before: the verdict before a change. What passed then must pass now; by default everything must
+    :returns: the names that `passed`, whether the node `works` at all, `failures` as text, spam `scores`, and `seconds`
     """
+    expected, scores = before and before['passed'], {}
     errors = dict.fromkeys(expected or [], 'no node could run it')
     for result in results:
         names = [probe['name'] for probe in result['item']['probes']]
         errors.update(result.get('errors') or dict.fromkeys(names, f'{result["item"]["source"]} could not run it'))
+        scores.update(result.get('scores', {}))
+    for name, old in (before or {}).get('scores', {}).items():
+        if scores.get(name, old) - old >= JUNK_SCORE:
+            errors[name] = f'its spam score has risen from {old:g} to {scores[name]:g}'
     passed = [name for name, error in errors.items() if not error]
     messages = [name for name in errors if name.startswith(_MESSAGE)]
     by_error: dict[str, list[str]] = {}
@@ -137,5 +146,6 @@ def verdict(results: Sequence[Mapping[str, Any]], expected: Collection[str] | No
         'passed': passed,
         'works': any(name in passed for name in messages or errors),
         'failures': [f'{", ".join(names)}: {error}' for error, names in by_error.items()],
+        'scores': scores,
         'seconds': max((result.get('seconds', 0) for result in results), default=0),
     }

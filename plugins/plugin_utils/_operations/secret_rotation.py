@@ -129,7 +129,7 @@ class Rotation:
         self._site, self._path = site, site.directory / STATE_FILE
         try:
             state = json.loads(_read(self._path)) if self._path.exists() else {'secrets': {}, 'pending': []}
-            # By name: `phase`, `since` when, the `holds` that keep it there, and perhaps `ready_at`.
+            # By name: `phase`, `since` when, the `holds` that keep it there, perhaps `ready_at` and `again`.
             self.secrets: dict[str, dict[str, Any]] = {BY_NAME[name].name: e for name, e in state['secrets'].items()}
             self._pending: list[list[str]] = state['pending']
         except (ValueError, KeyError, TypeError, AttributeError):
@@ -141,10 +141,13 @@ class Rotation:
         return {name: entry['phase'] for name, entry in self.secrets.items() if entry['phase'] != DONE}
 
     def add(self, names: Collection[str], now: float, again: bool = False) -> None:
-        """Plan secrets. One that is under way continues, and one that this rotation has done stays so."""
+        """Plan secrets. Without ``again``, those that this rotation has begun or done are not replaced twice."""
         for name in names:
             if name not in self.secrets or (again and self.secrets[name]['phase'] == DONE):
                 self.secrets[name] = {'phase': PLANNED, 'since': now, 'holds': []}
+            elif again and self.secrets[name]['phase'] != PLANNED:
+                # Its new value is as well known as the old one.
+                self.secrets[name]['again'] = True
 
     def clear_holds(self) -> None:
         """Before the sites are asked again."""
@@ -172,7 +175,10 @@ class Rotation:
                 order = (PLANNED, *BY_NAME[name].phases, DONE)
                 following = order[order.index(phase) + 1]
                 changes += self._site.changes(BY_NAME[name], following, now)
-                self.secrets[name] = {'phase': following, 'since': now, 'holds': []}
+                again = self.secrets[name].get('again', False)
+                if again and following == DONE:
+                    following, again = PLANNED, False
+                self.secrets[name] = {'phase': following, 'since': now, 'holds': [], 'again': again}
                 has_work = has_work or following != DONE
         self.save(changes)
         return has_work

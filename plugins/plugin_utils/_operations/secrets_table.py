@@ -152,7 +152,7 @@ SECRETS = (
         'archive',
         "the archive's signatures, and its login at the second copy",
         'the archive host',
-        'a new key signs; the old public key still verifies. **Waits** for the second copy to accept the new login',
+        'a new key signs; the old public key still verifies. **Waits** twice for `authorized_keys` at the second copy',
         _ANNOUNCED,
         'archive_secret',
     ),

@@ -1,3 +1,8 @@
+# There may have been no leader before.
+- name: Change the passwords of a rotation
+  ansible.builtin.include_tasks: passwords.yml
+  when: postgresql_changed_passwords | length > 0
+
 - name: Configure the cluster
   ansible.builtin.import_tasks: configure_cluster.yml
 

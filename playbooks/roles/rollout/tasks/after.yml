@@ -20,6 +20,6 @@
     quiet: true
   vars:
     __rollout_failures: >-
-      {{ (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before.passed)).failures
+      {{ (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before)).failures
          + (['it has lost all its seats'] if __rollout_role and __rollout_had_seats and not __rollout_state.held_seats
             else []) }}

@@ -23,4 +23,4 @@
   vars:
     __rollout_remaining: >-
       {{ __rollout_state.errors
-         + (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before.passed)).failures }}
+         + (__rollout_checked.results | default([]) | mail.ha.rollout_verdict(__rollout_before)).failures }}
