@@ -20,7 +20,7 @@ FILES = {
     "dovecot": "/etc/dovecot/dovecot.conf",
     "rspamd": "/etc/ha-mail/rspamd/rspamd.conf",
     "haproxy": "/etc/haproxy/haproxy.cfg",
-    "host_firewall": "/etc/ha-mail/host-firewall/wanted.nft",
+    "host_firewall": "/run/ha-mail-firewall.loaded",
 }
 DIRECTORIES = (
     "/etc/postfix /etc/dovecot /etc/ha-mail/rspamd /etc/haproxy /etc/ha-mail/host-firewall /etc/systemd/system"
@@ -44,7 +44,7 @@ BAD = {
     "rspamd": (
         {"rspamd_extra_settings": {"regexp": {"SITE_TYPO": {"re": "Subject=/lottery|/iH", "score": 400}}}},
         "SITE_TYPO",
-        "message from outside through smtp",
+        "its spam score has risen",
     ),
     # Without a unit, these are milliseconds.
     "haproxy": ({"haproxy_imap_timeout": "1"}, "+    timeout client 1", "login to imaps of HAProxy"),
@@ -53,11 +53,13 @@ BAD = {
 GOOD = {"postfix_extra_settings": {"smtp_destination_rate_delay": "1s"}}
 WATCH = """
 import os, select, sys, time
-last = os.stat(sys.argv[1]).st_ino
+last = os.stat(sys.argv[1]).st_mtime_ns
 print("ready", flush=True)
 while not select.select([sys.stdin], [], [], 0.2)[0]:
-    if last != (last := os.stat(sys.argv[1]).st_ino):
+    if last != (last := os.stat(sys.argv[1]).st_mtime_ns):
         print(time.time(), flush=True)
+        time.sleep(2)  # until the file is complete
+        last = os.stat(sys.argv[1]).st_mtime_ns
 """
 
 
@@ -66,7 +68,7 @@ def site(variables=None, *options, check=True):
 
 
 def state():
-    script = f"find {DIRECTORIES} -type f -printf '%m %u:%g ' -exec sha256sum {{}} ';' | sort; nft -s list ruleset"
+    script = f"find {DIRECTORIES} -type f -printf '%m %u:%g ' -exec sha256sum {{}} ';' | sort; nft -s list table inet ha_mail_host"
     return {node: nodes.shell(node, script).stdout for node in MAILSERVERS}
 
 
