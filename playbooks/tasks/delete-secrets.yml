@@ -9,7 +9,7 @@
   register: __delete_secrets_done
   changed_when: __delete_secrets_done.stdout != ''
   vars:
-    # Shell patterns. tests/unit/test_secret_files.py compares them with the roles.
+    # Shell patterns. tests/unit/test_removed_secrets.py compares them with the roles.
     __delete_secrets:
       - /etc/dovecot/directory.conf
       - /etc/dovecot/backup.conf

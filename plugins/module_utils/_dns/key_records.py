@@ -24,7 +24,7 @@ def outdated_dkim(records: Iterable[Record], lookup: Lookup, first_selector: str
     for record in (record for record in records if record.kind == 'dkim'):
         # A record without a key revokes it (RFC 6376, section 3.6.1).
         keys = [key for key in map(_key, lookup(record.name, 'TXT').values) if key]
-        state = 'absent' if not keys else 'ours' if keys == [_key(record.value)] else 'other'
+        state = 'absent' if not keys else 'ours' if keys == [_key(record.data)] else 'other'
         domains[record.name.partition('._domainkey.')[2]][record.name] = state
     outdated = []
     for domain, states in domains.items():
@@ -46,7 +46,7 @@ def outdated_tlsa(records: Iterable[Record], lookup: Lookup, phase: str) -> tupl
     """The same for TLSA records, and for how many seconds resolvers may still have earlier ones."""
     wanted: dict[str, set[str]] = collections.defaultdict(set)
     for record in (record for record in records if record.kind == 'tlsa'):
-        wanted[record.name].add(''.join(record.value.split()))
+        wanted[record.name].add(''.join(record.data.split()))
     outdated, ttl = [], 0
     for name, ours in wanted.items():
         answer = lookup(name, 'TLSA')

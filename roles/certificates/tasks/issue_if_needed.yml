@@ -23,7 +23,8 @@
 
 # A new CA comes with new keys, because a holder of the old CA's key may have had those too.
 - name: Issue the certificate of {{ __certificates_item.file }}
-  ansible.builtin.include_tasks: "{{ 'replace_key' if __certificates_valid.rc | default(1) == 9 else 'issue' }}.yml"
+  ansible.builtin.include_tasks:
+    file: "{{ 'replace_key' if __certificates_valid.rc | default(1) == 9 else 'issue' }}.yml"
   when: >-
     __certificates_valid.rc | default(1) != 0
     or __certificates_dir ~ '/ca.crt' in __certificates_deployed.paths and ansible_check_mode
