@@ -63,7 +63,7 @@
         - name: Find out whether the member has read the trusted CAs
           mail.ha.unit_outdated_info:
             unit: ha-mail-witness.service
-            files: [/etc/ha-mail/tls/ca.crt]
+            files: [/etc/ha-mail/tls/nodes-ca.crt]
             since: start
           register: __rotate_member
 

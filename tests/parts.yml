@@ -123,7 +123,8 @@ areas:
             node/bin/expired-mailboxes, node/bin/login-guard, node/bin/mailbox-repair, 'node/ha_mail/dovecot/*',
             node/bin/junk-learning, 'node/ha_mail/spam/junk_learning/*', node/bin/sieve-sendmail,
             'plugins/*/dovecot.py', 'plugins/*/dovecot_info.py']
-  certificates: ['plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
+  certificates: ['plugins/*/constrained_authority.py',
+                 'plugins/*/certificate*', 'plugins/*/served_certificate.py', 'playbooks/renew?certificates.yml']
   maintenance_enter: &maintenance ['plugins/*/*maintenance.py', playbooks/group_vars/all/wiring/maintenance.yml,
                                    playbooks/tasks/check-site.yml]
   maintenance_exit: *maintenance

@@ -4,6 +4,7 @@ certificates_authority_days: 3650
 certificates_days: 397
 certificates_renew_days: "{{ certificates_days | int // 3 }}"
 certificates_further_authorities: []
+certificates_cluster_domains: []
 certificates_identities: []
 certificates_service_names: []
 certificates_service_wanted: false

@@ -41,6 +41,11 @@ argument_specs:
         elements: str
         default: []
         description: Certificates in PEM form that nodes trust beside that of the CA, during its rotation.
+      certificates_cluster_domains:
+        type: list
+        elements: str
+        default: []
+        description: The domains of all names of all nodes. nodes-ca.crt is valid only for these, or for any if empty.
       certificates_identities:
         type: list
         elements: dict

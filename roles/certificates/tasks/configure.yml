@@ -11,6 +11,10 @@
         template: ca.crt.j2
         notify: Reload certificates
         when: "{{ not ansible_check_mode or __certificates_ca_crt is exists }}"
+      # For etcd, whose option to restrict its clients by name also locks out its own HTTP gateway.
+      - path: "{{ __certificates_dir }}/"
+        template: nodes-ca.crt.j2
+        when: "{{ not ansible_check_mode or __certificates_ca_crt is exists }}"
       # Without this key, role acme's timer leaves service.crt alone.
       - path: "{{ __certificates_dir }}/acme.key"
         state: absent

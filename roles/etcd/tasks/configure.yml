@@ -12,13 +12,15 @@
     users:
       - {name: etcd, groups: [ha-mail-tls]}
     files:
+      # From role certificates, which a run with --tags may have left out.
+      - {path: /etc/ha-mail/tls/nodes-ca.crt}
       - {path: /etc/ha-mail/, template: etcd.env.j2}
     units:
       - name: etcd.service
         state: "{{ 'started' if __etcd_data.stat.exists else 'unmanaged' }}"
         wait: false # a member is ready only when a quorum is
         # etcd reads its certificate for each connection, but the CAs only at its start.
-        restart_on: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf, /etc/ha-mail/tls/ca.crt]
+        restart_on: [/etc/ha-mail/etcd.env, /etc/systemd/system/etcd.service.d/ha-mail.conf, /etc/ha-mail/tls/*ca.crt]
         restart_handler: Restart etcd
     probes:
       - test -d {{ etcd_data_dir | quote }}/member/wal

@@ -6,7 +6,7 @@
     files:
       - "{{ __witness_env_file }}"
       - "{{ __witness_unit_dir }}/{{ __witness_unit }}"
-      - "{{ __witness_tls_dir }}/ca.crt"
+      - "{{ __witness_tls_dir }}/nodes-ca.crt"
     since: start
   register: __witness_outdated
 

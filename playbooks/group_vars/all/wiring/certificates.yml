@@ -7,8 +7,8 @@ certificates_node_names: >-
      + (mail_seats | map(attribute='name') | map('regex_replace', '$', '.' ~ mail_internal_domain) | list if __is_mailserver else []) }}
 certificates_node_addresses: >-
   {{ [mail_address, '127.0.0.1', '::1'] + (mail_seats | map(attribute='address') | list if __is_mailserver else []) }}
-# Only a node's own certificate has the name localhost, by which etcd knows it. The daemons below serve under the node's
-# name, but cannot log in with it (docs/security.md).
+certificates_cluster_domains: ["{{ mail_internal_domain }}", localhost]
+# These daemons serve under the node's name, but cannot log in with it (docs/security.md).
 certificates_identities: >-
   {{ [] if inventory_hostname in groups['witnesses'] | default([])
      else __certificates_identities | selectattr('wanted') | mail.ha.only_keys('file', 'group', 'usage', 'names', 'addresses') }}
