@@ -13,7 +13,7 @@ LISTENERS = {
     "etcd": (2379, "GET /version", {"node"}),
     "etcd's peers": (2380, "GET /version", {"node"}),
     "replicator": (24246, "FRAME", {"node"}),
-    "queue journal": (24248, f"GET /copies/{NODE}.0", {"node"}),
+    "queue journal": (24248, f"GET /copies/{NODE}.0123456789abcdef", {"node"}),
     "health daemon": (9198, "GET /report", {"node", "monitoring-client"}),
     "node exporter": (9100, "GET /", {"node", "monitoring-client"}),
 }
