@@ -13,7 +13,7 @@
     # A session outlives its password. One node at a time, so that lookups go to the others.
     - name: End the sessions that may have used one
       ansible.builtin.command:
-        argv: &psql [psql, -XAt, --set=ON_ERROR_STOP=1, --host=/run/postgresql, "--port={{ directory_port }}", --username=postgres]
+        argv: &psql [psql, -XAtUpostgres, --set=ON_ERROR_STOP=1, --host=/run/postgresql, "--port={{ directory_port }}"]
         stdin: >-
           SELECT pg_terminate_backend(pid) FROM pg_stat_activity
           WHERE client_addr IS NOT NULL AND usename = ANY ('{{ '{' ~ __rotate_logins | join(',') ~ '}' }}')
@@ -50,7 +50,9 @@
       ansible.builtin.include_role: {name: prober, tasks_from: reconcile}
       vars:
         __prober_account_password: "{{ __rollout_password }}"
-      when: "'directory_writer' in __rotation_switched and not __monitored and inventory_hostname == ansible_play_hosts[0]"
+      when:
+        - "'directory_writer' in __rotation_switched and not __monitored"
+        - inventory_hostname == ansible_play_hosts[0]
 
 - name: Members of the witness's etcd, whose restart waits while another one is down
   hosts: databases{{ ':witnesses' if 'witnesses' in groups else '' }}
@@ -83,12 +85,13 @@
   vars:
     __rotate_checksum: "{{ (backup_archive_key | hash('sha256'))[:12] }}"
     # If the site burns down, that copy is all that opens a remote repository.
-    __rotate_key_is_kept: "{{ not (backup_key_kept or backup_places) or backup_key_kept | string == __rotate_checksum }}"
+    __rotate_key_is_kept: >-
+      {{ not (backup_key_kept or backup_places) or backup_key_kept | string == __rotate_checksum }}
     __rotate_backup_phase: "{{ __rotation.backup_archive | default('') }}"
   tasks:
     - name: Add the next password to the repositories, or remove the previous one
       ansible.builtin.command:
-        cmd: /usr/local/lib/ha-mail/backup-check-key {{ '--add' if __rotate_backup_phase == 'prepared' else '--remove' }}
+        cmd: /usr/local/lib/ha-mail/backup-check-key --{{ 'add' if __rotate_backup_phase == 'prepared' else 'remove' }}
         stdin: >-
           {{ lookup('mail.ha.secret', mail_secrets_dir ~ '/backup_archive.'
                                       ~ ('next' if __rotate_backup_phase == 'prepared' else 'previous'), make=false) }}
@@ -120,8 +123,8 @@
           ansible.builtin.command:
             cmd: /usr/local/lib/ha-mail/archive try-secret
             stdin: >-
-              {{ lookup('mail.ha.secret', mail_secrets_dir ~ '/archive.' ~ ('next' if __rotate_phase == 'prepared' else 'previous'),
-                        make=false) }}
+              {{ lookup('mail.ha.secret', mail_secrets_dir ~ '/archive.'
+                                          ~ ('next' if __rotate_phase == 'prepared' else 'previous'), make=false) }}
           register: __rotate_archive
           changed_when: false
           failed_when: false
@@ -133,7 +136,8 @@
             secrets: [archive]
             reason: >-
               {{ __rotate_archive.stderr | default('', true)
-                 or 'Remove the old key from authorized_keys of ' ~ __rotate_copy ~ '. "archive ssh-key" prints the new one.' }}
+                 or 'Remove the old key from authorized_keys of ' ~ __rotate_copy
+                    ~ '. "archive ssh-key" prints the new one.' }}
           when: >-
             __rotate_archive.rc | default(1) != 0 if __rotate_phase == 'prepared'
             else 'Permission denied (' not in __rotate_archive.stderr | default('')
@@ -146,7 +150,8 @@
     # The CA remembers its validations for weeks, so the old key could still order certificates.
     - name: Deactivate the old ACME account
       community.crypto.acme_account:
-        account_key_content: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/acme/account.key.previous', make=false) }}"
+        account_key_content: >-
+          {{ lookup('mail.ha.secret', mail_secrets_dir ~ '/acme/account.key.previous', make=false) }}
         acme_directory: "{{ acme_directory }}"
         acme_version: 2
         state: absent
@@ -229,7 +234,9 @@
       mail.ha.secret_rotation:
         state: held
         secrets: ["{{ item.key }}"]
-        reason: "{{ __rotate_advice[item.key][__rotation[item.key]] | default('Repair DNS for') }}: {{ item.value | join(', ') }}."
+        reason: >-
+          {{ __rotate_advice[item.key][__rotation[item.key]] | default('Repair DNS for') }}:
+          {{ item.value | join(', ') }}.
       loop: "{{ __rotate_dns.outdated | default({}) | dict2items | selectattr('value') }}"
 
     - name: Wait until other resolvers have the TLSA records too
@@ -238,7 +245,9 @@
         secrets: [service_key]
         reason: Senders may still have TLSA records without the new key.
         seconds: "{{ __rotate_dns.tlsa_seconds }}"
-      when: __rotation.service_key | default('') == 'prepared' and __rotate_dns.outdated.service_key | default([0]) == []
+      when:
+        - __rotation.service_key | default('') == 'prepared'
+        - __rotate_dns.outdated.service_key | default([0]) == []
 
     - name: Wait for bounces to old SRS addresses
       mail.ha.secret_rotation:

@@ -320,9 +320,9 @@
     - name: Say what is left to do
       mail.ha.show:
         text: >-
-          {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off. Its secrets are
-          deleted, but its disks still hold mail and password hashes, and perhaps deleted keys: erase them before you return the
-          machine, or run mail.ha.rotate_secrets.' }} Then delete it from the
+          {{ node }} {{ 'would leave the cluster.' if ansible_check_mode else 'has left the cluster, and can be switched off.
+          Its secrets are deleted, but its disks still hold mail and password hashes, and perhaps deleted keys: erase them
+          before you return the machine, or run mail.ha.rotate_secrets.' }} Then delete it from the
           inventory, and run mail.ha.site to update the other nodes.{{ ' Until then the monitors expect it, and its peers
           apply no remedies.' if __monitored else '' }}{{ ' Delete it from mail_sites in both inventories too, and run mail.ha.site at both
           sites. Until then a switch takes it for a failed node.' if __remove_listed else '' }}

@@ -84,7 +84,7 @@
         text: >-
           {{ __rotate_end.report + __rotate_plan.own
              + ['Give the changed files of mail_secrets_dir to the other administrators and to AWX.',
-                'docs/secrets.md says what a former holder can still read, and which credentials only you can replace.'] }}
+                'docs/secrets.md says what a former holder can still read, and what only you can replace.'] }}
       when: not ansible_check_mode
 
     - name: Check that nothing waits
@@ -100,7 +100,7 @@
       ansible.builtin.assert:
         that: __rotate_plan.own | length == 0
         fail_msg: >-
-          Left out, as said above: {{ __rotate_plan.own | map('split', ':') | map('first') | join(', ') }}. All others are
-          replaced, so do not repeat this command.
+          Left out, as said above: {{ __rotate_plan.own | map('split', ':') | map('first') | join(', ') }}.
+          All others are replaced, so do not repeat this command.
         quiet: true
       when: not ansible_check_mode

@@ -3,7 +3,8 @@
   when: __rotate_round == 0 or __rotate_has_work
   vars:
     run_playbook_inventory: "{{ __rotate_site.inventory }}"
-    run_playbook_log: "rotate-secrets/{{ __rotate_round }}-{{ __rotate_site.name }}-{{ run_playbook | splitext | first }}.log"
+    run_playbook_log: >-
+      rotate-secrets/{{ __rotate_round }}-{{ __rotate_site.name }}-{{ run_playbook | splitext | first }}.log
   block:
     - name: Create the certificate of the next CA
       ansible.builtin.include_role: {name: certificates, tasks_from: authority}

@@ -123,7 +123,9 @@ def main() -> None:
     start = time.monotonic()
     deadline = start + params['timeout']
     check = mail_path.Check(params['server_name'], params['password'], context, deadline, params['retry_seconds'])
-    module.exit_json(errors=check.run(params['probes']), scores=check.scores, seconds=round(time.monotonic() - start, 1))
+    module.exit_json(
+        errors=check.run(params['probes']), scores=check.scores, seconds=round(time.monotonic() - start, 1)
+    )
 
 
 if __name__ == '__main__':

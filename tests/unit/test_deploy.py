@@ -8,7 +8,14 @@ import shutil
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.mail.ha.plugins.module_utils._deploy import arguments, deployment, drift, previous, record, units
+from ansible_collections.mail.ha.plugins.module_utils._deploy import (
+    arguments,
+    deployment,
+    drift,
+    previous,
+    record,
+    units,
+)
 from ansible_collections.mail.ha.plugins.module_utils._deploy.commands import DeployError
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import deploy_request
 

@@ -33,7 +33,9 @@ def initialise(settings: Settings) -> str:
                 f"disk. To begin a new archive, remove {marker}."
             )
         key = heads.public_key(settings)
-        if found and any(event.data["key"] not in (key, *settings.former_keys) for event in session.index.events("start")):
+        if found and any(
+            event.data["key"] not in (key, *settings.former_keys) for event in session.index.events("start")
+        ):
             raise Problem(f"The archive in {root} has another key. Restore the file archive in mail_secrets_dir.")
         session.record("rebuild" if found else "start", store.Actor("archive", "site.yml"), key=key)
     files.replace(str(marker), "", durable=True)

@@ -162,7 +162,9 @@ def verify(folder: pathlib.Path, key: str, kept_heads: pathlib.Path | None) -> s
     notes = "".join(f"Note: {summary[name]} {what}.\n" for name, what in GAPS.items() if summary.get(name))
     signer = _signer((folder / "export.txt").read_bytes(), key)
     if signer != _lines(key)[0]:
-        notes += "Note: a former key has signed this export. Trust it only if you got it before that key was replaced.\n"
+        notes += (
+            "Note: a former key has signed this export. Trust it only if you got it before that key was replaced.\n"
+        )
     compared = "All were" if kept_heads else "None was"
     return (
         f"OK: {summary['messages']} messages are unchanged, and lead to the signed heads {sorted(reached)}. "

@@ -18,7 +18,10 @@ def main() -> str | None:
     if len(sys.argv) != 2:
         return __doc__
     change = {"--add": keys.add, "--remove": keys.remove}.get(sys.argv[1])
-    key, installed = sys.stdin.buffer.read() if change else pathlib.Path(sys.argv[1]).read_bytes(), pathlib.Path(archive.KEY)
+    key, installed = (
+        sys.stdin.buffer.read() if change else pathlib.Path(sys.argv[1]).read_bytes(),
+        pathlib.Path(archive.KEY),
+    )
     if change and not key.strip():
         return "found no password on standard input, expected one."
     replaces = installed.exists() and installed.read_bytes().strip() not in (b"", key.strip())

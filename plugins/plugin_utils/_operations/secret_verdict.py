@@ -42,7 +42,9 @@ def with_replacements(states: Mapping[str, str], names: str | Collection[str], o
 
 def with_rotation(states: Mapping[str, str], phases: Mapping[str, str]) -> dict[str, str]:
     """A node's states, with REPLACED for what differs because the node has not had this phase of a rotation yet."""
-    paths = [BY_NAME[name].path for name, phase in phases.items() if phase != PLANNED and name not in ('ca', 'web_keys')]
+    paths = [
+        BY_NAME[name].path for name, phase in phases.items() if phase != PLANNED and name not in ('ca', 'web_keys')
+    ]
     return {
         name: REPLACED
         if state == DIFFERENT and any(fnmatchcase(name, path) or name.startswith(f'{path}/') for path in paths)

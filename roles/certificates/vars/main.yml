@@ -6,9 +6,11 @@ __certificates_dir: /etc/ha-mail/tls
 __certificates_ca_key: "{{ certificates_authority_dir | expanduser }}/ca.key"
 __certificates_ca_crt: "{{ certificates_authority_dir | expanduser }}/ca.crt"
 __certificates_node:
-  {file: node, group: ha-mail-tls, names: "{{ certificates_node_names }}", addresses: "{{ certificates_node_addresses }}"}
+  {file: node, group: ha-mail-tls, names: "{{ certificates_node_names }}",
+   addresses: "{{ certificates_node_addresses }}"}
 __certificates_service:
-  {file: service, group: ha-mail-tls-service, usage: serverAuth, names: "{{ certificates_service_names }}", addresses: []}
+  {file: service, group: ha-mail-tls-service, usage: serverAuth, names: "{{ certificates_service_names }}",
+   addresses: []}
 __certificates_identity_names: "{{ certificates_identities | map(attribute='file') | list }}"
 __certificates_identity_files: "{{ __certificates_identity_names | product(['.crt']) | map('join') | list }}"
 __certificates_identity: "{{ certificates_identities | selectattr('file', 'eq', __certificates_name) | first }}"

@@ -1,7 +1,7 @@
 certificates_authority_dir: "{{ mail_secrets_dir }}/ca"
 certificates_further_authorities: >-
-  {{ query('mail.ha.secret', certificates_authority_dir ~ '/ca.crt.next', certificates_authority_dir ~ '/ca.crt.previous',
-           optional=true) }}
+  {{ query('mail.ha.secret', certificates_authority_dir ~ '/ca.crt.next',
+           certificates_authority_dir ~ '/ca.crt.previous', optional=true) }}
 certificates_node_names: >-
   {{ [inventory_hostname ~ '.' ~ mail_internal_domain, 'localhost']
      + (mail_seats | map(attribute='name') | map('regex_replace', '$', '.' ~ mail_internal_domain) | list if __is_mailserver else []) }}
@@ -11,7 +11,8 @@ certificates_cluster_domains: ["{{ mail_internal_domain }}", localhost]
 # These daemons serve under the node's name, but cannot log in with it (docs/security.md).
 certificates_identities: >-
   {{ [] if inventory_hostname in groups['witnesses'] | default([])
-     else __certificates_identities | selectattr('wanted') | mail.ha.only_keys('file', 'group', 'usage', 'names', 'addresses') }}
+     else __certificates_identities | selectattr('wanted')
+          | mail.ha.only_keys('file', 'group', 'usage', 'names', 'addresses') }}
 __certificates_identities:
   - &server
     file: monitoring
@@ -20,7 +21,8 @@ __certificates_identities:
     names: ["{{ inventory_hostname }}.{{ mail_internal_domain }}"]
     addresses: ["{{ mail_address }}"]
     wanted: "{{ __monitored }}"
-  - {<<: *server, file: valkey, group: ha-mail-tls-valkey, wanted: &valkey "{{ __internet and (__is_mailserver or __is_database) }}"}
+  - {<<: *server, file: valkey, group: ha-mail-tls-valkey,
+     wanted: &valkey "{{ __internet and (__is_mailserver or __is_database) }}"}
   - {file: monitoring-client, group: ha-mail-tls-monitoring, usage: clientAuth, names: [monitoring.client.invalid],
      addresses: [], wanted: "{{ __is_monitor }}"}
   - {file: valkey-client, group: ha-mail-tls-valkey, usage: clientAuth, names: [valkey.client.invalid], addresses: [],
@@ -76,7 +78,8 @@ __certificates_registers:
         timeout: 3
         # A warning leaves the exit code at 0, so in the last week it becomes a problem, which a cron job notices.
         min_days: 7
-        files: "{{ (__certificates_watched if __is_mailserver else __certificates_watched[:2]) + __certificates_further }}"
+        files: >-
+          {{ (__certificates_watched if __is_mailserver else __certificates_watched[:2]) + __certificates_further }}
   - groups: [loadbalancers]
     drift:
       # The mailservers accept a PROXY header only from the loadbalancers.

@@ -18,7 +18,8 @@ postfix_directory_port: "{{ mail_ports.postgresql }}"
 postfix_directory_user: "{{ __directory_reader }}"
 postfix_directory_further_logins: >-
   {{ {'mail_reader': directory_reader_previous_password} if directory_reader_previous_password
-     else {'mail_reader_spare': directory_reader_password} if __rotation.directory_reader | default('') == 'retired' else {} }}
+     else {'mail_reader_spare': directory_reader_password} if __rotation.directory_reader | default('') == 'retired'
+     else {} }}
 postfix_directory_password: "{{ directory_reader_password }}"
 postfix_loadbalancers: "{{ __loadbalancers | map(attribute='address') | list }}"
 postfix_health_clients: "{{ groups['monitors'] | default([]) | sort | mail.ha.members(hostvars, mail_internal_domain) | map(attribute='address') | list }}"

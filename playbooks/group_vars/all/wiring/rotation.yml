@@ -4,4 +4,5 @@ __rotation_state: >-
      | map(attribute='secrets') | first | default({}) }}
 __rotation: >-
   {{ dict(__rotation_state | zip(__rotation_state.values() | map(attribute='phase')) | rejectattr(1, 'eq', 'done')) }}
-__rotation_switched: "{{ __rotation | dict2items | selectattr('value', 'eq', 'switched') | map(attribute='key') | list }}"
+__rotation_switched: >-
+  {{ __rotation | dict2items | selectattr('value', 'eq', 'switched') | map(attribute='key') | list }}

@@ -13,7 +13,8 @@
       {{ ansible_play_hosts | map('extract', hostvars)
          | selectattr('__site_configuration.enabled', 'contains', apply_role) | map(attribute='inventory_hostname') }}
     __rollout_working: "{{ __rollout_nodes | map('extract', hostvars) | selectattr('__rollout_before.works') }}"
-    __rollout_changing: "{{ __rollout_working | selectattr('__site_configuration.reconfigured', 'contains', apply_role) }}"
+    __rollout_changing: >-
+      {{ __rollout_working | selectattr('__site_configuration.reconfigured', 'contains', apply_role) }}
     # Without a seat, a mail server's Dovecot opens no mailbox.
     __rollout_eligible: >-
       {{ __rollout_changing | sort(attribute='inventory_hostname') | sort(attribute='__rollout_had_seats', reverse=true)
