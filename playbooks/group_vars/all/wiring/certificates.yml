@@ -14,14 +14,9 @@ certificates_identities: >-
      else __certificates_identities | selectattr('wanted')
           | mail.ha.only_keys('file', 'group', 'usage', 'names', 'addresses') }}
 __certificates_identities:
-  - &server
-    file: monitoring
-    group: ha-mail-tls-monitoring
-    usage: serverAuth
-    names: ["{{ inventory_hostname }}.{{ mail_internal_domain }}"]
-    addresses: ["{{ mail_address }}"]
-    wanted: "{{ __monitored }}"
-  - {<<: *server, file: valkey, group: ha-mail-tls-valkey,
+  - {file: monitoring, group: ha-mail-tls-monitoring, usage: serverAuth, wanted: "{{ __monitored }}",
+     names: &names ["{{ inventory_hostname }}.{{ mail_internal_domain }}"], addresses: ["{{ mail_address }}"]}
+  - {file: valkey, group: ha-mail-tls-valkey, usage: serverAuth, names: *names, addresses: ["{{ mail_address }}"],
      wanted: &valkey "{{ __internet and (__is_mailserver or __is_database) }}"}
   - {file: monitoring-client, group: ha-mail-tls-monitoring, usage: clientAuth, names: [monitoring.client.invalid],
      addresses: [], wanted: "{{ __is_monitor }}"}
