@@ -14,12 +14,12 @@
         __certificates_ca_crt: "{{ certificates_authority_dir | expanduser }}/ca.crt.next"
       when: __rotation.ca | default('') == 'prepared'
 
-    # Pending changes of the inventory get their staged rollout in the first round.
+    # Pending changes of the inventory get their staged rollout in the first round, unless that resumes a phase.
     - name: Configure the nodes
       ansible.builtin.include_tasks: run-playbook.yml
       vars:
         run_playbook: site.yml
-        run_playbook_vars: "{{ {'mail_rollout': 'parallel'} if __rotate_round else {} }}"
+        run_playbook_vars: "{{ {'mail_rollout': 'parallel'} if __rotate_round or __rotate_plan.has_work else {} }}"
       loop: "{{ __rotate_sites }}"
       loop_control: &site {loop_var: __rotate_site, label: "{{ __rotate_site.name }}"}
 

@@ -41,7 +41,7 @@ class ActionModule(ActionBase):
         options = plain(self.validate_argument_spec(_SPEC)[1])
         state, now, site = options['state'], time.time(), self._site()
         rotation = Rotation(site)
-        result.update(has_work=False, own=[])
+        result.update(has_work=rotation.is_interrupted, own=[])
         if not self._task.check_mode:
             rotation.save()
         before = rotation.phases
@@ -58,7 +58,8 @@ class ActionModule(ActionBase):
             else:
                 rotation.delay(name, options['reason'], options['seconds'], now)
         if not self._task.check_mode:
-            result['has_work'] = state == 'advanced' and rotation.advance(now)
+            if state == 'advanced':
+                result['has_work'] = rotation.advance(now)
             rotation.save()
             if state == 'finished':
                 rotation.finish()

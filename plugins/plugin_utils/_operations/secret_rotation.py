@@ -140,6 +140,11 @@ class Rotation:
         """Of the secrets that are not done."""
         return {name: entry['phase'] for name, entry in self.secrets.items() if entry['phase'] != DONE}
 
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether a secret has entered a phase and waits for nothing, so that some nodes may lack that phase."""
+        return any(phase != PLANNED and not self.secrets[name]['holds'] for name, phase in self.phases.items())
+
     def add(self, names: Collection[str], now: float, again: bool = False) -> None:
         """Plan secrets. Without ``again``, those that this rotation has begun or done are not replaced twice."""
         for name in names:
