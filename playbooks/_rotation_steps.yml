@@ -178,7 +178,7 @@
         /usr/local/lib/ha-mail/acme renew
         for served in /etc/ha-mail/tls/web/*.pem; do
           key=web/$(basename "$served" .pem)/key.pem
-          [ ! -e "$key" ] || grep -qF -- "$(sed -n 2,3p "$key" | tail -n 1)" "$served" || exit 3
+          [ ! -e "$key" ] || grep -qF -- "$(sed -n 3p "$key")" "$served" || exit 3
         done
       register: __rotate_web
       changed_when: true

@@ -1,5 +1,5 @@
 # issue.yml is idempotent, but starts six modules. This check must cover all that it would change.
-- name: Check the key and the certificate of {{ __certificates_item.file }}
+- name: Check the key and the certificate of {{ __certificates_item.file }} # noqa: risky-shell-pipe (verify then fails)
   ansible.builtin.shell:
     cmd: |
       set -e

@@ -12,7 +12,7 @@
   throttle: 1
 
 # The signal returns at once, and the old workers answer until the main process has read everything.
-- name: Reload rspamd
+- name: Reload rspamd # noqa: risky-shell-pipe (no worker is no new worker)
   ansible.builtin.shell: |
     main=$(systemctl show --value --property=MainPID rspamd.service)
     [ "$main" != 0 ] || exec systemctl start rspamd.service

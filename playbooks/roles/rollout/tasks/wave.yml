@@ -37,6 +37,6 @@
       {{ __rollout_later | join(', ') }}. Correct the inventory, and run the
       playbook again. If the change is right although the check fails, add -e mail_rollout=parallel.
   vars:
-    __rollout_later: "{{ __rollout_waves[__rollout_waves.index(__rollout_wave) + 1:] | flatten }}"
+    __rollout_later: "{{ __rollout_waves[__rollout_waves.index(__rollout_wave) + 1 :] | flatten }}"
   when: __rollout_later | length > 0 and hostvars[__rollout_wave | first].__rollout_passed | default('') != apply_role
   run_once: true
