@@ -12,7 +12,7 @@ STATUS_READERS = frozenset({"localhost", "monitoring.client.invalid"})
 
 def peer_names(connection: ssl.SSLSocket) -> set[str]:
     """The DNS names in the other side's verified certificate."""
-    certificate: dict = connection.getpeercert() or {}  # type: ignore[type-arg]
+    certificate: dict = connection.getpeercert() or {}
     return {name.lower() for kind, name in certificate.get("subjectAltName", ()) if kind == "DNS"}
 
 

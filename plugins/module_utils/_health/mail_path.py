@@ -97,7 +97,8 @@ class Check:
             return dict(zip((probe['name'] for probe in probes), pool.map(self._repeat, probes), strict=True))
 
     def _repeat(self, probe: Probe) -> str:
-        token, is_sent, errors, deadline = uuid.uuid4().hex, False, [], self.deadline
+        token, is_sent, deadline = uuid.uuid4().hex, False, self.deadline
+        errors: list[Exception] = []
         while True:
             try:
                 if probe['protocol'] not in ('smtp', 'submission'):
@@ -114,8 +115,8 @@ class Check:
                 return ''
             if time.monotonic() + PAUSE_SECONDS >= deadline:
                 # The last attempt may have timed out only because it had little time left.
-                error = next((error for error in reversed(errors) if not isinstance(error, TimeoutError)), errors[-1])
-                return ('the message was accepted, but reading it failed: ' if is_sent else '') + _text(error)
+                cause = next((found for found in reversed(errors) if not isinstance(found, TimeoutError)), errors[-1])
+                return ('the message was accepted, but reading it failed: ' if is_sent else '') + _text(cause)
             time.sleep(PAUSE_SECONDS)
 
     def _connect(self, endpoint: Probe) -> socket.socket:
