@@ -7,7 +7,14 @@ from typing import Any
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-ONLY_CREDENTIALS = {"backup_places.environment", "floating_address_secrets", "postsrsd_secrets", "rspamd_dkim_keys"}
+ONLY_CREDENTIALS = {
+    "postfix_directory_further_logins",
+    "valkey_further_passwords",
+    "backup_places.environment",
+    "floating_address_secrets",
+    "postsrsd_secrets",
+    "rspamd_dkim_keys",
+}
 
 
 def masked_structures(spec: dict[str, Any], prefix: str = "") -> Iterator[str]:

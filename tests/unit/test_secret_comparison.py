@@ -53,7 +53,7 @@ def certificate(pem, year, name="CA"):
 
 def test_every_generated_secret_is_compared():
     wiring = "".join(path.read_text() for path in (ROOT / "playbooks/group_vars/all/wiring").iterdir())
-    generated = set(re.findall(r"mail\.ha\.secret', \W*mail_secrets_dir ~ '/([^']+)'", wiring))
+    generated = set(re.findall(r"mail\.ha\.secret', \W*mail_secrets_dir ~ '/([^']+)'(?![^)]*optional=true)", wiring))
     assert generated == {*VARIABLES, "dkim/", "srs/", "acme/service-"}
     assert {source.name for source in installed_secrets.SOURCES} == set(VARIABLES)
     for name, variable in VARIABLES.items():

@@ -36,7 +36,9 @@ def test_settings_are_inputs_of_roles():
 
 def test_what_is_made_here_can_be_set():
     """A password that is made, and not taken from elsewhere, has nothing that the site could change instead."""
-    assert {name for name in WIRED if "mail.ha.secret" in str(VARIABLES[name])} - set(SETTABLE) == set()
+    texts = {name: str(VARIABLES[name]) for name in WIRED}
+    made = {name for name, text in texts.items() if text.count("mail.ha.secret") > text.count("optional=true")}
+    assert made - set(SETTABLE) == set()
 
 
 def test_everything_else_names_what_it_is_derived_from():

@@ -72,7 +72,7 @@ def judge(endpoint, certificate, authority, min_days, now):
 
     :param endpoint: the endpoint asked (dict).
     :param certificate: the certificate served (cryptography.x509.Certificate).
-    :param authority: the certificates of which one must have signed it, or None.
+    :param authority: the certificate that must have signed it, a list of which one must have, or None.
     :param min_days: least number of days it must still be valid (int).
     :param now: the present time (datetime, UTC).
     """
@@ -86,8 +86,9 @@ def judge(endpoint, certificate, authority, min_days, now):
         problems.append(f"{place}: valid for {', '.join(names) or 'no name'}, expected {endpoint['server_name']}. "
                         "Run mail.ha.site to issue and reload.")
     if authority is not None:
-        if not any(is_signed_by(certificate, trusted) for trusted in authority):
-            problems.append(f"{place}: not signed by {authority[0].subject.rfc4514_string()}. Run mail.ha.site to issue and reload.")
+        authorities = authority if isinstance(authority, list) else [authority]
+        if not any(is_signed_by(certificate, trusted) for trusted in authorities):
+            problems.append(f"{place}: not signed by {authorities[0].subject.rfc4514_string()}. Run mail.ha.site to issue and reload.")
     return problems
 
 
