@@ -1,7 +1,7 @@
 """After a rotation, what the former key has signed stays verifiable, and that key can sign nothing new."""
 
 import shutil
-import tarfile
+import subprocess
 
 import pytest
 from archive_site import mail
@@ -10,8 +10,9 @@ from ha_mail.archive import creation, heads, verifier
 
 
 def exported(archive, name):
-    with tarfile.open(archive.run("export", "to-file", address="anna@a.test").details["file"]) as packed:
-        packed.extractall(archive.folder / name, filter="data")
+    (archive.folder / name).mkdir()
+    packed = archive.run("export", "to-file", address="anna@a.test").details["file"]
+    subprocess.run(["tar", "xf", packed], cwd=archive.folder / name, check=True)
 
 
 @pytest.fixture
