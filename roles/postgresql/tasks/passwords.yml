@@ -3,7 +3,7 @@
   ansible.builtin.shell:
     cmd: |
       export PGUSER=postgres PGHOST=/run/postgresql PGPORT={{ postgresql_port | int }}
-      [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ] || exit 0
+      [ "$(psql -XAtc 'SELECT pg_is_in_recovery()')" = f ] || exec cat >/dev/null
       timeout 60 setsid --wait psql -Xc '\password {{ __postgresql_logins[item] }}' && echo changed
     stdin: "{{ ([__postgresql_passwords[item]] * 2) | join(__postgresql_newline) }}"
   loop: "{{ postgresql_changed_passwords }}"

@@ -14,7 +14,8 @@
 - name: Stop a prober whose password changes
   ansible.builtin.shell:
     cmd: |
-      [ -e /etc/ha-mail/prober.json ] && ! grep -qFf - /etc/ha-mail/prober.json || exit 0
+      # grep first: Ansible fails if nothing reads the input.
+      ! grep -qsFf - /etc/ha-mail/prober.json && [ -e /etc/ha-mail/prober.json ] || exit 0
       systemctl stop ha-mail-prober.service && echo stopped
     stdin: '"password": {{ prober_password | to_json }}'
   register: __prober_stopped
