@@ -91,7 +91,7 @@
       ansible.builtin.assert:
         that: __rotate_end.phases | length == 0
         fail_msg: >-
-          Not replaced yet: {{ __rotate_end.phases | join(', ') }}. Mail is not affected. Do what is said above, and run
+          Not replaced yet: {{ __rotate_end.phases | join(', ') }}. Do what is said above, and run
           this playbook again without -e secrets. If someone else has left meanwhile, use -e secrets=all -e again=true.
         quiet: true
       when: not ansible_check_mode
