@@ -983,7 +983,7 @@ parts:
   rotation-two-sites:
     run: >-
       export WITNESS=1 && lab/site-witness &&
-      lab/enter pytest -qs tests/e2e/test_rotate_secrets.py -k 'not valkey and not dns'
+      lab/enter pytest -qs tests/e2e/test_rotate_secrets.py -k 'not valkey and not dns and not acme'
     covers: [rotation]
     alters: true
     lab: two-sites

@@ -63,12 +63,6 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-paths:
-  description: The paths that the roles have changed.
-  returned: success
-  type: list
-  elements: str
-  sample: [/etc/postfix/main.cf]
 restored:
   description: The roles whose files this task has put back.
   returned: success
@@ -148,7 +142,6 @@ def run(params: Mapping[str, Any], result: dict[str, Any]) -> None:
             continue
         path = previous.path_for(directory / f'{role}.json')
         saved = previous.read(path)
-        result['paths'] += [entry['path'] for entry in saved.files]
         if saved.files and (state == 'restored' or (state == 'started' and not saved.passed)):
             restore(params, role, saved, result)
         if state == 'passed':
@@ -173,7 +166,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    result: dict[str, Any] = {'paths': [], 'restored': [], 'difference': '', 'errors': [], 'held_seats': []}
+    result: dict[str, Any] = {'restored': [], 'difference': '', 'errors': [], 'held_seats': []}
     if module.check_mode:
         module.exit_json(skipped=True, **result)
     try:

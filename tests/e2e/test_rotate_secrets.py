@@ -8,11 +8,13 @@ import uuid
 
 import pytest
 
-from tests.support import ROOT, nodes, playbooks
+from tests.support import ROOT, commands, nodes, playbooks
 from tests.support.commands import one_line
 from tests.support.lab import LAB, MAILSERVERS, backups, internet
+from tests.support.lab.directory import write_directory
 from tests.support.lab.ledger import ledger
 from tests.support.lab.operations import TIMEOUT_SECONDS, playbook
+from tests.support.mail import PASSWORD, new_mark, submit
 from tests.support.waiting import wait_for
 
 LAYOUT = os.environ.get("LAYOUT")
@@ -24,6 +26,29 @@ ALL = {"secrets": "all", "urgent": True, "clients_trust_ca": True, "mail_lock_fo
 USER = "anna@alpha.test"
 HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()
 TLS = "/etc/ha-mail/tls"
+HTTP_STATUS = f"""
+import base64, ssl, sys, urllib.error, urllib.request
+login, method, url = sys.argv[1:]
+context = ssl.create_default_context(cafile="{TLS}/ca.crt")
+context.load_cert_chain("{TLS}/node.crt", "{TLS}/node.key")
+headers = {{"Authorization": "Basic " + base64.b64encode((login + ":" + sys.stdin.read()).encode()).decode()}}
+try:
+    print(urllib.request.urlopen(urllib.request.Request(url, None, headers, method=method), context=context).status)
+except urllib.error.HTTPError as error:
+    print(error.code)
+"""
+# The greeting and the version come first, then + or - for the login.
+DOVEADM_LOGIN = r"""
+import base64, socket, ssl, sys
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+link = context.wrap_socket(socket.create_connection((sys.argv[1], 24245), 20))
+login = base64.b64encode(b"\0doveadm\0" + sys.stdin.buffer.read())
+link.sendall(b"VERSION\tdoveadm-server\t1\t0\nPLAIN\t" + login + b"\n")
+answers = (line.strip() for line in link.makefile() if not line.startswith("VERSION"))
+assert next(answers) == "-"
+print(next(answers))
+"""
 
 
 def files():
@@ -34,6 +59,10 @@ def files():
 def node_keys():
     script = f"shopt -s nullglob; sha256sum {TLS}/*.key /var/lib/ha-mail-acme/web/*/key.pem"
     return {line for node in MAILSERVERS for line in nodes.shell(node, script).stdout.splitlines()}
+
+
+def dkim_records():
+    return ["".join(internet.published(f"dkim{number}._domainkey.beta.test", "TXT")) for number in (1, 2)]
 
 
 def rotate(variables, kill_when=None):
@@ -66,7 +95,9 @@ def old():
         backups.put(USER, before["subject"], before["subject"])
         backups.save()
         nodes.on("mail1", "doveadm", "expunge", "-u", USER, "mailbox", before["subject"], "all")
-    if not HAS_INTERNET:
+    if HAS_INTERNET:
+        before["dkim_records"] = dkim_records()
+    else:
         # The ledger is a mail client, which has to trust the next CA.
         assert rotate({"secrets": "ca"}) and "ca.crt.next" in waiting()["ca"][0], LOG.read_text()[-3000:]
     yield before
@@ -164,12 +195,57 @@ def test_valkey_takes_only_the_new_passwords(old):
             assert expected in nodes.shell("mail2", script, stdin=f"AUTH {user} {password}\n", check=False).output
 
 
-def test_dns_matches_and_mail_is_signed(old):
+@pytest.mark.parametrize(
+    ("secret", "login", "method", "url"),
+    [
+        ("patroni_api", "patroni", "POST", "https://mail2.nodes.ha.test:8008/reload"),
+        ("monitoring", "admin", "GET", "https://mail3.nodes.ha.test:9090/api/v1/rules"),
+        ("monitoring", "admin", "GET", "https://mail3.nodes.ha.test:9093/api/v2/silences"),
+    ],
+)
+def test_an_http_api_takes_only_the_new_password(old, secret, login, method, url):
+    def status(password):
+        return int(nodes.run("mail3", "python3", "-c", HTTP_STATUS, login, method, url, stdin=password).stdout)
+
+    assert status(old["files"][secret]) == 401
+    assert status(files()[secret]) in (200, 202)
+
+
+def test_doveadm_takes_only_the_new_password(old):
+    listeners = nodes.on("mail2", "ss", "-Hltn", "sport = :24245").split()
+    seats = nodes.on("mail2", "hostname", "-I").split()
+    address = next(seat for seat in seats if f"{seat}:24245" in listeners)
+    for password, expected in [(old["files"]["dovecot_backup"], "-"), (files()["dovecot_backup"], "+")]:
+        assert nodes.run("mail2", "python3", "-c", DOVEADM_LOGIN, address, stdin=password).stdout.strip() == expected
+
+
+def test_the_ca_takes_only_the_new_acme_account(old):
     if not HAS_INTERNET:
         pytest.skip("only with Internet mail")
-    assert (
-        "dkim" not in playbooks.run("playbooks/check-dns.yml", check=False).stdout.lower().partition("differences")[2]
+    options = "account_key_src=/root/old-tls/account.key acme_version=2 acme_directory=https://acme.test/dir"
+    for key, expected in [(old["files"]["acme/account.key"], "false"), (files()["acme/account.key"], "true")]:
+        nodes.shell("mail1", "cat >/root/old-tls/account.key", stdin=key + "\n")
+        ansible = (playbooks.PROGRAM.with_name("ansible"), "mail1", "-m", "community.crypto.acme_account_info")
+        assert f'"exists": {expected}' in commands.run(*ansible, "-a", options, cwd=ROOT).stdout
+
+
+def test_mail_is_signed_with_a_new_key_that_dns_has(old):
+    if not HAS_INTERNET:
+        pytest.skip("only with Internet mail")
+    mark = new_mark()
+    sender = f"{mark}@beta.test"
+    write_directory(
+        f"INSERT INTO mail.accounts (address, password, seat) VALUES ('{sender}', '{{PLAIN}}{PASSWORD}', 'seat01')"
     )
+    try:
+        message = internet.compose(sender, "target@strict.test", mark)
+        wait_for(lambda: submit(message, sender, "target@strict.test").startswith("250"), 60, "a submission", 3)
+        signatures = internet.wait_for(mark).dkim
+    finally:
+        write_directory(f"DELETE FROM mail.accounts WHERE address = '{sender}'")
+    assert [(one["selector"], one["result"]) for one in signatures] == [("dkim1", "pass")]
+    now = dkim_records()
+    assert all(now) and not set(now) & set(old["dkim_records"])
     playbook("check-service")
 
 
