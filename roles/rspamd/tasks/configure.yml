@@ -10,6 +10,7 @@
       - {path: [/etc/ha-mail/rspamd, /etc/ha-mail/rspamd/ha_mail], state: directory, purge: true}
       - path: /etc/ha-mail/rspamd/ha_mail/
         src: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/ha_mail/*.lua') | sort }}"
+      - {path: /etc/ha-mail/rspamd/, src: reload.sh}
       - path: /etc/ha-mail/rspamd/
         template: [secrets.conf.j2, senders.json.j2]
         group: _rspamd
