@@ -86,7 +86,7 @@ def replacements(path):
         times.update({node: [*map(float, watcher.communicate("\n")[0].split())] for node, watcher in watchers.items()})
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="class")
 def under_the_ledger():
     """A bad setting may refuse mail on one node for a moment, so only the verdict about acknowledged mail counts."""
     nodes.run("outside", "rm", "-rf", "/var/lib/ha-mail-ledger/rollout")
@@ -104,19 +104,21 @@ def under_the_ledger():
     wait_until_healthy()
 
 
-@pytest.mark.parametrize("role", BAD)
-def test_a_bad_setting_stops_at_one_node_which_gets_its_files_back(role, under_the_ledger):
-    variables, line, probe = BAD[role]
-    before = state()
-    with replacements(FILES[role]) as times:
-        result = site(variables, f"--tags={role}", check=False)
-    assert result.returncode, result.describe()
-    for text in (line, probe, "mail1 now passes its check", "was not applied to mail2, mail3"):
-        assert text in result.output, result.describe()
-    assert state() == before
-    assert {node: len(found) for node, found in times.items()} == {"mail1": 2, "mail2": 0, "mail3": 0}
-    print(f"\n{role}: in effect for {times['mail1'][1] - times['mail1'][0]:.0f} s")
-    assert times["mail1"][1] - times["mail1"][0] < AFFECTED_SECONDS
+@pytest.mark.usefixtures("under_the_ledger")
+class TestUnderTheLedger:
+    @pytest.mark.parametrize("role", BAD)
+    def test_a_bad_setting_stops_at_one_node_which_gets_its_files_back(self, role):
+        variables, line, probe = BAD[role]
+        before = state()
+        with replacements(FILES[role]) as times:
+            result = site(variables, f"--tags={role}", check=False)
+        assert result.returncode, result.describe()
+        for text in (line, probe, "mail1 now passes its check", "was not applied to mail2, mail3"):
+            assert text in result.output, result.describe()
+        assert state() == before
+        assert {node: len(found) for node, found in times.items()} == {"mail1": 2, "mail2": 0, "mail3": 0}
+        print(f"\n{role}: in effect for {times['mail1'][1] - times['mail1'][0]:.0f} s")
+        assert times["mail1"][1] - times["mail1"][0] < AFFECTED_SECONDS
 
 
 def test_a_good_change_reaches_the_other_nodes_after_the_first_and_leaves_no_saved_files():
