@@ -123,6 +123,8 @@ def test_replays_second_passes_and_probes_are_left_out_only_with_evidence(archiv
         "4dAAAAA4": queue_file(mail("forged", headers=trace.format("4dAAAAA4", "4dAAAAA1"))),
         "4dAAAAA5": queue_file(mail("orphan"), extra=record(b"F", f"ha-mail replay of {queue}/4dUNKNOWN".encode())),
         "4dAAAAA6": queue_file(mail("probe"), "s@probe.test", ["s@probe.test"]),
+        "4dAAAAA8": queue_file(mail("rollout"), feed.ROLLOUT_SENDER, ["s@probe.test"]),
+        "4dAAAAA9": queue_file(mail("posing too"), feed.ROLLOUT_SENDER, ["s@probe.test", "anna@a.test"]),
         "4dAAAAA7": queue_file(mail("posing"), "s@probe.test", ["s@probe.test", "anna@a.test"]),
     }.items():
         assert archive.arrive(name, data)
@@ -131,7 +133,7 @@ def test_replays_second_passes_and_probes_are_left_out_only_with_evidence(archiv
     monkeypatch.setattr(feed, "ORIGINAL_WAIT_SECONDS", 0)
     archive.pull()
     subjects = {email.message_from_bytes(text)["Subject"] for _envelope, text in stored(archive)}
-    assert subjects == {"first", "forged", "orphan", "posing"} and archive.waiting() == [0, 0]
+    assert subjects == {"first", "forged", "orphan", "posing", "posing too"} and archive.waiting() == [0, 0]
 
 
 @pytest.mark.parametrize("between", ["Received: from a by b\n", "\n"])

@@ -23,11 +23,11 @@
       loop: "{{ __rotate_sites }}"
       loop_control: &site {loop_var: __rotate_site, label: "{{ __rotate_site.name }}"}
 
-    # site.yml only warns of a witness that it cannot reach.
+    # site.yml only warns of a witness that it cannot reach. Either site's inventory may be the one that has it.
     - name: Configure the witness
       ansible.builtin.include_tasks: run-playbook.yml
       vars: {run_playbook: witness.yml}
-      loop: "{{ __rotate_sites[:1] if __witnessed and 'ca' in __rotation else [] }}"
+      loop: "{{ __rotate_sites if __witnessed and 'ca' in __rotation else [] }}"
       loop_control: *site
 
     - name: Forget why secrets have waited

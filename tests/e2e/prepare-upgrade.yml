@@ -48,6 +48,7 @@
         # This playbook has no wiring beside it.
         __acme_service: "{{ mail_internet | default(false) | bool }}"
         certificates_authority_dir: "{{ mail_secrets_dir }}/ca"
+        certificates_further_authorities: []
 
     # Written once, so that the client still uses the old passwords and the old CA after the upgrade.
     - name: Write its settings

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support import nodes
 
-NODE, PEER = "mail2", "mail3"  # both are monitors
+NODE, PEER = "mail3", "mail2"  # the first is a monitor
 IDENTITIES = ("node", "monitoring", "monitoring-client", "valkey", "valkey-client", "service")
 # Port, a request, and the identities that get an answer other than a refusal.
 LISTENERS = {

@@ -25,7 +25,15 @@ NOT_ROTATED = ("accounts/", "internet/", "known_hosts", "lab_dns_key", "old-serv
 ALL = {"secrets": "all", "urgent": True, "clients_trust_ca": True, "mail_lock_force": True}
 USER = "anna@alpha.test"
 HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()
+# Beside the mail servers of the first site.
+OTHER_NODES = ["ops1", "far1", *(["witness1"] if os.environ.get("WITNESS") else [])] if LAYOUT == "two-sites" else []
 TLS = "/etc/ha-mail/tls"
+# The lab's second copy has no authorized_keys: it accepts any key that is not revoked.
+REVOKE_ARCHIVE_KEY = """
+grep -o 'ssh-ed25519 [^ ]*' >/etc/ssh/archive-revoked
+echo '    RevokedKeys /etc/ssh/archive-revoked' >>/etc/ssh/sshd_config.d/zz-archive.conf
+systemctl reload ssh
+"""
 HTTP_STATUS = f"""
 import base64, ssl, sys, urllib.error, urllib.request
 login, method, url = sys.argv[1:]
@@ -58,7 +66,7 @@ def files():
 
 def node_keys():
     script = f"shopt -s nullglob; sha256sum {TLS}/*.key /var/lib/ha-mail-acme/web/*/key.pem"
-    return {line for node in MAILSERVERS for line in nodes.shell(node, script).stdout.splitlines()}
+    return {line for node in (*MAILSERVERS, *OTHER_NODES) for line in nodes.shell(node, script).stdout.splitlines()}
 
 
 def dkim_records():
@@ -95,6 +103,8 @@ def old():
         backups.put(USER, before["subject"], before["subject"])
         backups.save()
         nodes.on("mail1", "doveadm", "expunge", "-u", USER, "mailbox", before["subject"], "all")
+    if "archive" in before["files"]:
+        before["archive_key"] = nodes.on("ops1", "/usr/local/lib/ha-mail/archive", "ssh-key")
     if HAS_INTERNET:
         before["dkim_records"] = dkim_records()
     else:
@@ -131,6 +141,9 @@ def test_all_secrets_are_replaced_while_mail_flows_although_the_run_is_killed_tw
         if HAS_INTERNET:
             assert rotate(ALL) and waiting().keys() == {"dkim", "service_key"}, LOG.read_text()[-3000:]
             internet.republish()
+        if "archive_key" in old:
+            assert rotate(ALL) and waiting().keys() == {"archive"}, LOG.read_text()[-3000:]
+            nodes.shell("outside", REVOKE_ARCHIVE_KEY, stdin=old["archive_key"] + "\n")
         assert rotate(ALL) == 0, LOG.read_text()[-3000:]
     print(f"\nthe rotation took {time.monotonic() - began:.0f} s")
     now = files()
@@ -182,7 +195,7 @@ def test_no_node_has_an_old_secret_in_a_file(old):
     """So no daemon can accept one that it compares with its configuration."""
     lines = [max(value.splitlines(), key=len) for name, value in old["files"].items() if name != "ca/ca.crt"]
     script = "grep -rlsFf - /etc /var/lib/ha-mail-* /var/lib/postgresql/.pgpass-patroni || true"
-    for node in (*MAILSERVERS, *(["ops1"] if HAS_BACKUPS else [])):
+    for node in (*MAILSERVERS, *OTHER_NODES):
         assert not nodes.shell(node, script, stdin="\n".join(lines) + "\n").stdout, node
 
 

@@ -32,6 +32,8 @@ CONNECT_SECONDS, ANSWER_SECONDS = 3, 20
 BATCH_BYTES = 8_000_000
 # For so long a replay, or the second pass of a forward, waits for its original.
 ORIGINAL_WAIT_SECONDS = 300
+# Of the checks of a staged rollout that pose as mail from outside.
+ROLLOUT_SENDER = "probe@sender.invalid"
 KEY = re.compile(f"{kept.QUEUE.pattern}/{kept.ID.pattern}")
 
 
@@ -158,7 +160,9 @@ class Feed:
         self.waiting_since: dict[str, float] = {}
 
     def _is_probe(self, message: Message) -> bool:
-        addresses = [message.sender, *(one.address for one in message.recipients)]
+        addresses = [one.address for one in message.recipients]
+        if message.sender != ROLLOUT_SENDER or not addresses:
+            addresses.append(message.sender)
         return bool(self.settings.probe_domain) and all(
             address.lower().endswith(f"@{self.settings.probe_domain}") for address in addresses
         )
