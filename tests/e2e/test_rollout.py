@@ -133,6 +133,14 @@ def test_a_good_change_reaches_the_other_nodes_after_the_first_and_leaves_no_sav
         site({"mail_rollout": "parallel"})
 
 
+def test_each_load_balancer_passes_its_whole_check_also_without_the_vip():
+    try:
+        output = site({"haproxy_imap_timeout": "36m"}, "--tags=haproxy").output
+    finally:
+        site({"mail_rollout": "parallel"}, "--tags=haproxy")
+    assert "Role haproxy goes to mail1, then to mail2, mail3" in output and "fails already" not in output
+
+
 def test_check_mode_says_what_is_staged_and_what_is_not():
     output = site({**GOOD, "replicator_sync_timeout": 4}, "--check", "--tags=postfix,replicator").output
     assert "rolled back if it stops carrying mail: postfix" in output

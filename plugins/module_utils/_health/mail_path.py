@@ -30,6 +30,9 @@ ERRORS = (OSError, ValueError, imaplib.IMAP4.error, poplib.error_proto)
 HEADER = 'X-HA-Mail-Rollout'
 PAUSE_SECONDS = 1
 CONNECT_TIMEOUT_SECONDS = 3
+# At a VIP that the node does not hold, conntrack takes the first ACK for the start of a connection in the opposite
+# direction. HAProxy must have read the destination before that, or it names a wrong port and Dovecot proxies in a loop.
+LOCAL_PAUSE_SECONDS = 0.5
 # About 50 kB, so that a size limit in the wrong unit is noticed.
 _BODY = 'This message checks that the node still carries mail after a change.\r\n' * 700
 _OUTSIDE_SENDER = 'probe@sender.invalid'
@@ -134,6 +137,8 @@ class Check:
             if endpoint.get('client'):
                 connection.sendall(proxy_header(endpoint['client'], endpoint['address'], endpoint['public_port']))
             if endpoint.get('tls') == 'implicit':
+                if endpoint.get('local'):
+                    time.sleep(LOCAL_PAUSE_SECONDS)
                 return self.context.wrap_socket(connection, server_hostname=self.server_name)
         except ERRORS:
             connection.close()

@@ -26,3 +26,8 @@
   ansible.builtin.set_fact:
     __rollout_before: "{{ __rollout_checked.results | default([]) | mail.ha.rollout_verdict }}"
     __rollout_had_seats: "{{ __rollout_state.held_seats | length > 0 }}"
+
+- name: Show what fails before the change
+  mail.ha.show:
+    text: "WARNING: {{ inventory_hostname }} fails already: {{ __rollout_before.failures | join('; ') }}"
+  when: __rollout_before.failures | length > 0
