@@ -2,7 +2,9 @@
 
 import pytest
 
+from ansible_collections.mail.ha.plugins.module_utils._health import mail_path
 from ansible_collections.mail.ha.plugins.plugin_utils._operations import rollout
+from tests.support import ROOT
 
 GROUPS = {"mailservers": ["mail1", "mail2"], "loadbalancers": ["lb1", "lb2"], "databases": ["db1", "mail1", "mail2"]}
 NODES = ["db1", "lb1", "lb2", "mail1", "mail2", "ops1"]
@@ -105,3 +107,7 @@ def test_a_message_that_arrives_with_a_much_higher_spam_score_has_failed(score, 
         return [{"item": item, "errors": {"message": ""}, "scores": {"message": score}}]
 
     assert bool(rollout.verdict(result(score), rollout.verdict(result(8.25)))["failures"]) == fails
+
+
+def test_the_archive_knows_the_sender_of_the_checks():
+    assert f'ROLLOUT_SENDER = "{mail_path.OUTSIDE_SENDER}"' in (ROOT / "node/ha_mail/archive/feed.py").read_text()

@@ -35,7 +35,7 @@ CONNECT_TIMEOUT_SECONDS = 3
 LOCAL_PAUSE_SECONDS = 0.5
 # About 50 kB, so that a size limit in the wrong unit is noticed.
 _BODY = 'This message checks that the node still carries mail after a change.\r\n' * 700
-_OUTSIDE_SENDER = 'probe@sender.invalid'
+OUTSIDE_SENDER = 'probe@sender.invalid'
 
 
 def proxy_header(source: str, address: str, port: int) -> bytes:
@@ -176,7 +176,7 @@ class Check:
 
     def _send(self, probe: Probe, token: str) -> None:
         account = probe['account']
-        sender, domain = _OUTSIDE_SENDER if probe.get('foreign') else account, account.rpartition('@')[2]
+        sender, domain = OUTSIDE_SENDER if probe.get('foreign') else account, account.rpartition('@')[2]
         message = (
             f'From: {sender}\r\nTo: {account}\r\nSubject: Rollout check\r\nDate: {email.utils.formatdate()}\r\n'
             f'Message-ID: <{token}@{sender.rpartition("@")[2]}>\r\nAuto-Submitted: auto-generated\r\n'

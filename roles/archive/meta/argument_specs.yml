@@ -47,7 +47,7 @@ argument_specs:
                   python3-xlrd]
         description: Debian packages. Those from C(poppler-utils) on read attachments.
       archive_path: {type: path, default: /srv/mail-archive, description: Directory of the archive.}
-      archive_probe_domain: {type: str, default: "", description: Mail within this domain is not archived.}
+      archive_probe_domain: {type: str, default: "", description: Probes to this domain are not archived.}
       archive_retention: {type: dict, default: {}, description: As C(mail_archive.retention).}
       archive_second_copy: {type: dict, default: {}, description: As C(mail_archive.second_copy).}
       archive_head_command: {type: str, default: "", no_log: true, description: As C(mail_archive.head_command).}

@@ -1,4 +1,4 @@
-rspamd_packages: [rspamd, python3-psycopg2]
+rspamd_packages: [rspamd, procps, python3-psycopg2]
 rspamd_junk_score: 7
 rspamd_reject_score: 25
 rspamd_recipients_per_hour: 200

@@ -5,7 +5,7 @@ argument_specs:
       rspamd_packages:
         type: list
         elements: str
-        default: [rspamd, python3-psycopg2]
+        default: [rspamd, procps, python3-psycopg2]
         description: Debian packages to install.
       rspamd_junk_score:
         type: float
