@@ -138,7 +138,8 @@ def test_each_load_balancer_passes_its_whole_check_also_without_the_vip():
         output = site({"haproxy_imap_timeout": "36m"}, "--tags=haproxy").output
     finally:
         site({"mail_rollout": "parallel"}, "--tags=haproxy")
-    assert "Role haproxy goes to mail1, then to mail2, mail3" in output and "fails already" not in output
+    assert "Role haproxy goes to mail1, then to mail2, mail3" in output
+    assert "fails these checks" not in output
 
 
 def test_check_mode_says_what_is_staged_and_what_is_not():

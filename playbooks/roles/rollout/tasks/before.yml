@@ -29,5 +29,7 @@
 
 - name: Show what fails before the change
   mail.ha.show:
-    text: "WARNING: {{ inventory_hostname }} fails already: {{ __rollout_before.failures | join('; ') }}"
+    text: >-
+      WARNING: before the change, {{ inventory_hostname }} fails these checks:
+      {{ __rollout_before.failures | join('; ') }}
   when: __rollout_before.failures | length > 0
