@@ -27,6 +27,8 @@ USER = "anna@alpha.test"
 HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()
 # Beside the mail servers of the first site.
 OTHER_NODES = ["ops1", "far1", *(["witness1"] if os.environ.get("WITNESS") else [])] if LAYOUT == "two-sites" else []
+# One call runs site.yml for up to four phases, at each site.
+ROTATION_SECONDS = 3 * TIMEOUT_SECONDS
 TLS = "/etc/ha-mail/tls"
 # The lab's second copy has no authorized_keys: it accepts any key that is not revoked.
 REVOKE_ARCHIVE_KEY = """
@@ -78,7 +80,7 @@ def rotate(variables, kill_when=None):
     with LOG.open("a") as log:
         run = playbooks.start("playbooks/rotate-secrets.yml", variables=variables, output=log)
         try:
-            wait_for(lambda: run.poll() is not None or (kill_when and kill_when()), TIMEOUT_SECONDS, "the end", 3)
+            wait_for(lambda: run.poll() is not None or (kill_when and kill_when()), ROTATION_SECONDS, "the end", 3)
             return run.poll()
         finally:
             if run.poll() is None:

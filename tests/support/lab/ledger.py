@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -25,10 +26,14 @@ def assert_available(report: dict[str, Any], gap_seconds: float = GAP_SECONDS) -
 
 @contextlib.contextmanager
 def ledger(name: str, gap_seconds: float = GAP_SECONDS) -> Iterator[None]:
-    """Send mail during the block. The report must then show no loss, no duplicate and no outage of `gap_seconds`."""
+    """Send mail during the block. The report must then show no loss, no duplicate and no outage of `gap_seconds`.
+
+    LEDGER overrides its settings, as for tests/drills. The suite does not record such a run.
+    """
     arguments = ("-e", f"ledger_name={name}")
     nodes.run("outside", "rm", "-rf", f"/var/lib/ha-mail-ledger/{name}", timeout=TIMEOUT_SECONDS)
-    playbook("ledger-start", *arguments)
+    overrides = json.loads(os.environ.get("LEDGER") or "{}")
+    playbook("ledger-start", *arguments, *(("-e", json.dumps({"ledger_overrides": overrides})) if overrides else ()))
     try:
         yield
     finally:
