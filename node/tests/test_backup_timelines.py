@@ -176,6 +176,20 @@ def test_a_database_that_is_behind_the_archive_starts_a_new_one(site, capsys):
     assert directory.torn(site.settings)
 
 
+@pytest.mark.parametrize("recorded", [None, "default administrative connection database"])
+def test_an_archive_of_an_earlier_release_is_kept(site, recorded):
+    site.back_up()
+    kept = directory.place(site.settings)
+    base_backups = directory.copies(kept)
+    site.stop()
+    (kept / "recovery").unlink(missing_ok=True)
+    if recorded:
+        (kept / "recovery").write_text(recorded)
+    site.start("lost")
+    site.back_up()
+    assert directory.copies(kept) == base_backups
+
+
 def test_a_recovery_with_the_history_file_of_the_lost_nodes_starts_one_new_archive(site):
     site.back_up()
     site.stop()

@@ -40,6 +40,8 @@ AS_LARGE = {
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer|ahead of the WAL")
 # Written by mail.ha.recover_quorum. A survivor's history file can equal that of the lost nodes, over other WAL.
 LAST_RECOVERY = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'postgres'"
+# initdb gives that database a comment too.
+RECOVERY_PREFIX = "quorum recovered "
 # A minute, which is longer than the connection timeouts of all databases together.
 START_POLLS = 6
 NO_DIRECTORY = re.compile("does not exist|authentication failed")
@@ -278,6 +280,8 @@ def _new_recovery(settings: Settings) -> str | None:
         if NO_DIRECTORY.search(str(problem)):
             return None
         raise
+    if not recovery.startswith(RECOVERY_PREFIX):
+        return None
     known = place(settings) / "recovery"
     return None if recovery == (known.read_text(encoding="utf-8") if known.exists() else "") else recovery
 
