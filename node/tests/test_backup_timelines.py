@@ -190,6 +190,16 @@ def test_an_archive_of_an_earlier_release_is_kept(site, recorded):
     assert directory.copies(kept) == base_backups
 
 
+def test_a_leader_without_the_mark_of_the_last_recovery_starts_a_new_archive(site):
+    site.sql(survivor.MARK_RECOVERY)
+    site.back_up()
+    site.sql("COMMENT ON DATABASE postgres IS 'default administrative connection database'")
+    site.sql(survivor.RECONNECT_BACKUPS)
+    site.receiver.join(30)
+    site.back_up()
+    assert list(directory.place(site.settings).glob("replaced/*"))
+
+
 def test_a_recovery_with_the_history_file_of_the_lost_nodes_starts_one_new_archive(site):
     site.back_up()
     site.stop()

@@ -40,8 +40,6 @@ AS_LARGE = {
 TORN = re.compile(r"has already been removed|not in this server's history|invalidated|can no longer|ahead of the WAL")
 # Written by mail.ha.recover_quorum. A survivor's history file can equal that of the lost nodes, over other WAL.
 LAST_RECOVERY = "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'postgres'"
-# initdb gives that database a comment too.
-RECOVERY_PREFIX = "quorum recovered "
 # A minute, which is longer than the connection timeouts of all databases together.
 START_POLLS = 6
 NO_DIRECTORY = re.compile("does not exist|authentication failed")
@@ -269,6 +267,11 @@ def _start_archive(settings: Settings, reason: str) -> None:
     print(f"A new WAL archive begins, because {reason}. It needs a new base backup.", flush=True)
 
 
+def _mark(comment: str) -> str:
+    """Empty for any other comment, such as the one that initdb writes."""
+    return comment if comment.startswith("quorum recovered ") else ""
+
+
 def _new_recovery(settings: Settings) -> str | None:
     """The leader's mark of mail.ha.recover_quorum, if the archive was started with another one.
 
@@ -280,10 +283,9 @@ def _new_recovery(settings: Settings) -> str | None:
         if NO_DIRECTORY.search(str(problem)):
             return None
         raise
-    if not recovery.startswith(RECOVERY_PREFIX):
-        return None
     known = place(settings) / "recovery"
-    return None if recovery == (known.read_text(encoding="utf-8") if known.exists() else "") else recovery
+    recorded = known.read_text(encoding="utf-8") if known.exists() else ""
+    return None if _mark(recovery) == _mark(recorded) else recovery
 
 
 def _follow_recovery(settings: Settings) -> bool:
