@@ -909,6 +909,15 @@ parts:
     run: lab/enter python -m tests.torture --seed 1 --minutes 1
     covers: [overlay, replicator, queue_journal, 'tests/torture/*']
     lab: hoster
+  rotation-overlay:
+    run: lab/enter pytest -qs tests/e2e/test_rotate_overlay.py
+    covers: [rotation, overlay]
+    lab: hoster
+  hoster-fourth-mailserver:
+    run: lab/enter pytest -qs tests/e2e/test_nodes_come_and_go.py -k fourth
+    covers: [overlay, playbooks/add-node.yml, playbooks/remove-node.yml, playbooks/tasks/delete-secrets.yml]
+    alters: true
+    lab: hoster
 
   # ---- two sites ----
   two-sites:

@@ -11,6 +11,7 @@ import time
 import pytest
 
 from tests.support import nodes, playbooks
+from tests.support.lab import secrets
 from tests.support.lab.alerts import received
 from tests.support.lab.ledger import ledger, wait_between_outbound_messages
 from tests.support.lab.operations import INVENTORY, empty_machine, playbook, timed, wait_until_healthy
@@ -75,18 +76,21 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in wait_until_healthy(inventory=GROWN)
-        if REPLICATED:  # the shared layout has no public certificates
+        if "acme/account.key" in secrets.files():
             chain = "/etc/ha-mail/tls/service.crt"
             on(fourth, "openssl", "verify", "-untrusted", chain, chain)
         said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
         assert (
             "expected one mailserver at a time" if REPLICATED else "mail1 has one of the three copies of the mail"
         ) in said
+        assert secrets.copies_on(fourth, secrets.files())
         cut_short("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
+        assert secrets.copies_on(fourth, secrets.files()) == []
+        assert on(fourth, "sh", "-c", "grep -rls 'PRIVATE KEY\\|^PrivateKey' /etc/ha-mail /var/lib/ha-mail-*; true") == ""
         timed("site")
         wait_until_healthy()
-    if REPLICATED:  # the shared layout has no monitoring
+    if "monitoring" in secrets.files():
         assert_no_page(started)
 
 
