@@ -590,7 +590,7 @@ parts:
     covers: [certificates, node/ha_mail/tls.py]
     lab: internet
   rotation:
-    run: lab/enter pytest -q -s tests/e2e/test_rotate_secrets.py -k 'not backup'
+    run: lab/enter pytest -q -s tests/e2e/test_rotate_secrets.py -k 'not backup and not passive'
     covers: [rotation]
     lab: internet
   service-key:

@@ -10,23 +10,21 @@ import pytest
 
 from tests.support import ROOT, commands, nodes, playbooks
 from tests.support.commands import one_line
-from tests.support.lab import LAB, MAILSERVERS, backups, internet
+from tests.support.lab import MAILSERVERS, backups, internet
 from tests.support.lab.directory import write_directory
 from tests.support.lab.ledger import ledger
 from tests.support.lab.operations import TIMEOUT_SECONDS, playbook
+from tests.support.lab.secrets import LAYOUT, SECRETS, copies_on, files
 from tests.support.mail import PASSWORD, new_mark, submit
 from tests.support.waiting import wait_for
 
-LAYOUT = os.environ.get("LAYOUT")
-SECRETS = ROOT / (f"tests/layouts/{LAYOUT}" if LAYOUT else "inventories/lab") / "secrets" / LAB
 LOG = ROOT / ".cache/rotate-secrets.log"
-# Of the lab itself, and of its users.
-NOT_ROTATED = ("accounts/", "internet/", "known_hosts", "lab_dns_key", "old-servers", "ssh/")
 ALL = {"secrets": "all", "urgent": True, "clients_trust_ca": True, "mail_lock_force": True}
 USER = "anna@alpha.test"
 HAS_INTERNET, HAS_BACKUPS = (SECRETS / "dkim").exists(), (SECRETS / "backup_archive").exists()
 # Beside the mail servers of the first site.
 OTHER_NODES = ["ops1", "far1", *(["witness1"] if os.environ.get("WITNESS") else [])] if LAYOUT == "two-sites" else []
+ONE_OF_EACH_SITE = ["mail2", "far1"] if LAYOUT == "two-sites" else ["mail2"]
 # One call runs site.yml for up to four phases, at each site.
 ROTATION_SECONDS = 3 * TIMEOUT_SECONDS
 TLS = "/etc/ha-mail/tls"
@@ -59,11 +57,6 @@ answers = (line.strip() for line in link.makefile() if not line.startswith("VERS
 assert next(answers) == "-"
 print(next(answers))
 """
-
-
-def files():
-    found = {str(path.relative_to(SECRETS)): path for path in SECRETS.rglob("*") if path.is_file()}
-    return {name: path.read_text().strip() for name, path in found.items() if not name.startswith(NOT_ROTATED)}
 
 
 def node_keys():
@@ -168,15 +161,16 @@ def test_all_secrets_are_replaced_while_mail_flows_although_the_run_is_killed_tw
         ("postgresql_replication", "user=replicator replication=true"),
     ],
 )
-def test_the_database_takes_only_the_new_password(old, secret, target):
+@pytest.mark.parametrize("node", ONE_OF_EACH_SITE)
+def test_the_database_takes_only_the_new_password(old, secret, target, node):
     script = (
-        f"read -r PGPASSWORD; export PGPASSWORD; psql -Xw 'host=mail2.nodes.ha.test sslmode=require {target}' -c '\\q'"
+        f"read -r PGPASSWORD; export PGPASSWORD; psql -Xw 'host={node}.nodes.ha.test sslmode=require {target}' -c '\\q'"
     )
     assert (
         "password authentication failed"
-        in nodes.shell("mail1", script, stdin=old["files"][secret] + "\n", check=False).stderr
+        in nodes.shell(node, script, stdin=old["files"][secret] + "\n", check=False).stderr
     )
-    nodes.shell("mail1", script, stdin=files()[secret] + "\n")
+    nodes.shell(node, script, stdin=files()[secret] + "\n")
 
 
 def test_the_spare_login_is_gone(old):
@@ -195,10 +189,8 @@ def test_a_certificate_of_the_old_ca_is_refused(old, port):
 
 def test_no_node_has_an_old_secret_in_a_file(old):
     """So no daemon can accept one that it compares with its configuration."""
-    lines = [max(value.splitlines(), key=len) for name, value in old["files"].items() if name != "ca/ca.crt"]
-    script = "grep -rlsFf - /etc /var/lib/ha-mail-* /var/lib/postgresql/.pgpass-patroni || true"
     for node in (*MAILSERVERS, *OTHER_NODES):
-        assert not nodes.shell(node, script, stdin="\n".join(lines) + "\n").stdout, node
+        assert not copies_on(node, old["files"], "/etc /var/lib/ha-mail-* /var/lib/postgresql/.pgpass-patroni"), node
 
 
 def test_valkey_takes_only_the_new_passwords(old):
@@ -272,3 +264,9 @@ def test_a_backup_from_before_restores_and_the_old_password_is_refused(old):
     backups.restore(what="mail", address=USER, folder=old["subject"], merge=True)
     assert nodes.on("mail1", "doveadm", "search", "-u", USER, "subject", old["subject"])
     backups.save()
+
+
+def test_the_passive_site_can_take_over_with_the_new_secrets(old):
+    if LAYOUT != "two-sites":
+        pytest.skip("only with two sites")
+    assert "is the standby of site_b" in playbook("switch-site", "-e", "to=site_b")

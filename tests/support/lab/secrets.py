@@ -12,7 +12,7 @@ LAYOUT = os.environ.get("LAYOUT")
 SECRETS = ROOT / (f"tests/layouts/{LAYOUT}" if LAYOUT else "inventories/lab") / "secrets" / LAB
 # Of the lab itself, and of its users.
 NOT_OF_THE_SITE = ("accounts/", "internet/", "known_hosts", "lab_dns_key", "old-servers", "ssh/")
-SEARCH = "grep -rlsFf - --devices=skip /etc /home /opt /root /run /tmp /var || true"
+WRITABLE = "/etc /home /opt /root /run /tmp /var"
 
 
 def files() -> dict[str, str]:
@@ -21,7 +21,8 @@ def files() -> dict[str, str]:
     return {name: path.read_text().strip() for name, path in found.items() if not name.startswith(NOT_OF_THE_SITE)}
 
 
-def copies_on(node: str, secrets: Mapping[str, str]) -> list[str]:
+def copies_on(node: str, secrets: Mapping[str, str], folders: str = WRITABLE) -> list[str]:
     """The files of a node that contain one of these secrets."""
     lines = [max(value.splitlines(), key=len) for name, value in secrets.items() if name != "ca/ca.crt"]
-    return nodes.shell(node, SEARCH, stdin="\n".join(lines) + "\n", timeout=600).stdout.splitlines()
+    script = f"grep -rlsFf - --devices=skip {folders} || true"
+    return nodes.shell(node, script, stdin="\n".join(lines) + "\n").stdout.splitlines()
