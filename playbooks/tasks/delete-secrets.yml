@@ -37,6 +37,7 @@
       - /etc/patroni/config.yml
       - /etc/postfix/relays/*.login
       - /etc/postsrsd.secret
+      - /run/dovecot/dovecot.conf.binary # its parsed configuration, which outlasts a stop
       - /var/lib/ha-mail-acme
       - /var/lib/ha-mail-backup/.ssh
       - /var/lib/ha-mail-deploy/*.previous
