@@ -87,7 +87,7 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         cut_short("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         timed("remove-node", "-e", f"node={fourth}", inventory=GROWN)
         assert secrets.copies_on(fourth, secrets.files()) == []
-        assert on(fourth, "sh", "-c", "grep -rls 'PRIVATE KEY\\|^PrivateKey' /etc/ha-mail /var/lib/ha-mail-*; true") == ""
+        assert not on(fourth, "sh", "-c", "grep -rlsE 'PRIVATE KEY|^PrivateKey' /etc/ha-mail /var/lib/ha-mail-*; true")
         timed("site")
         wait_until_healthy()
     if "monitoring" in secrets.files():
