@@ -19,6 +19,7 @@ from tests.support.nodes import kill, remove
 
 # Each mailbox lies on two mailservers, not on all.
 REPLICATED = os.environ.get("LAYOUT") != "shared"
+HAS_ACME_AND_MONITORING = os.environ.get("LAYOUT") not in ("shared", "hoster")
 GROWN = [*INVENTORY, "-i", f"{os.path.dirname(INVENTORY[-1])}/files/fourth-mailserver.yml"]
 # A fault among the databases that stay, its repair, and why a resumed removal refuses in between.
 DEGRADED_DATABASES = [
@@ -76,7 +77,7 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
     with ledger("grow"):
         assert "mail4 in service" in timed("add-node", inventory=GROWN)
         assert "mail4" in wait_until_healthy(inventory=GROWN)
-        if "acme/account.key" in secrets.files():
+        if HAS_ACME_AND_MONITORING:
             chain = "/etc/ha-mail/tls/service.crt"
             on(fourth, "openssl", "verify", "-untrusted", chain, chain)
         said = playbook("remove-node", "-e", f"node=mail1,{fourth}", inventory=GROWN, code=2)
@@ -90,7 +91,7 @@ def test_a_fourth_mailserver_comes_and_goes(fourth):
         assert not on(fourth, "sh", "-c", "grep -rlsE 'PRIVATE KEY|^PrivateKey' /etc/ha-mail /var/lib/ha-mail-*; true")
         timed("site")
         wait_until_healthy()
-    if "monitoring" in secrets.files():
+    if HAS_ACME_AND_MONITORING:
         assert_no_page(started)
 
 
