@@ -6,6 +6,9 @@ awx_jobs:
     accounts: {ask_job_type_on_launch: true, ask_diff_mode_on_launch: true}
     add-node: {ask_job_type_on_launch: true}
     check-health: {timeout: 300}
+    manage_account: {ask_job_type_on_launch: true}
+    manage_queue: {ask_job_type_on_launch: true}
+    purge_message: {ask_job_type_on_launch: true}
     promote-seat: {ask_job_type_on_launch: true}
     switch-site: {ask_job_type_on_launch: true}
     rejoin-site: {ask_job_type_on_launch: true}

@@ -74,7 +74,7 @@
       password: "{{ directory_writer_password }}"
       person: "{{ person | default('', true) or __audit_person }}"
       reason: "{{ reason | default('') }}"
-    __directory_domains: "{{ mail_domains | default([]) | mail.ha.only_keys('name', 'catch_all', 'enabled', 'state') }}"
+    __directory_domains: "{{ mail_domains | default([]) | mail.ha.only_keys('name', 'catch_all', 'alias_of', 'enabled', 'state') }}"
     __directory_replicated: "{{ __replicated }}"
     __directory_aliases: "{{ mail_aliases | default([]) }}"
   tasks:

@@ -79,7 +79,10 @@
     - {role: apply, apply_role: postsrsd, tags: [postsrsd], apply_when: __internet}
     - {role: apply, apply_role: mta_sts, tags: [mta_sts], apply_when: __internet}
     - {role: apply, apply_role: postfix, tags: [postfix]}
+    - {role: apply, apply_role: help_desk, tags: [help_desk]}
     - {role: apply, apply_role: password_page, tags: [password_page], apply_when: __password_page}
+    - {role: apply, apply_role: webmail, tags: [webmail], apply_when: __webmail}
+    - {role: remove, remove_roles: [webmail], tags: [webmail]}
     - {role: remove, remove_roles: [ldap, password_page], tags: [dovecot]}
     - {role: remove, remove_roles: [queue_journal], tags: [queue_journal]}
 

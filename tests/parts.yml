@@ -138,6 +138,12 @@ areas:
              'playbooks/import*', 'plugins/*account_import*',
              'plugins/*/import_logins.py', 'plugins/*/moving_in.py']
   password_page: [node/bin/password-page, 'node/ha_mail/accounts/password_page/*', 'plugins/*/password_sources.py']
+  help_desk: [node/bin/ha-mail, 'node/bin/help-desk-*', 'node/ha_mail/help_desk/*', 'playbooks/manage_*.yml',
+              playbooks/purge_message.yml, playbooks/tasks/help-desk-command.yml, 'plugins/*/daily_work.py',
+              'plugins/*/node_search.py']
+  sharing: [roles/directory/files/migrations/015-daily-work.sql, 'plugins/*/sharing.py', 'plugins/*/app_passwords.py',
+            node/bin/list-policy, node/ha_mail/postfix/list_policy.py, node/bin/quota-warning,
+            'node/ha_mail/dovecot/quota_*.py', tests/e2e/desk_client.py]
   ldap: [node/bin/ldap-sync, 'node/ha_mail/accounts/ldap/*', 'playbooks/sync?ldap.yml', 'plugins/*/password_sources.py']
   base: [node/bin/check-clock, node/ha_mail/cluster/check_clock.py]
   acme: [node/bin/acme, 'node/ha_mail/internet/acme/*', 'plugins/*/public_keys.py', playbooks/tasks/trust-service.yml]
@@ -370,6 +376,34 @@ parts:
     covers: [directory, tests/e2e/held_sessions.py, 'plugins/*/*revocations.py',
              'plugins/*/*password_files.py', playbooks/tasks/finish-revocations.yml, 'node/ha_mail/dovecot/sessions/*']
     lab: internet
+  role-help_desk: {run: lab/enter molecule test --destroy=never -s help_desk, covers: [help_desk], lab: internet}
+  help-desk:
+    run: lab/enter pytest -q tests/e2e/test_help_desk.py
+    covers: [help_desk, sharing, 'node/ha_mail/dovecot/login_guard/*', 'node/ha_mail/dovecot/sessions/*']
+    reads: [docs/help-desk.md]
+    lab: internet
+  help-desk-site:
+    run: lab/enter pytest -q tests/e2e/test_help_desk_site.py
+    covers: [tests/e2e/desk_client.py]
+    reads: [docs/help-desk.md]
+    lab: internet
+  shared-mailboxes:
+    run: lab/enter pytest -q tests/e2e/test_shared_mailboxes.py
+    covers: [sharing, dovecot]
+    reads: [docs/help-desk.md]
+    lab: internet
+  torture-help-desk:
+    run: lab/enter python -m tests.torture --seed 3 --minutes 0 --faults "account-locked account-renamed dovecot-killed"
+    covers: [sharing, help_desk]
+    lab: internet
+  webmail:
+    run: >-
+      (command -v chromium || apt-get -qq install -y --no-install-recommends chromium fonts-dejavu-core) &&
+      lab/enter pytest -qs tests/e2e/test_webmail.py
+    covers: [webmail, password_page, tests/e2e/desk_client.py]
+    reads: [docs/help-desk.md]
+    lab: internet
+  role-webmail: {run: lab/enter molecule test --destroy=never -s webmail, covers: [webmail], alters: true, lab: internet}
   store-cases:
     run: lab/enter pytest -q -s tests/e2e/test_store_cases.py
     covers: [replicator, tests/e2e/outside/mail_user.py]
@@ -1100,6 +1134,11 @@ parts:
   role-password_page:
     run: lab/old-servers && lab/enter molecule test --destroy=never -s password_page
     covers: [password_page]
+    lab: archived
+  help-desk-backups:
+    run: lab/enter pytest -q tests/e2e/test_help_desk_backups.py
+    covers: [node/ha_mail/backup/accounts.py, node/ha_mail/backup/directory.py, tests/e2e/desk_client.py]
+    reads: [docs/help-desk.md]
     lab: archived
   role-ldap:
     run: lab/old-servers && lab/enter molecule test --destroy=never -s ldap

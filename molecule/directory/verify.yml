@@ -16,8 +16,9 @@
         - {query: "SELECT bool_or(has_table_privilege(oid, 'INSERT, UPDATE, DELETE')) FROM pg_class
              WHERE relnamespace = 'mail'::regnamespace AND relkind IN ('r', 'v')", answer: f}
         - {query: "SELECT string_agg(table_name, ' ' ORDER BY table_name) FROM information_schema.tables WHERE table_schema = 'mail'",
-           answer: "accounts_without_given_password active_accounts active_domains audit_log imports ldap_sync logins
-             mailbox_seats mailboxes_by_id removed_mailboxes revocations routes sender_logins stored_mailboxes"}
+           answer: "account_locks account_members accounts_without_given_password active_accounts active_domains
+             app_passwords audit_log direct_routes imports ldap_sync logins mailbox_seats mailboxes_by_id mirrors
+             removed_mailboxes revocations routes sender_logins stored_mailboxes"}
       loop_control:
         label: "{{ item.query }}"
       register: verify_answers

@@ -225,6 +225,55 @@ argument_specs:
   switchover-firewalls:
     short_description: Make the other firewall active and keep all connections
     options: {}
+  manage_account:
+    short_description: Show, lock or help an account
+    options:
+      operation:
+        type: str
+        required: true
+        choices: [list, show, lock, unlock, reset-password, unblock, vacation, vacation-off, app-password, stop-filters,
+                  close-sessions]
+        description: What to do.
+      address: {type: str, description: The account. Not for list and close-sessions.}
+      domain: {type: str, description: For list. Only this domain.}
+      usage: {type: bool, default: false, description: For list. With the space used.}
+      new_password: {type: str, no_log: true, description: For reset-password.}
+      client: {type: str, description: For unblock. Only from this IP address.}
+      message: {type: str, description: For vacation. The reply.}
+      subject: {type: str, description: For vacation. Its subject.}
+      first_day: {type: str, description: For vacation. As YYYY-MM-DD.}
+      last_day: {type: str, description: For vacation. As YYYY-MM-DD.}
+      add: {type: str, description: For app-password. The name of a new one. Refused in AWX jobs.}
+      password_file: {type: path, description: New file on the control node for a generated password.}
+      revoke: {type: str, description: For app-password. The name of the one to revoke.}
+      reason: *reason
+      person: *person
+      format: &format {type: str, choices: [text, json], default: text, description: How the result is printed.}
+  manage_queue:
+    short_description: List, hold, release, retry or delete waiting mail
+    options:
+      operation: {type: str, required: true, choices: [list, hold, release, retry, delete], description: What to do.}
+      queue_ids: {type: str, description: "Queue ids, with commas between them."}
+      address: {type: str, description: Only what this account or its filter has sent.}
+      sender: {type: str, description: "The envelope sender, or its domain."}
+      recipient: {type: str, description: "One of the recipients, or its domain."}
+      all_messages: {type: bool, default: false, description: Change all messages.}
+      limit: {type: int, default: 100, description: For list. How many are shown.}
+      reason: *reason
+      person: *person
+      format: *format
+  purge_message:
+    short_description: Move a message from all mailboxes to their deleted mail
+    options:
+      message_id: {type: str, description: The whole Message-ID.}
+      sender: {type: str, description: The address in the From header.}
+      subject: {type: str, description: The whole subject.}
+      since: {type: str, default: 14 days ago, description: "How far back, in UTC."}
+      domain: {type: str, description: Only the mailboxes of this domain.}
+      undo: {type: str, description: "Instead, move back what the purge with this id has moved."}
+      reason: *reason
+      person: *person
+      format: *format
   trace-message:
     short_description: Where is a message, and why?
     options:

@@ -19,6 +19,7 @@
       - /etc/ha-mail/backup/*
       - /etc/ha-mail/dns-check-spamhaus.key
       - /etc/ha-mail/floating-address/secrets
+      - /etc/ha-mail/help-desk.json
       - /etc/ha-mail/import.json
       - /etc/ha-mail/ldap/*
       - /etc/ha-mail/login-guard.key
@@ -34,6 +35,8 @@
       - /etc/ha-mail/site.json
       - /etc/ha-mail/valkey.conf
       - /etc/ha-mail/valkey.json
+      - /etc/ha-mail/webmail/pg_service.conf
+      - /etc/ha-mail/webmail/settings.json
       - /etc/patroni/config.yml
       - /etc/postfix/relays/*.login
       - /etc/postsrsd.secret

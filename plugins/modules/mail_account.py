@@ -60,6 +60,15 @@ options:
       - A removed mailbox that the account gets back; V(previous) is the last one that its address had. The one that it has is kept in its place.
       - A new account has an empty one unless this is given.
     type: str
+  members:
+    description: Other accounts that may open the mailbox over IMAP. An existing account keeps its list unless given.
+    type: list
+    elements: dict
+    version_added: 1.4.0
+    suboptions:
+      address: {description: The member's account., type: str, required: true}
+      rights: {description: What it may do in the mailbox., type: str, default: read, choices: [read, full]}
+      send: {description: Whether it may send as the mailbox., type: bool, default: false}
   enabled:
     description: Whether the account receives mail and may log in. Default is true for a new account; an existing one keeps its state.
     type: bool
@@ -171,7 +180,7 @@ counts:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection, sharing
 
 
 def main():
@@ -187,6 +196,7 @@ def main():
             'forward': {'type': 'list', 'elements': 'str'},
             'keep': {'type': 'bool'},
             'send_as': {'type': 'list', 'elements': 'str'},
+            'members': sharing.MEMBERS_ARGUMENT,
             'renamed_from': {'type': 'str'},
             'keep_old_address': {'type': 'bool'},
             'mailbox': {'type': 'str'},

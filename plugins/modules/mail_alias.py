@@ -20,6 +20,15 @@ options:
     description: Addresses that get its mail, here or elsewhere. An existing alias keeps them if they are not given.
     type: list
     elements: str
+  writers:
+    description: Addresses and domains that may write to it, and V(members); V([]) for everyone. Kept unless given.
+    type: list
+    elements: str
+    version_added: 1.4.0
+  members_send_as:
+    description: Whether the accounts that get its mail may send as it. True for a new alias; kept unless given.
+    type: bool
+    version_added: 1.4.0
   enabled:
     description:
       - Whether the alias takes mail; a disabled one refuses it. Default is true for a new alias; an existing one keeps its state.
@@ -94,6 +103,8 @@ def main():
             'connection': connection.ARGUMENT,
             'address': {'type': 'str', 'required': True},
             'destinations': {'type': 'list', 'elements': 'str'},
+            'writers': {'type': 'list', 'elements': 'str'},
+            'members_send_as': {'type': 'bool'},
             'enabled': {'type': 'bool'},
             'state': {'type': 'str', 'default': 'present', 'choices': ['present', 'absent']},
         },

@@ -28,6 +28,10 @@ options:
       catch_all:
         description: Address that receives the mail of all unknown addresses; none unless given.
         type: str
+      alias_of:
+        description: Another domain, whose accounts and aliases also get their mail under this one; none unless given.
+        type: str
+        version_added: 1.4.0
       enabled:
         description: Whether mail is accepted and logins are allowed; true unless given.
         type: bool
@@ -75,6 +79,15 @@ options:
         description: Further addresses that the account may send as, besides its own and the aliases that lead to it; none unless given.
         type: list
         elements: str
+      members:
+        description: Other accounts that may open the mailbox over IMAP; none unless given.
+        type: list
+        elements: dict
+        version_added: 1.4.0
+        suboptions:
+          address: {description: The member's account., type: str, required: true}
+          rights: {description: What it may do in the mailbox., type: str, default: read, choices: [read, full]}
+          send: {description: Whether it may send as the mailbox., type: bool, default: false}
       renamed_from:
         description:
           - The address that the account had before. Mail, folders, filters and password stay.
@@ -110,6 +123,15 @@ options:
         description: Addresses to which its mail goes.
         type: list
         elements: str
+      writers:
+        description: Addresses and domains that may write to it, and V(members); everyone unless given.
+        type: list
+        elements: str
+        version_added: 1.4.0
+      members_send_as:
+        description: Whether the accounts that get its mail may send as it; true unless given.
+        type: bool
+        version_added: 1.4.0
       enabled:
         description: Whether the alias takes mail; true unless given.
         type: bool
@@ -277,7 +299,7 @@ counts:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection, directory, spelling
+from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, connection, directory, sharing, spelling
 
 
 def main():
@@ -289,6 +311,7 @@ def main():
             'domains': {'type': 'list', 'elements': 'dict', 'default': [], 'options': {
                 'name': {'type': 'str', 'required': True},
                 'catch_all': {'type': 'str'},
+                'alias_of': {'type': 'str'},
                 'enabled': {'type': 'bool'},
                 'state': state,
             }},
@@ -302,6 +325,7 @@ def main():
                 'forward': {'type': 'list', 'elements': 'str'},
                 'keep': {'type': 'bool'},
                 'send_as': {'type': 'list', 'elements': 'str'},
+                'members': sharing.MEMBERS_ARGUMENT,
                 'renamed_from': {'type': 'str'},
                 'keep_old_address': {'type': 'bool'},
                 'mailbox': {'type': 'str'},
@@ -311,6 +335,8 @@ def main():
             'aliases': {'type': 'list', 'elements': 'dict', 'default': [], 'options': {
                 'address': {'type': 'str', 'required': True},
                 'destinations': {'type': 'list', 'elements': 'str'},
+                'writers': {'type': 'list', 'elements': 'str'},
+                'members_send_as': {'type': 'bool'},
                 'enabled': {'type': 'bool'},
                 'state': state,
             }},

@@ -20,6 +20,10 @@ options:
       - Address that receives the mail of all unknown addresses of the domain; an empty text means none.
       - Within our own domains it must be an existing account or alias. An existing domain keeps its own if this is not given.
     type: str
+  alias_of:
+    description: Another domain, whose addresses also get their mail under this one; empty for none. Kept unless given.
+    type: str
+    version_added: 1.4.0
   enabled:
     description: Whether mail is accepted and logins are allowed. Default is true for a new domain; an existing one keeps its state.
     type: bool
@@ -99,13 +103,14 @@ def main():
             'connection': connection.ARGUMENT,
             'name': {'type': 'str', 'required': True},
             'catch_all': {'type': 'str'},
+            'alias_of': {'type': 'str'},
             'enabled': {'type': 'bool'},
             'state': {'type': 'str', 'default': 'present', 'choices': ['present', 'absent']},
             'force': {'type': 'bool', 'default': False},
         },
         supports_check_mode=True,
     )
-    entry = {key: module.params[key] for key in ('name', 'catch_all', 'enabled', 'state')}
+    entry = {key: module.params[key] for key in ('name', 'catch_all', 'alias_of', 'enabled', 'state')}
     connection.run(module, {'domains': [entry]}, force=module.params['force'])
 
 

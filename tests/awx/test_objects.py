@@ -31,7 +31,7 @@ COMMON = {
     "credentials": ["mysite nodes"],
     "extra_vars": {"inventory_dir": "/runner/project/inventories/mysite"},
 }
-QUESTIONS = {"text": str, "integer": int, "float": float, "multiplechoice": str}
+QUESTIONS = {"text": str, "password": str, "integer": int, "float": float, "multiplechoice": str}
 
 
 def load(path):

@@ -120,6 +120,29 @@ def test_ldap_checks_the_passwords_of_its_accounts_alone():
     assert LAB.outside.run("python3", "-c", submit, stdin=f"\0p1@{DOMAIN}\0{PASSWORD}") == "235\n"
 
 
+def test_an_account_from_ldap_has_members_app_passwords_and_a_lock():
+    first, second = f"p1@{DOMAIN}", f"p2@{DOMAIN}"
+    grants = [(first, second), (first, LOCAL), (LOCAL, second)]
+    for grant in grants:
+        sql(f"INSERT INTO mail.account_members (account, member, rights) VALUES ('{grant[0]}', '{grant[1]}', 'read')")
+    device = json.loads(MAIL1.run("ha-mail", "account", "app-password", second, "--add=Phone", "--json"))["password"]
+    attempts = [(f"{first}*p2", PASSWORD), (f"{LOCAL}*p2", PASSWORD), (f"{first}*p2", device), ("p2", device)]
+    wait_for(lambda: [login(*one) for one in [*attempts, (f"{first}*local", "local")]] == ["OK"] * 5, 30)
+    refused = [
+        (f"{first}*p2", "wrong"),
+        (f"{first}*p3", PASSWORD),
+        (f"{first}*local", PASSWORD),
+        (f"{second}*p1", PASSWORD),
+    ]
+    assert all("FAILED" in login(*one) for one in refused)
+    MAIL1.run("ha-mail", "account", "lock", second)
+    sync()
+    assert all("FAILED" in login(*one) for one in [*attempts, ("p2", PASSWORD)])
+    MAIL1.run("ha-mail", "account", "unlock", second)
+    sql(f"DELETE FROM mail.account_members WHERE account LIKE '%@{DOMAIN}'")
+    MAIL1.run("ha-mail", "account", "close-sessions")
+
+
 def test_logins_survive_a_frozen_server_and_delivery_needs_none():
     with frozen("ldap1"):
         began = time.monotonic()

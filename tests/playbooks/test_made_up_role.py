@@ -37,11 +37,11 @@ GATE = [
 ]
 
 
-def webmail(place: Path) -> dict:
+def calendar(place: Path) -> dict:
     """One entry of the registration of a role for monitors."""
     return {
         "groups": ["monitors"],
-        "commands": [{"name": "webmail", "argv": ["test", "-e", f"{place}/well"], "remedy": "Look at webmail."}],
+        "commands": [{"name": "calendar", "argv": ["test", "-e", f"{place}/well"], "remedy": "Look at calendar."}],
         "checks": {"certificates": {"endpoints": []}},
         "drift": {"sysctl_files": [f"{place}/{{{{ inventory_hostname }}}}.conf"]},
     }
@@ -66,7 +66,7 @@ def fixture_run(tmp_path):
     (tmp_path / "live2.conf").write_text("kernel.pid_max = 1\nkernel.ostype = 1\n", encoding="utf-8")
 
     def run(playbook: str, *entries: dict) -> Outcome:
-        (wiring / "webmail.yml").write_text(yaml.safe_dump({"__webmail_registers": list(entries)}), encoding="utf-8")
+        (wiring / "calendar.yml").write_text(yaml.safe_dump({"__calendar_registers": list(entries)}), encoding="utf-8")
         environment = isolated(ANSIBLE_LOCAL_TEMP=tmp_path / "tmp", COLUMNS="1000")
         return Outcome.of(
             playbooks.run("-i", tmp_path / "hosts.yml", copies / playbook, check=False, cwd=tmp_path, env=environment)
@@ -76,18 +76,18 @@ def fixture_run(tmp_path):
 
 
 def test_health_and_gate_ask_what_a_role_registers(run, tmp_path):
-    code, output = run("check-health.yml", webmail(tmp_path))
-    assert code == 0 and "node 2 of 2 answered; webmail 2 ok certificates 2 of 2 answered; 0 of 0 read" in output, (
+    code, output = run("check-health.yml", calendar(tmp_path))
+    assert code == 0 and "node 2 of 2 answered; calendar 2 ok certificates 2 of 2 answered; 0 of 0 read" in output, (
         output
     )
     (tmp_path / "well").unlink()
-    code, output = run("gate.yml", webmail(tmp_path))
+    code, output = run("gate.yml", calendar(tmp_path))
     assert code != 0 and "TASK [behind]" not in output, output
-    assert "node on live1, live2: webmail: found exit code 1" in output and "Look at webmail." in output
+    assert "node on live1, live2: calendar: found exit code 1" in output and "Look at calendar." in output
 
 
 def test_drift_compares_what_a_role_registers(run, tmp_path):
-    code, output = run("check-drift.yml", webmail(tmp_path))
+    code, output = run("check-drift.yml", calendar(tmp_path))
     assert code != 0 and "monitors (live1, live2): 2 settings compared" in output, output
     assert "sysctl kernel.ostype is not there on live1, Linux on live2; no majority says which is right" in output
 
@@ -96,14 +96,14 @@ def test_drift_compares_what_a_role_registers(run, tmp_path):
 def test_a_bad_registration_is_refused_before_a_node_is_asked(run, tmp_path, playbook):
     code, output = run(
         playbook,
-        {**webmail(tmp_path), "groups": ["monitor"], "checks": {"certificate": {}}},
+        {**calendar(tmp_path), "groups": ["monitor"], "checks": {"certificate": {}}},
         {"groups": ["nodes"], "driftt": {}},
     )
     assert code != 0 and "answered" not in output and "compared" not in output, output
-    assert "__webmail_registers: found the group 'monitor', expected only nodes, loadbalancers, " in output
+    assert "__calendar_registers: found the group 'monitor', expected only nodes, loadbalancers, " in output
     assert "; rename it to 'monitors', or remove it." in output
-    assert "__webmail_registers: found the check 'certificate', expected only " in output
+    assert "__calendar_registers: found the check 'certificate', expected only " in output
     assert (
-        "__webmail_registers: found the key 'driftt', expected only groups, enabled, checks, commands, drift, scrape "
+        "__calendar_registers: found the key 'driftt', expected only groups, enabled, checks, commands, drift, scrape "
         "and alerts; rename it to 'drift', or remove it." in output
     )

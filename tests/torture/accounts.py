@@ -1,6 +1,8 @@
 """The accounts of a run, and the processes of their users on the node `outside`."""
 
+import base64
 import dataclasses
+import hashlib
 import ipaddress
 import json
 import os
@@ -16,6 +18,8 @@ from .lab import NODE_ENVIRONMENT, Lab, LabError, Node, wait_until
 
 PARENT_DOMAIN = "torture.test"
 USERS = 6
+# By their rights, the accounts that are members of every user's mailbox.
+MEMBERS = {"full": "deputy", "read": "reader"}
 
 
 @dataclasses.dataclass
@@ -26,11 +30,19 @@ class Account:
     address: str
     seat: str
     password: str = dataclasses.field(default_factory=lambda: secrets.token_hex(12))
+    app_password: str = ""
     mailbox: str = ""
     former_seats: list[str] = dataclasses.field(default_factory=list)
     removed: bool = False
     has_alias: bool = False
     process: subprocess.Popen[str] | None = None
+
+    @property
+    def row(self) -> str:
+        """For the directory. With a hash that accounts.yml can verify, or its first run would count as a reset."""
+        salt = self.owner.encode().ljust(8)
+        hashed = base64.b64encode(hashlib.sha512(self.password.encode() + salt).digest() + salt).decode()
+        return f"('{self.address}', '{{SSHA512}}{hashed}', '{self.seat}')"
 
 
 def sql(node: Node, statement: str, check: bool = True) -> str:
@@ -100,6 +112,7 @@ class Accounts:
         ]
         # In another domain, so that no fault chooses its files and the verdict does not read them.
         self.probe = Account("probe", f"probe@probe-{self.domain}", spread[0])
+        self.members: dict[str, Account] = {}
         mailserver = lab.mailservers[0]
         name = mailserver.run("doveconf", "-h", "hostname").strip()
         vips = sorted(
@@ -123,7 +136,7 @@ class Accounts:
         """Write the accounts into the directory, and wait until all mailservers know them."""
         new = [*self.all, self.probe]
         domains = ", ".join(sorted({f"('{account.address.split('@')[1]}')" for account in new}))
-        rows = ", ".join(f"('{account.address}', '{{PLAIN}}{account.password}', '{account.seat}')" for account in new)
+        rows = ", ".join(account.row for account in new)
         leader = database_leader(self.lab)
         sql(
             leader,
@@ -140,10 +153,35 @@ class Accounts:
             "all mailservers know the new accounts",
         )
 
+    def share(self) -> None:
+        """Give each user a deputy, a reader and an app password, unless the lab's release has none of these."""
+        leader = database_leader(self.lab)
+        if not sql(leader, "SELECT to_regclass('mail.account_members')"):
+            return
+        self.members = {
+            rights: Account(name, f"{name}@probe-{self.domain}", self.probe.seat) for rights, name in MEMBERS.items()
+        }
+        rows = ", ".join(member.row for member in self.members.values())
+        grants = ", ".join(
+            f"('{account.address}', '{member.address}', '{rights}')"
+            for account in self.all
+            for rights, member in self.members.items()
+        )
+        sql(
+            leader,
+            f"INSERT INTO mail.accounts (address, password, seat) VALUES {rows}; "
+            f"INSERT INTO mail.account_members (account, member, rights) VALUES {grants}",
+        )
+        for account in self.all:
+            command = ("/usr/local/bin/ha-mail", "account", "app-password", account.address, "--add=torture", "--json")
+            account.app_password = json.loads(self.lab.mailservers[0].run(*command))["password"]
+
     def change(self, **entry: str) -> subprocess.Popen[bytes]:
         """Start accounts.yml for one entry."""
+        members = [{"address": member.address, "rights": rights} for rights, member in self.members.items()]
+        complete = entry | {"members": members} if members else entry
         return self.lab.playbook(
-            "accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[entry]
+            "accounts", mail_domains=[{"name": self.domain}], mail_aliases=[], mail_accounts=[complete]
         )
 
     def settings(self, account: Account, **others: object) -> str:
@@ -159,7 +197,9 @@ class Accounts:
 
     def start_user(self, account: Account) -> None:
         """Let the user work; the history goes to a file of the run."""
-        self.start(account, "user", f"history-{account.owner}.jsonl")
+        members = {rights: [member.address, member.password] for rights, member in self.members.items()}
+        others = {"members": members, "app_password": account.app_password}
+        self.start(account, "user", f"history-{account.owner}.jsonl", **others)
 
     def start(self, account: Account, program: str, file_name: str, **settings: object) -> None:
         """Start a program on `outside` that works with an account until `stop_user`."""

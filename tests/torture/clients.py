@@ -60,6 +60,12 @@ class Account:
         self.two_sites, self.timeout_seconds = settings.get("two_sites", False), TIMEOUT_SECONDS
         self.avoided_until = dict.fromkeys(self.vips, 0.0)
 
+    def using(self, password: str, member: str = "") -> "Account":
+        """The same mailbox, opened with an app password or by a member."""
+        other = copy.copy(self)
+        other.address, other.password = f"{self.address}*{member}" if member else self.address, password
+        return other
+
     def open(self, log_in: Callable[["Account"], Session]) -> Session:
         """A session. With two sites, one of which may be closed or dead, it is at the first address that gives one."""
         if not self.two_sites:

@@ -515,6 +515,25 @@ class NewOwner(Playbook):
         )
 
 
+class AccountLocked(Injector):
+    """The help desk locks an account in the middle of its work. Later it unlocks it, and releases its mail."""
+
+    def help_desk(self, *words: str) -> None:
+        """Run a command on any mail server."""
+        self.rng.choice(self.lab.mailservers).run("/usr/local/bin/ha-mail", *words, self.account.address)
+
+    def prepare(self) -> None:
+        self.account = self.rng.choice(self.accounts.current)
+        self.details["text"] = self.account.owner
+
+    def inject(self) -> None:
+        self.help_desk("account", "lock")
+
+    def heal(self) -> None:
+        self.help_desk("account", "unlock")
+        self.help_desk("queue", "release", "--account")
+
+
 INJECTORS: dict[str, type[Injector]] = {
     **dict.fromkeys(DAEMON_KINDS + INTERNET_KINDS + LMTP_KINDS + GUARD_KINDS, Daemon),
     **dict.fromkeys(RELAY_KINDS, RelayKilled),
@@ -541,4 +560,5 @@ INJECTORS: dict[str, type[Injector]] = {
     "account-moved": AccountMoved,
     "account-renamed": AccountRenamed,
     "new-owner": NewOwner,
+    "account-locked": AccountLocked,
 }

@@ -175,6 +175,7 @@ class Run:
             self.note("measured", "This lab's replicator has no hold-down, so seat moves are counted but not judged.")
         self.accounts = Accounts(self.lab, self.seed, self.sites.addresses if self.sites else ())
         self.accounts.create()
+        self.accounts.share()
         self.note(
             "redundant",
             ", ".join(

@@ -69,6 +69,7 @@ LMTP_KINDS = ("lmtp-killed", "lmtp-frozen")
 GUARD_UNITS = {"guard": "ha-mail-spam-guard"}
 GUARD_KINDS = ("guard-killed", "guard-frozen")
 RELAY_KINDS = ("relay-killed", "all-relays-killed")
+HELP_DESK_KINDS = ("account-locked",)
 ALL_UNITS = UNITS | MONITORING_UNITS | INTERNET_UNITS | ARCHIVE_UNITS | CHECKER_UNITS | LMTP_UNITS | GUARD_UNITS
 OBSERVER_KINDS = tuple(f"{daemon}-{how}" for daemon in MONITORING_UNITS for how in ("killed", "frozen"))
 # Each has a round to itself, because a second fault would rightly make the node withhold its remedy.
@@ -97,12 +98,13 @@ ALL_KINDS = (
     *LMTP_KINDS,
     *GUARD_KINDS,
     *RELAY_KINDS,
+    *HELP_DESK_KINDS,
     *GREY_KINDS,
     *SITE_KINDS,
     *QUORUM_KINDS,
 )
-# These take too long for a run that has not named them, or reconfigure the lab.
-ON_REQUEST = ("site-line-cut-long", "site-dying", *RELAY_KINDS, *QUORUM_KINDS)
+# These take too long for a run that has not named them, reconfigure the lab, or need a recent release.
+ON_REQUEST = ("site-line-cut-long", "site-dying", *RELAY_KINDS, *HELP_DESK_KINDS, *QUORUM_KINDS)
 # No two of one group share a round.
 EXCLUSIVE = (
     DESTRUCTIVE,
@@ -113,6 +115,7 @@ EXCLUSIVE = (
     IMPORT_KINDS,
     CHECKER_KINDS,
     RELAY_KINDS,
+    HELP_DESK_KINDS,
 )
 # A remedy takes over a minute, so these many ordinary rounds precede each pair of monitoring's rounds.
 ORDINARY_ROUNDS = 5
@@ -183,7 +186,10 @@ def rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) -> Iter
     outbound = GUARD_KINDS + RELAY_KINDS
     decks = [
         (deal_rounds(seed, chosen, nodes), count)
-        for group, count in ((KINDS, ORDINARY_ROUNDS), *((group, 1) for group in (*optional, outbound)))
+        for group, count in (
+            (KINDS, ORDINARY_ROUNDS),
+            *((group, 1) for group in (*optional, outbound, HELP_DESK_KINDS)),
+        )
         if (chosen := [kind for kind in kinds if kind in group])
     ]
     # Right after the ordinary rounds, so that a run of five minutes reaches them.
@@ -250,7 +256,7 @@ def deal_rounds(seed: int, kinds: Sequence[str], nodes: dict[str, list[str]]) ->
         daemon = kind.rpartition("-")[0] if kind in DAEMON_KINDS + MONITORING_KINDS + CHECKER_KINDS else "dovecot"
         candidates = nodes["archiver" if kind in ARCHIVE_KINDS else daemon]
         everywhere = kind in ("power-cut-all", "database-lag", "account-moved", "account-renamed", "new-owner")
-        has_node = not everywhere and kind not in LEADER_KINDS + IMPORT_KINDS + RELAY_KINDS
+        has_node = not everywhere and kind not in LEADER_KINDS + IMPORT_KINDS + RELAY_KINDS + HELP_DESK_KINDS
         return Fault(kind, rng.choice(candidates) if has_node else "", rng.randrange(1 << 30))
 
     while kinds:

@@ -42,6 +42,7 @@ class User:
 
     def __init__(self, settings: Record) -> None:
         self.account, self.owner = Account(settings), settings["owner"]
+        self.app_password, self.members = settings.get("app_password"), settings.get("members", {})
         self.seed = f"{settings['seed']} {self.owner}"
         self.rng = random.Random(self.seed)
         self.serial = itertools.count(1)
@@ -71,6 +72,19 @@ class User:
             raise
         finally:
             self.write(record | {"end": time.time()})
+
+    def device(self) -> Account:
+        """With the app password, if there is one."""
+        return self.account.using(self.app_password) if self.app_password else self.account
+
+    def member(self, rights: str) -> Account:
+        """A delegated login."""
+        address, password = self.members[rights]
+        return self.account.using(password, address)
+
+    def login_of(self, session_number: int) -> Account:
+        """The IMAP sessions are the owner's, a device's and a deputy's."""
+        return (self.account, self.device(), self.member("full") if self.members else self.account)[session_number]
 
     def new_token(self) -> str:
         """The token of a new message."""
@@ -228,7 +242,7 @@ class User:
 
     def pop3(self, _imap: Imap) -> None:
         """Fetch some messages by POP3 and delete one. TOP is used because RETR would set \\Seen."""
-        with contextlib.closing(self.account.open(Pop3)) as pop3:
+        with contextlib.closing(self.device().open(Pop3)) as pop3:
             listing = [line.decode().split() for line in pop3.uidl()[1]]
             chosen = self.rng.sample(listing, min(3, len(listing)))
             with self.operation("pop3-read", folder="INBOX") as record:
@@ -263,6 +277,29 @@ class User:
             with self.operation("sieve", **changes):
                 sieve.command(command)
 
+    def tamper(self, _imap: Imap) -> None:
+        """A reader tries every change. The model knows of none, so any that has an effect fails the verdict."""
+        reader = self.member("read").open(Imap)
+        try:
+            folder, other = self.rng.choice(self.folders(reader)), quote(self.destination(reader))
+            # imaplib raises for a folder that the server has opened read-only, as it should.
+            with contextlib.suppress(reader.readonly):
+                reader.select(quote(folder))
+            reader.is_readonly = True
+            with self.operation("tamper", folder=folder):
+                reader.uid("FETCH", "*", "(BODY[HEADER])")
+                reader.uid("STORE", "1:*", "FLAGS", "(\\Deleted tampered)")
+                reader.uid("MOVE", "1:*", other)
+                reader.uid("COPY", "1:*", other)
+                reader.expunge()
+                reader.close()
+                reader.append(other, "", "", messages.compose(self.new_token()))
+                reader.rename(quote(folder), "tampered")
+                reader.create("tampered/child")
+                reader.delete(quote(folder))
+        finally:
+            reader.shutdown()
+
     def sender(self, submission: bool) -> str:
         """The address from which this user gets mail."""
         return str(self.account.address) if submission else "sender@foreign.test"
@@ -270,7 +307,7 @@ class User:
     def send(self, content: bytes, kind: str, submission: bool) -> None:
         """Send a message to this user. Each 250 counts as one message, also for content that was sent before."""
         address, token = self.account.address, messages.token_in(content)
-        with contextlib.closing(self.account.open(lambda account: account.smtp(submission))) as smtp:
+        with contextlib.closing(self.device().open(lambda account: account.smtp(submission))) as smtp:
             if smtp.mail(self.sender(submission))[0] != 250 or smtp.rcpt(address)[0] != 250:
                 raise Refused("sender or recipient")
             with self.operation(
@@ -312,6 +349,7 @@ class User:
             self.subscribe: 4,
             self.pop3: 3,
             self.sieve: 5,
+            self.tamper: 4 if self.members else 0,
             lambda imap: self.transfer(imap, "copy"): 9,
             lambda imap: self.transfer(imap, "move"): 14,
         }
@@ -321,7 +359,7 @@ class User:
                 self.drop_session(number)
             try:
                 if number not in self.sessions:
-                    self.sessions[number] = self.account.open(Imap)
+                    self.sessions[number] = self.login_of(number).open(Imap)
                 self.rng.choices(list(weights), list(weights.values()))[0](self.sessions[number])
             except ERRORS as error:
                 now = time.time()

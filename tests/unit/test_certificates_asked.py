@@ -38,6 +38,7 @@ NOT_ASKED = {
     "site_status",
     "site_tunnel",
     "ldap_proxy",
+    "webmail_submission",
     "vxlan",  # no TLS
     "site_agent",
     "site_lmtp",
@@ -46,6 +47,7 @@ NOT_ASKED = {
     "witness_peer",  # optional; the node's own certificate
     "https",  # optional; role acme verifies these certificates, and has alerts for them
     "password_page",  # optional; it reads the certificate of imaps again whenever that changes
+    "webmail",  # optional; the same certificate, with a hook that reloads it
     "valkey",
     "valkey_sentinel",  # optional; the node's own certificate
     "node_exporter",
@@ -53,6 +55,7 @@ NOT_ASKED = {
     "prometheus",
     "alertmanager",
     "alertmanager_cluster",  # optional; the monitors verify these certificates whenever they connect
+    "help_desk",
     "replicator_copies",
     "replicator_questions",
     "replicator_backups",

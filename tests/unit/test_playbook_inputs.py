@@ -32,6 +32,7 @@ def code_of(name):
     roles = {word for word in re.findall(r"(?:name|role): (\w+)", playbook) if word in ROLES}
     files = [
         *(ROOT / "playbooks/group_vars").rglob("*.yml"),
+        *(ROOT / "playbooks" / path for path in re.findall(r"include_tasks: (tasks/help-desk\S+)", playbook)),
         *(path for role in roles for path in (ROOT / "roles" / role / "tasks").rglob("*.yml")),
     ]
     return re.sub(r"(?m)^ *#.*$", "", "\n".join([playbook, *map(text_of, files)]))

@@ -10,6 +10,7 @@ VARIABLES = {
     "{{ __certificates_dir }}": "/etc/ha-mail/tls",
     "{{ __dns_check_key_file }}": "/etc/ha-mail/dns-check-spamhaus.key",
     "{{ __monitoring_directory }}": "/etc/ha-mail/monitoring",
+    "{{ __webmail_directory }}": "/etc/ha-mail/webmail",
 }
 
 

@@ -112,6 +112,7 @@ def test_documentation_invalidates_only_the_parts_that_read_it():
         "docs/operations.md": {"operations-manual"},
         "roles/upgrade/README.md": {"upgrade-failures"},
         "roles/firewall_pair/README.md": {"firewalls-simulated"},
+        "docs/help-desk.md": {"help-desk", "help-desk-site", "help-desk-backups", "shared-mailboxes", "webmail"},
         "docs/first-site.md": {"playbooks"},
         "docs/extra-settings.md": {"filter-with-daemons"},
         "docs/runbooks.md": {"monitoring-local", "runbooks"},

@@ -28,16 +28,16 @@ def test_the_seed_decides():
 def test_every_kind_is_drawn_and_can_be_injected():
     drawn = {step.fault.kind for steps in rounds(1, 45) for step in steps}
     assert drawn == set(schedule.KINDS)
-    drawn = {step.fault.kind for steps in rounds(1, 175, ONE_SITE) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 185, ONE_SITE) for step in steps}
     assert drawn == set(ONE_SITE) == set(faults.INJECTORS | grey_faults.GREY_INJECTORS)
-    drawn = {step.fault.kind for steps in rounds(1, 110, [*ONE_SITE, *schedule.SITE_KINDS]) for step in steps}
+    drawn = {step.fault.kind for steps in rounds(1, 116, [*ONE_SITE, *schedule.SITE_KINDS]) for step in steps}
     assert drawn >= set(schedule.SITE_KINDS) == set(site_faults.SITE_INJECTORS)
 
 
 def test_a_seed_keeps_its_schedule_on_a_single_site():
     """Seeds are quoted in issues and in tests/parts.yml."""
     later = schedule.CHECKER_KINDS + schedule.LMTP_KINDS + schedule.GREY_KINDS
-    later += schedule.GUARD_KINDS + schedule.RELAY_KINDS
+    later += schedule.GUARD_KINDS + schedule.RELAY_KINDS + schedule.HELP_DESK_KINDS
     kinds = [kind for kind in DEFAULT_LAB if kind not in later]
     schedules = repr([rounds(seed, 60, kinds) for seed in range(5)])
     assert hashlib.sha256(schedules.encode()).hexdigest()[:16] == "292002d61599893f"
@@ -60,7 +60,7 @@ def test_a_repeated_kind_is_dealt_that_often_before_any_comes_again():
 
 def test_monitoring_changes_no_ordinary_round_and_a_remedy_is_alone():
     for seed in range(20):
-        mixed = rounds(seed, 144, ONE_SITE)
+        mixed = rounds(seed, 152, ONE_SITE)
         assert [steps for steps in mixed if steps[0].fault.kind in schedule.KINDS] == rounds(seed)
         assert {len(steps) for steps in mixed for step in steps if step.fault.kind in schedule.REMEDY_KINDS} == {2}
 

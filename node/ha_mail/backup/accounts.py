@@ -127,6 +127,7 @@ def _add_referenced(lists: Lists, now: Lists) -> None:
         for address in (
             entry.get("address", ""),
             entry.get("catch_all", ""),
+            entry.get("alias_of", ""),
             *entry.get("destinations", ()),
             *entry.get("forward", ()),
             *entry.get("send_as", ()),

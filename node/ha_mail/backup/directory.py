@@ -486,8 +486,9 @@ WITH a AS (SELECT * FROM mail.accounts WHERE EVERY OR address IN ADDRESSES OR do
 SELECT json_build_object(
     'system', (SELECT system_identifier::text FROM pg_control_system()),
     'identity', (IDENTITY),
-    'mail_domains', (SELECT coalesce(json_agg(json_build_object('name', name, 'catch_all', coalesce(catch_all, ''), 'enabled', enabled) ORDER BY name), '[]')
-                     FROM mail.domains WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
+    'mail_domains', (SELECT coalesce(json_agg(json_build_object('name', name, 'catch_all', coalesce(catch_all, ''), 'enabled', enabled,
+                                                                'alias_of', coalesce(to_jsonb(d) ->> 'alias_of', '')) ORDER BY name), '[]')
+                     FROM mail.domains d WHERE EVERY OR name IN DOMAINS OR name IN (SELECT domain FROM a UNION SELECT domain FROM l)),
     'mail_accounts', (SELECT coalesce(json_agg(json_build_object(
         'address', address, 'password_hash', password, 'quota', quota_bytes::text, 'seat', seat, 'enabled', enabled, 'keep', keep, 'mailbox', mailbox,
         'password_sources', json_build_object('administrator_password', to_jsonb(a) -> 'administrator_password',
@@ -495,6 +496,7 @@ SELECT json_build_object(
         'forward', ARRAY(SELECT destination FROM mail.account_forwards WHERE account = address ORDER BY 1),
         'send_as', ARRAY(SELECT sender FROM mail.account_senders WHERE account = address ORDER BY 1)) ORDER BY address), '[]') FROM a),
     'mail_aliases', (SELECT coalesce(json_agg(json_build_object(
-        'address', address, 'enabled', enabled,
+        'address', address, 'enabled', enabled, 'writers', coalesce(to_jsonb(l) -> 'writers', '[]'),
+        'members_send_as', coalesce(to_jsonb(l) -> 'members_send_as', 'true'),
         'destinations', ARRAY(SELECT destination FROM mail.alias_destinations WHERE alias = address ORDER BY 1)) ORDER BY address), '[]') FROM l))
 """

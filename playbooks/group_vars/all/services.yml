@@ -27,6 +27,9 @@ mail_cluster_ports:
   login_guard: 10102
   # the page on which users change their password, behind the load balancers
   password_page: 10443
+  # webmail, behind the load balancers; its way to Postfix, only on the node itself
+  webmail: 10444
+  webmail_submission: 10113
   # Dovecot's way to the LDAP servers, only on the node itself
   ldap_proxy: 10389
   # at the seats: where backup hosts fetch copies of mailboxes, and where doveadm on any mailserver finds them
@@ -39,6 +42,8 @@ mail_cluster_ports:
   replicator_backups: 24249
   # between mailservers: copies of what each has in its queue
   queue_journal: 24248
+  # between mailservers: requests of the command ha-mail
+  help_desk: 24253
   # with two sites: the site agents, and their status on the node itself
   site_agent: 24250
   site_status: 10104
@@ -95,7 +100,7 @@ mail_service_catalogue: "{{ __flows_of_administrators + __services | mail.ha.cli
   + (__flows_of_internet_mail if __internet else []) + (__flows_of_two_sites if __two_sites else [])
   + (__flows_of_the_archive if __archived else []) + (__flows_of_the_import if __importing else [])
   + (__flows_of_the_password_page if __password_page else []) + (__flows_of_ldap if __ldap else [])
-  + __flows_of_relays }}"
+  + (__flows_of_webmail if __webmail else []) + __flows_of_relays }}"
 # To any address, because those of a provider change.
 __flows_relay_ports: >-
   {{ (mail_relays | default([], true) | mail.ha.relay_routes).relays | map(attribute='port')
@@ -113,6 +118,11 @@ __flows_of_the_password_page:
      limit: {per_minute: 240, burst: 400}}
   - {name: password page behind the load balancers, from: [loadbalancers], to: [mailservers],
      ports: ["{{ mail_ports.password_page }}"]}
+__flows_of_webmail:
+  - {name: webmail, from: [any], to: [loadbalancers], at: service_vips, ports: ["{{ __webmail_port }}"],
+     limit: {per_minute: 1200, burst: 2000}}
+  - {name: webmail behind the load balancers, from: [loadbalancers], to: [mailservers],
+     ports: ["{{ mail_ports.webmail }}"]}
 __flows_of_ldap:
   - {name: ldap, from: [mailservers], to: [any], ports: ["{{ ldap_port }}"]}
 __flows_of_administrators:
@@ -166,7 +176,8 @@ __flows_of_two_sites: >-
 __flows_far_nodes: "{{ __far_nodes | map(attribute='address') | list }}"
 __flows_far_mailservers: "{{ __far_mailservers | map(attribute='address') | list }}"
 __flows_database_ports: ["{{ mail_ports.etcd_client }}", "{{ mail_ports.postgresql }}"]
-__flows_copy_ports: ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.queue_journal }}"]
+__flows_copy_ports:
+  ["{{ mail_ports.replicator_copies }}", "{{ mail_ports.queue_journal }}", "{{ mail_ports.help_desk }}"]
 __flows_seat_ports: >-
   {{ __seat_endpoints | map(attribute='port') | reject('equalto', mail_ports.lmtp) | list
      + [mail_ports.doveadm, mail_ports.site_lmtp, mail_ports.site_quota] }}
@@ -222,6 +233,7 @@ __flows_of_the_cluster:
      ports: ["{{ mail_ports.gluster }}", "{{ mail_ports.gluster_bricks }}"]}
   - {name: second copies of mailboxes, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.replicator_copies }}"]}
   - {name: copies of accepted mail, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.queue_journal }}"]}
+  - {name: help desk, from: [mailservers], to: [mailservers], ports: ["{{ mail_ports.help_desk }}"]}
   - {name: administration of mailboxes, from: [backups, mailservers], to: [mailservers], ports: ["{{ mail_ports.doveadm }}"]}
   - {name: state of mailboxes, from: [backups], to: [mailservers], ports: ["{{ mail_ports.replicator_backups }}"]}
   - {name: directory, from: [mailservers, databases, monitors, backups], to: [databases], ports: ["{{ mail_ports.postgresql }}"]}

@@ -26,6 +26,7 @@ __settable:
   valkey_admin_password: all
   valkey_backup_password: all
   valkey_client_password: all
+  webmail_secret: all
   # Older inventories set it. A site that has another port for clients, or does without one, says so in mail_further_services and mail_services_off.
   haproxy_services: loadbalancers
   # Depends on the address from which other servers see a node's mail, which a firewall outside of this project may translate.

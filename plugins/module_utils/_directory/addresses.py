@@ -7,10 +7,10 @@ over lists start each sentence with the place (``mail_accounts[3]``) and the val
 
 Shapes of the lists (keys with ``?`` are optional)::
 
-    domains   [{name, catch_all?, enabled?, senders?, state?}]
+    domains   [{name, catch_all?, alias_of?, enabled?, senders?, state?}]
     accounts  [{address, password?, password_hash?, quota?, seat?, forward?, keep?, send_as?, renamed_from?, keep_old_address?, mailbox?, enabled?,
-                state?}]
-    aliases   [{address, destinations?, enabled?, state?}]
+                members?, state?}]
+    aliases   [{address, destinations?, writers?, members_send_as?, enabled?, state?}]
 """
 
 from __future__ import annotations
@@ -38,14 +38,15 @@ _UNITS = {'': 1, 'k': 1024, 'm': 1024 ** 2, 'g': 1024 ** 3, 't': 1024 ** 4}
 # As `mailbox` of an account: the one that the address had before.
 PREVIOUS = 'previous'
 
-DOMAIN_KEYS = ('name', 'catch_all', 'enabled', 'senders', 'state')
+DOMAIN_KEYS = ('name', 'catch_all', 'enabled', 'senders', 'alias_of', 'state')
 ACCOUNT_KEYS = ('address', 'password', 'password_hash', 'quota', 'seat', 'forward', 'keep', 'send_as', 'renamed_from', 'keep_old_address',
-                'mailbox', 'enabled', 'state')
+                'mailbox', 'members', 'enabled', 'state')
 # Only in the lists of a restore.
 RESTORED_KEY = 'password_sources'
 # Half of virtual_alias_expansion_limit (role postfix), which counts the members of nested aliases too.
 MAX_DESTINATIONS = 10_000
-ALIAS_KEYS = ('address', 'destinations', 'enabled', 'state')
+ALIAS_KEYS = ('address', 'destinations', 'writers', 'members_send_as', 'enabled', 'state')
+MEMBER_KEYS = ('address', 'rights', 'send')
 
 
 # ---- single values -------------------------------------------------------------------------------------------------------
@@ -161,7 +162,59 @@ def check_account_options(entry):
             errors.append(f"{key} holds the account's own address; take it out" + (' (`keep: true` keeps the mail here too)' if key == 'forward' else ''))
     if not isinstance(entry.get('keep', True), (bool, type(None))):
         errors.append(f"keep must be true or false, found {entry['keep']!r}")
+    return errors + _check_members(entry)
+
+
+def _check_members(entry):
+    members = entry.get('members')
+    if members is None:
+        return []
+    if not isinstance(members, list) or not all(isinstance(member, dict) for member in members):
+        return [f'members must be a list of mappings, found {members!r}; '
+                'write members: [{address: anna@example.org, rights: full}]']
+    errors = []
+    for member in members:
+        address = member.get('address')
+        errors += [f'members: {sentence}' for sentence in check_address(address)]
+        errors += [f"member {address}: unknown key {key}; known are {', '.join(MEMBER_KEYS)}"
+                   for key in member if key not in MEMBER_KEYS]
+        if member.get('rights') not in (None, 'read', 'full'):
+            errors.append(f"member {address}: rights must be read or full, found {member['rights']!r}")
+        if not isinstance(member.get('send'), (bool, type(None))):
+            errors.append(f"member {address}: send must be true or false, found {member['send']!r}")
+        if address == entry.get('address'):
+            errors.append("members holds the account's own address; take it out")
+    return errors or [f'member {twice!r} is there twice; keep one'
+                      for twice in _repeated([member['address'] for member in members])]
+
+
+def check_list_options(entry):
+    """Check who may write to an alias (``writers``) and whether its members may send as it (``members_send_as``).
+
+    :param entry: the alias; keys that are missing or None are fine
+    :returns: list of sentences
+    """
+    writers, errors = entry.get('writers'), []
+    if not isinstance(writers, (list, type(None))):
+        return [f'writers must be a list, found {writers!r}; write writers: [members, anna@example.org, example.org]']
+    for writer in writers or []:
+        if writer != 'members' and check_destination(writer) and check_domain(writer):
+            errors.append(f'writers: found {writer!r}, expected an address, a domain without "@", or the word members')
+    if not isinstance(entry.get('members_send_as'), (bool, type(None))):
+        errors.append(f"members_send_as must be true or false, found {entry['members_send_as']!r}")
     return errors
+
+
+def check_alias_of(entry):
+    """Check the domain whose addresses a domain repeats (``alias_of``).
+
+    :returns: list of sentences
+    """
+    if entry.get('alias_of') in (None, ''):
+        return []
+    if entry['alias_of'] == entry.get('name'):
+        return ['alias_of is the domain itself; name another one, or take the key out']
+    return [f'alias_of {sentence}' for sentence in check_domain(entry['alias_of'])]
 
 
 def check_account_move(entry):
@@ -216,9 +269,14 @@ def check_domains(domains):
     :returns: list of sentences
     """
     errors, entries = _entries(domains, 'mail_domains', 'name', DOMAIN_KEYS, check_domain)
+    names = _present(domains, 'name')
     for place, entry in entries:
         if entry.get('catch_all'):
             errors += [f'{place}: catch_all {sentence}' for sentence in check_destination(entry['catch_all'])]
+        wrong = check_alias_of(entry)
+        errors += [f'{place}: {sentence}' for sentence in wrong]
+        if entry.get('alias_of') and not wrong and entry.get('state', 'present') == 'present' and entry['alias_of'] not in names:
+            errors.append(f"{place}: alias_of {entry['alias_of']!r} is not in mail_domains; add it there, or correct it")
     return errors
 
 
@@ -274,8 +332,9 @@ def check_aliases(aliases, accounts, domains):
             continue
         if not check_address(entry['address']) and domain_of(entry['address']) not in names:
             errors.append(_unknown_domain(place, entry['address']))
+        errors += [f'{place}: {sentence}' for sentence in check_list_options(entry)]
         destinations = entry.get('destinations')
-        if 'destinations' not in entry and 'enabled' in entry:
+        if 'destinations' not in entry and entry.keys() & {'enabled', 'writers', 'members_send_as'}:
             # It keeps those that it has. The plan refuses an alias that does not exist, and checks its routes.
             usable[entry['address']] = []
             continue
@@ -298,9 +357,11 @@ def check_aliases(aliases, accounts, domains):
         if isinstance(entry.get('name'), str) and entry.get('state', 'present') == 'present':
             catch_all = entry.get('catch_all')
             catch_alls[entry['name']] = catch_all if catch_all and not check_destination(catch_all) else None
+    originals = {entry['name']: entry['alias_of'] for entry in _dicts(domains)
+                 if isinstance(entry.get('name'), str) and entry.get('alias_of') and not check_alias_of(entry)}
     forwards = {entry['address']: (entry['forward'], entry.get('keep') is not False) for entry in _dicts(accounts)
                 if entry.get('address') in mailboxes and entry.get('forward') and not check_account_options(entry)}
-    return errors + check_routes(catch_alls, mailboxes, usable, forwards)
+    return errors + check_routes(catch_alls, mailboxes, usable, forwards, originals)
 
 
 def check_directory(domains, accounts, aliases, seats=None):
@@ -311,13 +372,14 @@ def check_directory(domains, accounts, aliases, seats=None):
     return check_domains(domains) + check_accounts(accounts, domains, seats) + check_aliases(aliases, accounts, domains)
 
 
-def check_routes(domains, accounts, aliases, forwards=None):
+def check_routes(domains, accounts, aliases, forwards=None, originals=None):
     """Check how addresses lead to each other; used over the inventory and over the directory's future state.
 
     :param domains: ``{name: catch_all or None}`` of well-formed values
     :param accounts: collection of account addresses
     :param aliases: ``{address: [destination, ...]}`` of well-formed values
     :param forwards: ``{account: ([destination, ...], whether the mail stays too)}`` of well-formed values
+    :param originals: ``{alias domain: the domain whose addresses it has}``
     :returns: list of sentences: an alias that shadows an account, a loop, a destination of ours that does not exist
     """
     errors = []
@@ -337,7 +399,11 @@ def check_routes(domains, accounts, aliases, forwards=None):
                 return aliases[candidate]
         if domain_of(address) not in domains:
             return []
-        catch_all = domains[domain_of(address)]
+        original = (originals or {}).get(domain_of(address))
+        mirrored = f"{without_subaddress(address).rpartition('@')[0]}@{original}"
+        if original and (mirrored in accounts or mirrored in aliases):
+            return [mirrored]
+        catch_all = domains[domain_of(address)] or domains.get(original)
         return [catch_all] if catch_all else None
 
     starts = [(f'alias {address}', address, aliases[address]) for address in sorted(aliases) if address not in accounts]

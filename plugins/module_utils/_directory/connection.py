@@ -21,6 +21,7 @@ else:
     PSYCOPG2_IMPORT_ERROR = None
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import (
+    app_passwords,
     directory,
     directory_moves,
     imported_fields,
@@ -28,6 +29,7 @@ from ansible_collections.mail.ha.plugins.module_utils._directory import (
     passwords,
     pausing,
     revocations,
+    sharing,
     spelling,
 )
 
@@ -265,6 +267,7 @@ def read_state(cursor, with_passwords_of=(), *, only_those=False):
                    'JOIN mail.alias_destinations t ON t.alias = l.address GROUP BY l.address')
     state['aliases'] = {address: {'destinations': destinations, **({} if enabled else {'enabled': False}), **({'login': True} if login else {})}
                         for address, enabled, login, destinations in cursor.fetchall()}
+    sharing.read(cursor, state)
     if not revocations.is_supported(cursor):
         return {**state, 'old_schema': True}
     cursor.execute('SELECT address, to_jsonb(a) FROM mail.aliases a WHERE imported_fields IS NOT NULL')
@@ -310,6 +313,8 @@ def converge(options, wanted, check_mode, pause=None, keep_mailbox=None, *, repl
                 cursor.execute('SET LOCAL mail.keep_days = %s', (str(keep_mailbox),))
             apply(cursor, changes)
             revoked = revocations.needed(wanted.get('accounts') or [], changes, disturbed, is_paused=bool(pause))
+            if not state.get(sharing.UNSUPPORTED):
+                app_passwords.delete_all(cursor, list(revocations.reset(wanted.get('accounts') or [], changes)))
             # Without a pause, run() warns of disturbed accounts.
             _revoke(cursor, state, revoked, pause, None if disturbed and pause is None else warn)
             if disturbed and pause:

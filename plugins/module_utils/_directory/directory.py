@@ -13,7 +13,7 @@ The state of the directory::
 
 ``password`` may be None for accounts that are not to be changed: hashes are read only where they are needed. ``forward``,
 ``keep``, ``send_as`` and an alias's ``enabled`` and ``login`` are there only where they are set, for most have none of them.
-So are the keys of password_sources.py and imported_fields.py. A directory without migration 014 has ``old_schema``.
+So are the keys of password_sources.py, imported_fields.py and sharing.py. A directory without migration 014 has ``old_schema``.
 """
 
 from __future__ import annotations
@@ -21,7 +21,15 @@ from __future__ import annotations
 import collections
 import copy
 
-from ansible_collections.mail.ha.plugins.module_utils._directory import addresses, directory_moves, imported_fields, password_sources, passwords, probe_accounts
+from ansible_collections.mail.ha.plugins.module_utils._directory import (
+    addresses,
+    directory_moves,
+    imported_fields,
+    password_sources,
+    passwords,
+    probe_accounts,
+    sharing,
+)
 
 DEFAULT_QUOTA = '1GB'
 KINDS = ('domains', 'accounts', 'aliases')
@@ -52,7 +60,8 @@ def with_defaults(wanted):
 
     def complete(kind, entry):
         named = {key: value for key, value in entry.items() if value is not None}
-        return {**defaults[kind], **named, imported_fields.DEFAULTED: sorted(defaults[kind].keys() - named.keys())}
+        defaulted = sorted(defaults[kind].keys() - named.keys())
+        return {**defaults[kind], **sharing.DEFAULTS[kind], **named, imported_fields.DEFAULTED: defaulted}
 
     return {kind: [complete(kind, entry) for entry in wanted.get(kind) or []] for kind in KINDS}
 
@@ -82,12 +91,14 @@ def plan(current, wanted, scheme=passwords.DEFAULT_SCHEME, cost=None, update_pas
     coming = {kind: [entry for entry in wanted.get(kind) or [] if entry.get('state') != 'absent'] for kind in KINDS}
     base = copy.deepcopy(current)
     renamed, errors = directory_moves.rename(base, coming['accounts'])
+    sharing.follow_renames(base, renamed)
     after = copy.deepcopy(base)
     directory_moves.redirect(after, renamed, coming['accounts'])
 
     for kind in ('aliases', 'accounts'):
         for entry in leaving[kind]:
             after[kind].pop(entry['address'], None)
+    sharing.drop_removed_members(after)
     for entry in coming['domains']:
         errors += _set_domain(after, entry)
     load = _seat_load(after)
@@ -101,6 +112,7 @@ def plan(current, wanted, scheme=passwords.DEFAULT_SCHEME, cost=None, update_pas
         # A change may not bring a new problem; one that was there before is not held against it.
         before_errors = set(_route_errors(current))
         errors += [sentence for sentence in _route_errors(after) if sentence not in before_errors]
+        errors += sharing.errors(after)
     return _changes(base, after, renamed), errors
 
 
@@ -109,7 +121,8 @@ def _route_errors(state):
                                   state['accounts'],
                                   {address: alias['destinations'] for address, alias in state['aliases'].items()},
                                   {address: (account['forward'], account.get('keep', True))
-                                   for address, account in state['accounts'].items() if account.get('forward')})
+                                   for address, account in state['accounts'].items() if account.get('forward')},
+                                  {name: domain.get('alias_of') for name, domain in state['domains'].items()})
 
 
 def _given(entry, key, otherwise):
@@ -119,12 +132,14 @@ def _given(entry, key, otherwise):
 def _set_domain(state, entry):
     name = entry['name']
     errors = [f'domain {sentence}' for sentence in addresses.check_domain(name)]
+    errors += [f'domain {name}: {sentence}' for sentence in addresses.check_alias_of(entry)]
     if entry.get('catch_all'):
         errors += [f'domain {name}: catch_all {sentence}' for sentence in addresses.check_destination(entry['catch_all'])]
     if not errors:
         old = state['domains'].get(name, {'catch_all': None, 'enabled': True})
         state['domains'][name] = {'catch_all': _given(entry, 'catch_all', old['catch_all']) or None,
-                                  'enabled': _given(entry, 'enabled', old['enabled'])}
+                                  'enabled': _given(entry, 'enabled', old['enabled']),
+                                  **sharing.updated('domains', old, entry)}
     return errors
 
 
@@ -188,7 +203,8 @@ def _with_options(account, entry):
                'send_as': sorted(_given(entry, 'send_as', account.get('send_as', [])))}
     if not options['forward']:
         options['keep'] = True  # the mail has no other place
-    kept = {key: value for key, value in account.items() if key not in options}
+    kept = {key: value for key, value in account.items() if key not in (*options, 'members')}
+    kept |= sharing.updated('accounts', account, entry)
     return {**kept, **{key: value for key, value in options.items() if value != (key == 'keep' or [])}}
 
 
@@ -242,9 +258,11 @@ def _set_alias(state, entry):
                for twice in sorted(value for value, count in collections.Counter(destinations).items() if count > 1)]
     if address in destinations:
         errors.append(f'alias {address} leads to itself; take that destination out')
+    errors += [f'alias {address}: {sentence}' for sentence in addresses.check_list_options(entry)]
     if not errors:
         enabled = _given(entry, 'enabled', old.get('enabled', True))
-        state['aliases'][address] = {'destinations': sorted(destinations), **({} if enabled else {'enabled': False})}
+        state['aliases'][address] = {'destinations': sorted(destinations), **({} if enabled else {'enabled': False}),
+                                     **sharing.updated('aliases', old, entry)}
         if old.get('login') and sorted(destinations) == old['destinations']:
             state['aliases'][address]['login'] = True
         if not state.get('old_schema'):
@@ -263,6 +281,7 @@ def _remove_domain(state, name, force):
         for address in inner:
             del state[kind][address]
     del state['domains'][name]
+    sharing.drop_removed_members(state)
     return []
 
 
@@ -323,7 +342,8 @@ def statements(change):
     if change['kind'] == 'domain':
         return [('INSERT INTO mail.domains (name, catch_all, enabled) VALUES (%s, %s, %s) ON CONFLICT (name) DO UPDATE '
                  'SET catch_all = excluded.catch_all, enabled = excluded.enabled',
-                 (name, after['catch_all'], after['enabled']))]
+                 (name, after['catch_all'], after['enabled'])),
+                *sharing.statements(change)]
     if change.get('renamed_from'):
         return [('UPDATE mail.accounts SET address = %s WHERE address = %s', (name, change['renamed_from']))]
     if change['kind'] == 'account':
@@ -334,6 +354,7 @@ def statements(change):
                  (name, after['password'], after['quota_bytes'], after['seat'], after['enabled'], after.get('keep', True), after.get('mailbox'))),
                 *password_sources.statements(name, change['before'] or {}, after),
                 *imported_fields.statements(change),
+                *sharing.statements(change),
                 *(_list_statements('mail.account_forwards', 'account', 'destination', name, after.get('forward', []))
                   if change['before'] or after.get('forward') else []),
                 *(_list_statements('mail.account_senders', 'account', 'sender', name, after.get('send_as', []))
@@ -341,6 +362,7 @@ def statements(change):
     return [('INSERT INTO mail.aliases (address, enabled, login) VALUES (%s, %s, %s) ON CONFLICT (address) DO UPDATE '
              'SET enabled = excluded.enabled, login = excluded.login', (name, after.get('enabled', True), after.get('login', False))),
             *imported_fields.statements(change),
+            *sharing.statements(change),
             *_list_statements('mail.alias_destinations', 'alias', 'destination', name, after['destinations'])]
 
 

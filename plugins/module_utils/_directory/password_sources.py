@@ -19,6 +19,11 @@ Account = dict[str, Any]
 ADMINISTRATOR, IMPORTED = KEYS = ('administrator_password', 'imported_password')
 # No password matches it. The id of the LDAP entry follows, in hexadecimal digits.
 LDAP_PREFIX = '{CRYPT}*ldap*'
+# For a hash that is not the inventory's, and an address.
+REPLACE = (
+    'UPDATE mail.accounts SET password = %s, administrator_password = coalesce(administrator_password, password) '
+    'WHERE address = %s'
+)
 
 
 def is_from_ldap(stored: str | None) -> bool:

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from ansible_collections.mail.ha.plugins.module_utils._directory import identity, schema
 
 DATABASE, STAGING = 'mail', 'mail_restoring'
-ROLES = ('mail_reader', 'mail_writer')
+ROLES = ('mail_reader', 'mail_writer', 'mail_webmail')
 LOAD_SECONDS = 3600
 
 

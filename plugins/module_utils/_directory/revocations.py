@@ -17,19 +17,26 @@ def needed(accounts: Entries, changes: Entries, disturbed: Entries, *, is_paused
 
     :param accounts: the entries that led to the changes
     """
-    entries = {entry['address']: entry for entry in accounts}
     found, old_addresses = {}, {}
     for account in disturbed:
         old_addresses[account['new_address']] = account['address']
         if not account['seat'] or account['new_address'] != account['address']:
             found[account['address']] = None if is_paused else account['mailbox']
+    for name, mailbox in reset(accounts, changes).items():
+        found[old_addresses.get(name, name)] = mailbox
+    return found
+
+
+def reset(accounts: Entries, changes: Entries) -> dict[str, str]:
+    """``{address after the changes: mailbox}`` of the accounts that get another password."""
+    entries, found = {entry['address']: entry for entry in accounts}, {}
     for change in changes:
         name, before, after = change['name'], change['before'], change['after']
         if not before or not after or before.get('password') == after.get('password') or entries[name].get('probe'):
             continue
         is_rehash = passwords.verify(entries[name].get('password'), before['password'])
         if not is_rehash:
-            found[old_addresses.get(name, name)] = before.get('mailbox') or directory_moves.usual_mailbox(name)
+            found[name] = before.get('mailbox') or directory_moves.usual_mailbox(name)
     return found
 
 

@@ -50,6 +50,6 @@ def canonical(value: Any) -> Any:
     if isinstance(value, list):
         return [canonical(item) for item in value]
     if isinstance(value, Mapping):
-        respelled = (*ADDRESS_KEYS, 'name', 'sender', 'senders')
+        respelled = (*ADDRESS_KEYS, 'alias_of', 'members', 'name', 'sender', 'senders', 'writers')
         return {key: canonical(item) if key in respelled else item for key, item in value.items()}
     return address(value)

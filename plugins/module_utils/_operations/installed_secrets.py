@@ -64,6 +64,7 @@ SOURCES = (
     Source('valkey_admin', 'mailservers', 'ha-mail/valkey.conf', _match(r'^user default on #(\w+)'), 'sha256'),
     Source('valkey_client', 'mailservers', 'ha-mail/valkey.conf', _match(r'^user rspamd on #(\w+)'), 'sha256'),
     Source('valkey_backup', 'mailservers', 'ha-mail/valkey.conf', _match(r'^user backup on #(\w+)'), 'sha256'),
+    Source('webmail', 'mailservers', 'ha-mail/webmail/pg_service.conf', _match('^password=(.+)')),
     Source('monitoring', 'monitors', 'ha-mail/monitoring/password'),
     Source('prober', 'monitors', 'ha-mail/prober.json', _field('password')),
     Source('directory_writer', 'backups', 'ha-mail/backup/pg_service.conf', _match('=mail_writer\npassword=(.+)')),

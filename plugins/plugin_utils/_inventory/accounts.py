@@ -28,7 +28,7 @@ LISTS = ('mail_domains', 'mail_accounts', 'mail_aliases')
 POSTMASTER, EXPECTED = 'mail_postmaster', 'mail_expected_accounts'
 _KNOWN = dict(zip(LISTS, (addresses.DOMAIN_KEYS, addresses.ACCOUNT_KEYS, addresses.ALIAS_KEYS), strict=True))
 # Keys with an address, or a list of them.
-_ADDRESSES = ('address', 'catch_all', 'destinations', 'send_as', 'forward', 'renamed_from')
+_ADDRESSES = ('address', 'catch_all', 'destinations', 'send_as', 'forward', 'renamed_from', 'writers')
 
 # "Anna Meier <anna@example.org>" and "mailto:anna@example.org", as programs copy them.
 _WRAPPED = re.compile(r'(?:[^<>]*<)?\s*(?:mailto:)?([^<>\s,;]+@[^<>\s,;]+?)\s*>?', re.IGNORECASE)

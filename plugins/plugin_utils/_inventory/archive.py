@@ -24,7 +24,7 @@ LEAST_SPOOL_MB = 1
 _PERIOD = re.compile(r'[1-9][0-9]{0,4} *(d|days?|y|years?)', re.IGNORECASE)
 _LOCATION = re.compile(r'(?:\w[\w.-]*@)?(\[[0-9a-fA-F:]+\]|\w[\w.-]*):(?!//|:)[\w./-]+|/[\w./-]+', re.ASCII)
 _KEY = re.compile(r'(ssh|ecdsa|sk)-[\w@.-]+ [A-Za-z0-9+/=]{60,}( .*)?')
-_AUDITOR = re.compile(r'\w[\w.@-]{0,63}', re.ASCII)
+_USER_NAME = re.compile(r'\w[\w.@-]{0,63}', re.ASCII)
 
 
 def check_archive(values: Values, backups: Iterable[str], protected: Mapping[str, Iterable[str]]) -> list[Finding]:
@@ -38,7 +38,8 @@ def check_archive(values: Values, backups: Iterable[str], protected: Mapping[str
     if not as_bool(given.get('enabled', False)):
         return []
     result = [*_check_host(given, sorted(backups), values, protected), *_check_retention(given.get('retention', {}))]
-    result += [*_check_second_copy(given.get('second_copy', {}), protected), *_check_auditors(given)]
+    result += _check_second_copy(given.get('second_copy', {}), protected)
+    result += check_ssh_users(f'{NAME}.auditors', given.get('auditors', []), 'auditor')
     if ((values.get('mail_objectives') or {}).get('rpo') or {}).get('queue') in (None, objectives.RPO['queue']):
         result.append(
             finding(NAME, 'the site has no queue journal', 'one, which feeds it', 'set mail_objectives.rpo.queue to 0')
@@ -100,14 +101,15 @@ def _check_second_copy(copy: Values, protected: Mapping[str, Iterable[str]]) -> 
         yield finding(f'{place}.host_key', 'it is no SSH key', 'a line of a .pub file', "copy the host's")
 
 
-def _check_auditors(given: Values) -> Iterator[Finding]:
+def check_ssh_users(variable: str, users: Iterable[Values], kind: str) -> Iterator[Finding]:
+    """Check the names and keys of people who get a forced command."""
     keys = set()
-    for auditor in given.get('auditors', []):
-        place, key = f"{NAME}.auditors ({auditor['name']})", str(auditor['key']).strip()
-        if not _AUDITOR.fullmatch(str(auditor['name'])):
+    for user in users:
+        place, key = f"{variable} ({user['name']})", str(user['key']).strip()
+        if not _USER_NAME.fullmatch(str(user['name'])):
             yield finding(place, 'the name is not valid', 'letters, digits and .@_-', 'write it without spaces')
         if not _KEY.fullmatch(key):
             yield finding(place, 'the key is no public SSH key', 'one', 'copy the line of the .pub file')
         elif key.split()[1] in keys:
-            yield finding(place, 'another auditor has this key', 'one for each, for the audit trail', 'replace it')
+            yield finding(place, f'another {kind} has this key', 'one for each, for the audit trail', 'replace it')
         keys.update(key.split()[1:2])

@@ -155,10 +155,14 @@ def _check_import(given: Values, values: Values, backups: list[str]) -> Iterator
     )
 
 
-def _check_page(given: Values, values: Values) -> Iterator[Finding]:
+def taken_ports(values: Values) -> list[int]:
+    """Those of the VIPs that a web page cannot have."""
     taken = [*_USUAL_PORTS, *(int(one['port']) for one in values.get('mail_further_services') or [] if 'port' in one)]
-    taken += [80, 443] if as_bool(values.get('mail_internet', False)) else []
-    port = int(given.get('port', 8443))
+    return taken + ([80, 443] if as_bool(values.get('mail_internet', False)) else [])
+
+
+def _check_page(given: Values, values: Values) -> Iterator[Finding]:
+    port, taken = int(given.get('port', 8443)), taken_ports(values)
     yield from _broken(
         'mail_password_page',
         {'port': port, **given},

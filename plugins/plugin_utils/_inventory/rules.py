@@ -16,6 +16,7 @@ from ansible_collections.mail.ha.plugins.plugin_utils._inventory import (
     archive as inventory_archive,
     moving_in as inventory_moving_in,
     backups as inventory_backups,
+    daily_work as inventory_daily_work,
     extra_settings as inventory_extra_settings,
     firewall as inventory_firewall,
     host_order as inventory_host_order,
@@ -154,6 +155,7 @@ def check_inventory(data):
     result += inventory_backups.check_backups(values.get('mail_backups'), protected)
     result += inventory_archive.check_archive(values, set(groups.get('backups', [])) - holding, protected)
     result += inventory_moving_in.check_moving_in(values, set(groups.get('backups', [])) - holding)
+    result += inventory_daily_work.check_daily_work(values)
     if not two_sites:
         result += backup_promises.check_objective(((values.get('mail_objectives') or {}).get('rpo') or {}).get('site'), values.get('mail_backups'),
                                                   set(groups.get('backups', [])) - holding)

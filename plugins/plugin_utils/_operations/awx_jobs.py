@@ -120,6 +120,7 @@ def survey(options: t.Mapping[str, Arguments]) -> Arguments:
 
 
 def _question(name: str, option: Arguments) -> Arguments:
+    kind = "password" if option.get("no_log") else _QUESTIONS[option["type"]]
     choices = ["true", "false"] if option["type"] == "bool" else option.get("choices")
     words = re.sub(r"\b[A-Z]\(([^()]*)\)", r"\1", option["description"].strip())
     return {
@@ -129,6 +130,6 @@ def _question(name: str, option: Arguments) -> Arguments:
         else words,
         "variable": name,
         "required": option.get("required", False),
-        "type": "multiplechoice" if choices else _QUESTIONS[option["type"]],
+        "type": "multiplechoice" if choices else kind,
         **({"choices": choices} if choices else {}),
     }

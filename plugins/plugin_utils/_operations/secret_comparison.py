@@ -51,6 +51,7 @@ VARIABLES = {
     'valkey_admin': 'valkey_admin_password',
     'valkey_backup': 'valkey_backup_password',
     'valkey_client': 'valkey_client_password',
+    'webmail': 'webmail_secret',
 }
 
 

@@ -22,6 +22,8 @@ ADVICE = {
     'subject': 'A message that was refused never got as far as its subject: search for the sender or for the recipient.',
     'message_id': 'The Message-ID is in the headers of the message, as its sender has it; a queue id is found too.',
 }
+# How a search is widened: more messages, an earlier start, all lines.
+PLAYBOOK_OPTIONS = ('-e limit=', '-e "since=\'7 days ago\'"', '-e trace_message_format=json')
 NOWHERE = (
     "If it is in no log at all, it never came here. Then only the sender's server knows more: its log or its bounce names the server that it tried. "
     'Look whether that is one of ours (MX record of the domain), and whether the firewall lets it in.'
@@ -42,6 +44,7 @@ def screen(
     search: t.Mapping[str, t.Any],
     searched: t.Mapping[str, t.Mapping[str, t.Any]],
     missing: t.Mapping[str, str],
+    options: tuple[str, str, str] = PLAYBOOK_OPTIONS,
 ) -> str:
     """All that was found, or what was searched and what else to try.
 
@@ -60,12 +63,12 @@ def screen(
         count = len(stories[:limit])
         lines = [f"{count} {'message' if count == 1 else 'messages'} with {asked} {where}, the latest first:"]
         for story in stories[:limit]:
-            lines += ['', *_story(story)]
+            lines += ['', *_story(story, options[2])]
         if more:
             lines += [
                 '',
                 f'There are more; these are the latest {count}. Add a word (sender, recipient, subject, message_id), or ask for more with '
-                f'-e limit={5 * limit}.',
+                f'{options[0]}{5 * limit}.',
             ]
     else:
         lines = [f'No message with {asked} {where}.']
@@ -87,13 +90,13 @@ def screen(
             '',
             'What else to try:',
             *(f'- {ADVICE[name]}' for name in words),
-            "- A longer time: -e \"since='7 days ago'\".",
+            f'- A longer time: {options[1]}.',
             f'- {NOWHERE}',
         ]
     return '\n'.join(lines)
 
 
-def _story(story: Story) -> list[str]:
+def _story(story: Story, json_option: str) -> list[str]:
     size = (
         ''
         if story.size is None
@@ -115,7 +118,7 @@ def _story(story: Story) -> list[str]:
     told = _events(story)
     lines += [f'    {text}' for text in told[:MOST_EVENTS]]
     if len(told) > MOST_EVENTS:
-        lines.append(f'    ... and {len(told) - MOST_EVENTS} more lines (-e trace_message_format=json has all of them)')
+        lines.append(f'    ... and {len(told) - MOST_EVENTS} more lines ({json_option} has all of them)')
     return lines
 
 

@@ -14,4 +14,5 @@ directory_timeout: 60
 directory_removed_mailbox_days: 30
 directory_adopt_stores: ""
 directory_reader_previous_password: ''
+directory_webmail_password: ""
 directory_spare_password: ''

@@ -59,6 +59,11 @@ argument_specs:
         no_log: true
         default: ''
         description: During a rotation, the password of the login mail_reader_spare, which has the same rights.
+      directory_webmail_password:
+        type: str
+        default: ""
+        no_log: true
+        description: Password of the database role mail_webmail, which owns the schema webmail. Empty without webmail.
       directory_writer_password:
         type: str
         required: true

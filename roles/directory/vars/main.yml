@@ -2,7 +2,14 @@ __directory_files: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/mig
 __directory_migrations: >-
   {{ dict(__directory_files | map('basename') | zip(query('ansible.builtin.file', *__directory_files, rstrip=false))) }}
 # Messages in English, because the modules recognise PostgreSQL's warning about a replica that did not confirm.
-__directory_roles: "{{ __directory_logins + ([__directory_spare] if directory_spare_password else []) }}"
+__directory_roles: >-
+  {{ __directory_logins + ([__directory_spare] if directory_spare_password else [])
+     + ([__directory_webmail] if directory_webmail_password else []) }}
+__directory_webmail:
+  name: mail_webmail
+  password: "{{ directory_webmail_password }}"
+  connection_limit: 20
+  settings: {idle_in_transaction_session_timeout: 10s, search_path: webmail, statement_timeout: 10s}
 __directory_spare: >-
   {{ __directory_logins[0] | combine({'name': 'mail_reader_spare', 'password': directory_spare_password,
                                       'member_of': 'mail_reader'}) }}

@@ -28,6 +28,7 @@ dovecot_special_folders:
   - {name: Junk, use: Junk}
   - {name: Trash, use: Trash}
   - {name: Archive, use: Archive}
+dovecot_quota_warnings: [80, 95]
 dovecot_deleted_days: 14
 dovecot_deleted_folder: Recently deleted
 dovecot_deleted_limit_mb: 0

@@ -164,6 +164,11 @@ argument_specs:
             required: true
             choices: [Drafts, Sent, Junk, Trash, Archive]
             description: Special use, without the backslash.
+      dovecot_quota_warnings:
+        type: list
+        elements: int
+        default: [80, 95]
+        description: Percentages of the quota, from 10 to 100, at which a user gets a warning. An empty list sends none.
       dovecot_deleted_days:
         type: int
         default: 14

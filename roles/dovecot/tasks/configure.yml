@@ -14,7 +14,7 @@
     packages: "{{ dovecot_packages }}"
     # For Dovecot's sockets. Postfix drops its supplementary groups, and may be installed later.
     groups: [{name: postfix}, {name: ha-mail-tls-service}]
-    programs: [delivered-already, end-sessions, sieve-sendmail]
+    programs: [delivered-already, end-sessions, quota-warning, sieve-sendmail]
     files:
       - {path: /etc/dovecot/, template: [directory.conf.j2, backup.conf.j2], mode: '0600', secret: true}
       - {path: /etc/dovecot/, template: replicator.lua.j2, when: "{{ dovecot_replicator_port | int > 0 }}"}
@@ -25,12 +25,14 @@
         mode: '0640'
         secret: true
       - {path: /etc/dovecot/, template: once.sieve.j2}
+      - {path: /etc/dovecot/, src: locked.sieve}
       - path: "{{ __dovecot_sieve_dir }}"
         state: directory
         owner: vmail
         group: vmail
         mode: '0750'
         notify: Reload dovecot
+      - {path: "{{ __dovecot_last_logins }}", state: directory, owner: vmail, group: vmail, mode: '0700'}
       - {path: /etc/ha-mail/disk-full.dovecot.conf, template: disk-full.conf.j2}
       # Not in reload_on, because Dovecot writes to it.
       - path: "{{ __dovecot_junk_spool }}"

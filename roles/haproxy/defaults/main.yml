@@ -33,3 +33,4 @@ haproxy_mta_sts_policy: []
 haproxy_service_name: ''
 haproxy_autoconfig_services: []
 haproxy_password_page_port: 0
+haproxy_webmail_port: 0

@@ -214,6 +214,10 @@ argument_specs:
         type: str
         default: ''
         description: Additional address for haproxy_status_port, for monitoring. Empty means none.
+      haproxy_webmail_port:
+        type: int
+        default: 0
+        description: Port on the VIPs for role webmail; 0 for none.
       haproxy_password_page_port:
         type: int
         default: 0

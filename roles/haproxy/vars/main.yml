@@ -7,3 +7,5 @@ __haproxy_incoming: >-
   {{ haproxy_autoconfig_services | selectattr('protocol', 'in', ['imap', 'pop3']) | sort(attribute='protocol,tls') }}
 __haproxy_outgoing: >-
   {{ haproxy_autoconfig_services | selectattr('protocol', 'equalto', 'submission') | sort(attribute='tls') }}
+# A browser has one connection, and only while it is active.
+__haproxy_webmail_sessions: "{{ haproxy_maxconn | int // 8 if haproxy_webmail_port else 0 }}"

@@ -3,6 +3,7 @@
     state: "{{ __password_page_state | default('present') }}"
     removes: /etc/ha-mail/password-page.json
     packages: "{{ password_page_packages }}"
+    groups: [{name: ha-mail-help-desk}]
     users:
       - {name: ha-mail-password-page, home: /nonexistent, shell: /usr/sbin/nologin}
     programs: [password-page]

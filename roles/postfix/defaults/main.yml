@@ -42,6 +42,7 @@ postfix_dnsbl_sites: []
 postfix_dnsbl_threshold: 1
 postfix_peername_lookup: false
 postfix_client_connection_limit: 50
+postfix_webmail: false
 postfix_hide_submitter: true
 postfix_extra_settings: {}
 postfix_senders: []

@@ -159,6 +159,10 @@ argument_specs:
         type: int
         description: Sessions that one client address (the real one, from the PROXY header) may have open per service and node.
           Half of the processes, so that one client cannot use all of a node.
+      postfix_webmail:
+        type: bool
+        default: false
+        description: Whether role webmail may submit mail, with a login, at a port of the loopback interface.
       postfix_hide_submitter:
         type: bool
         description: Leave the user's own address, TLS and login details out of the Received header of submitted mail. The log has them.

@@ -16,7 +16,9 @@
 - name: Deploy Postfix
   mail.ha.deploy:
     packages: "{{ postfix_packages + (['libsasl2-modules'] if __postfix_relay_logins else []) }}"
-    programs: [check-outbound, check-postfix, check-postfix-settings, lmtp-tunnel, postfix-repeats, postfix-reroute]
+    programs:
+      [check-outbound, check-postfix, check-postfix-settings, list-policy, lmtp-tunnel, postfix-repeats,
+       postfix-reroute]
     files:
       - {path: [/etc/postfix/directory, /etc/systemd/system/postfix.service.d], state: directory}
       # libpq reads it for each new connection of proxymap, and refuses it if anyone but its owner can read it.
@@ -39,10 +41,14 @@
       - {path: /etc/ha-mail/tls/reload.d/postfix, src: reload-hook, mode: '0755'}
       - {path: /etc/systemd/system/postfix.service.d/ha-mail.conf, src: unit.conf}
       - {path: /etc/systemd/system/, src: [ha-mail-repeats.socket, ha-mail-repeats.service]}
-      - {path: /etc/systemd/system/, template: ha-mail-lmtp-tunnel.service.j2}
+      - {path: /etc/systemd/system/, src: ha-mail-list-policy.socket}
+      - {path: /etc/systemd/system/, template: [ha-mail-list-policy.service.j2, ha-mail-lmtp-tunnel.service.j2]}
     units:
       # Before Postfix, which defers deliveries while this service does not answer.
-      - {name: ha-mail-repeats.socket}
+      - {name: [ha-mail-repeats.socket, ha-mail-list-policy.socket]}
+      - name: ha-mail-list-policy.service
+        state: unmanaged
+        restart_on: [/usr/local/lib/ha-mail/list-policy, /etc/systemd/system/ha-mail-list-policy.service]
       - name: ha-mail-repeats.service
         state: unmanaged
         restart_on: [/usr/local/lib/ha-mail/postfix-repeats, /etc/systemd/system/ha-mail-repeats.*]

@@ -42,6 +42,10 @@ __postfix_common_files:
       SELECT 'lmtp:unix:{{ __postfix_tunnel_dir }}/' || seat_address FROM mail.login('%u@%d', 'lmtp')
       WHERE account = '%u@%d'
       AND seat_address::inet = ANY ('{ {{ postfix_seats | map(attribute='address') | join(', ') }} }')
+  - src: directory.cf.j2
+    dest: directory/lists.cf
+    what: "Aliases to which not everyone may write. main.cf has the class."
+    query: SELECT 'restricted_list' WHERE mail.restricted_list('%u@%d') IS NOT NULL
   - {src: main.cf.j2, dest: main.cf}
   - {src: master.cf.j2, dest: master.cf}
   - {src: bounce.cf.j2, dest: bounce.cf}
@@ -87,7 +91,7 @@ __postfix_common_files:
   - src: directory.cf.j2
     dest: directory/senders.cf
     what: "Logins that may send as an address."
-    query: SELECT login FROM mail.sender_logins WHERE sender = '%u@%d'
+    query: SELECT mail.logins_for('%u@%d')
 
 __postfix_tunnel_dir: /run/ha-mail-lmtp
 

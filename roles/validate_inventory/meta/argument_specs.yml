@@ -604,6 +604,9 @@ argument_specs:
           catch_all:
             type: str
             description: Address that receives mail for addresses which do not exist. By default such mail is refused.
+          alias_of:
+            type: str
+            description: Another domain of the site, whose accounts and aliases also get their mail under this one.
           enabled:
             type: bool
             default: true
@@ -667,6 +670,14 @@ argument_specs:
             choices: [present, absent]
             default: present
             description: Whether the account should exist; C(absent) removes it.
+          members:
+            type: list
+            elements: dict
+            description: Other accounts that may open this mailbox over IMAP, with the login name MAILBOX*MEMBER.
+            options:
+              address: {type: str, required: true, description: The member's account.}
+              rights: {type: str, choices: [read, full], default: read, description: What it may do in the mailbox.}
+              send: {type: bool, default: false, description: Whether it may send as this account.}
           send_as:
             type: list
             elements: str
@@ -708,6 +719,15 @@ argument_specs:
             elements: str
             description: >-
               Addresses that its mail goes to, here or elsewhere. Required, except to enable, disable or remove an alias.
+          writers:
+            type: list
+            elements: str
+            description: >-
+              Who may write to it: addresses, domains, and C(members) for its destinations. By default everyone.
+          members_send_as:
+            type: bool
+            default: true
+            description: Whether the accounts that get its mail may send as it. Otherwise they need send_as.
           enabled:
             type: bool
             default: true
@@ -914,6 +934,21 @@ argument_specs:
           enabled: {type: bool, required: true, description: Whether the VIPs offer it.}
           port: {type: int, default: 8443, description: Its HTTPS port. 443 is free unless mail_internet is on.}
           minimum_length: {type: int, default: 12, description: Characters of a new password.}
+      mail_webmail:
+        type: dict
+        description: Roundcube on the mail servers; see docs/webmail.md. None by default.
+        options:
+          enabled: {type: bool, required: true, description: Whether the VIPs offer it.}
+          port: {type: int, default: 8444, description: Its HTTPS port. 443 is free unless mail_internet is on.}
+      mail_help_desk:
+        type: list
+        elements: dict
+        default: []
+        description: People who may run ha-mail by ssh, without root; see docs/help-desk.md.
+        options:
+          name: {type: str, required: true, description: For the audit trail.}
+          key: {type: str, required: true, description: Public SSH key.}
+          domains: {type: list, elements: str, description: The domains that this person may work on; by default all.}
       mail_relays:
         type: list
         elements: dict

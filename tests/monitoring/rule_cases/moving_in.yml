@@ -3,6 +3,8 @@ ImportStalled:
   - {at: 15, series: {'ha_mail_command_ok{command="import"}': [0, 1]}}
 PasswordPageDown:
   - {at: 10, series: {'ha_mail_command_ok{command="password page"}': [0, 1]}}
+WebmailDown:
+  - {at: 10, series: {'ha_mail_command_ok{command="webmail"}': [0, 1]}}
 LdapLoginsFail:
   - {at: 2, labels: {}, series: {'ha_mail_ldap_server_up{server="a"}': 0, 'ha_mail_ldap_server_up{server="b"}': [0, 1]}}
 LdapServerDown:

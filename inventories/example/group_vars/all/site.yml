@@ -195,6 +195,11 @@ mail_accepted_single_points: [site_a]
 # Users change their own password at https://mail.example.org:8443/ (docs/accounts.md).
 # mail_password_page: {enabled: true}
 
+# Webmail (docs/webmail.md), and staff who may run ha-mail by ssh (docs/help-desk.md).
+# mail_webmail: {enabled: true}
+# mail_help_desk:
+#   - {name: sam, key: "{{ lookup('file', inventory_dir ~ '/sam.pub') }}", domains: [example.org]}
+
 # Accounts, aliases and passwords from LDAP or Active Directory (docs/ldap.md).
 # mail_ldap:
 #   servers: [ldap1.example.org, ldap2.example.org]

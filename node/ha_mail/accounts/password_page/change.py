@@ -1,13 +1,15 @@
-"""Has Dovecot check the current password, so that the login guard counts the attempt, and writes the new one."""
+"""Has Dovecot check the current password, so that the login guard counts the attempt, and writes the changes."""
 
 from __future__ import annotations
 
 import base64
 import socket
 import threading
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from ansible_collections.mail.ha.plugins.module_utils._directory import (
+    app_passwords,
     connection,
     password_sources,
     passwords,
@@ -15,11 +17,12 @@ from ansible_collections.mail.ha.plugins.module_utils._directory import (
 )
 from ha_mail import log
 
+Result = TypeVar("Result")
+
 AUTH_SOCKET = "/run/dovecot/auth-password-page"
 TIMEOUT_SECONDS = 8
-UPDATE = """UPDATE mail.accounts SET password = %s, administrator_password = coalesce(administrator_password, password)
-WHERE address = %s"""
 LATER = "The password cannot be changed at the moment. Try again in a minute."
+WRONG = "The address or the current password is wrong."
 
 # The connection's timeout is a setting of the whole process, and the database allows few writers.
 _writing = threading.Lock()
@@ -56,30 +59,59 @@ def authenticate(address: str, password: str, client: str, path: str = AUTH_SOCK
         raise Refusal(429, "Too many wrong passwords were tried from your network. Try again in an hour.")
     if verdict != "FAIL" or fields.get("code") == "temp_fail":
         raise Refusal(503, LATER)
-    raise Refusal(403, "The address or the current password is wrong.")
+    raise Refusal(403, WRONG)
 
 
-def store(database: dict[str, Any], account: str, password: str) -> None:
-    """Return when a replica has the new password."""
+def _write(database: dict[str, Any], account: str, change: Callable[[Any], Result], doubt: str) -> Result:
+    """Return when a replica has the change."""
     if not _writing.acquire(timeout=TIMEOUT_SECONDS):
         raise Refusal(503, LATER)
     is_sent = False
     try:
-        hashed = passwords.make_hash(password)
         options = {**database, "timeout": TIMEOUT_SECONDS, "person": account, "reason": "password page"}
         with connection.connected(options) as link, link.cursor() as cursor:
             # accounts.yml reads the account and then writes all of it.
             cursor.execute("SELECT pg_advisory_xact_lock(%s)", (connection.WRITER_LOCK,))
-            cursor.execute("SELECT password FROM mail.accounts WHERE address = %s", (account,))
-            stored = (cursor.fetchone() or [None])[0]
-            if not stored or password_sources.is_from_ldap(stored) or probe_accounts.is_probe(account, stored):
-                raise Refusal(409, "This password is managed by your organization's directory. Change it there.")
-            cursor.execute(UPDATE, (hashed, account))
+            # The help desk may have locked it since the password was checked.
+            cursor.execute("SELECT mail.is_locked(%s)", (account,))
+            if cursor.fetchone()[0]:
+                raise Refusal(403, WRONG)
+            result = change(cursor)
             is_sent = True
             connection.commit(link)
+            return result
     except connection.DirectoryError as error:
         log.warning("%s: %s", account, error)
-        doubt = "It is not certain that the change was saved. In a minute, try the new password, and then the old one."
-        raise Refusal(503, doubt if is_sent else LATER) from None
+        raise Refusal(503, f"It is not certain that the change was saved. {doubt}" if is_sent else LATER) from None
     finally:
         _writing.release()
+
+
+def store(database: dict[str, Any], account: str, password: str) -> None:
+    """Replace the main password."""
+
+    def change(cursor: Any) -> None:
+        cursor.execute("SELECT password FROM mail.accounts WHERE address = %s", (account,))
+        stored = (cursor.fetchone() or [None])[0]
+        if not stored or password_sources.is_from_ldap(stored) or probe_accounts.is_probe(account, stored):
+            raise Refusal(409, "This password is managed by your organization's directory. Change it there.")
+        cursor.execute(password_sources.REPLACE, (passwords.make_hash(password), account))
+
+    _write(database, account, change, "In a minute, try the new password, and then the old one.")
+
+
+def manage_app_passwords(
+    database: dict[str, Any], account: str, action: str, name: str
+) -> tuple[str, list[dict[str, str]]]:
+    """Add or revoke one, or neither. Returns the new password if any, and the account's list."""
+
+    def change(cursor: Any) -> tuple[str, list[dict[str, str]]]:
+        try:
+            password = app_passwords.add(cursor, account, name) if action == "add" else ""
+            if action == "revoke":
+                app_passwords.delete(cursor, account, name)
+        except app_passwords.Refused as refusal:
+            raise Refusal(409, str(refusal)) from None
+        return password, app_passwords.listed(cursor, account)
+
+    return _write(database, account, change, "In a minute, look at the list.")

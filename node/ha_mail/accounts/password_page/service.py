@@ -19,12 +19,14 @@ from typing import Any
 from ansible_collections.mail.ha.plugins.module_utils._directory import spelling
 from ha_mail import configuration, http_server, log, tls
 from ha_mail.accounts.password_page import change, page
+from ha_mail.help_desk import local_socket
 
 SETTINGS = "/etc/ha-mail/password-page.json"
 PROXY_HEADER, PROXY_V2 = struct.Struct(">12sBBH"), (b"\r\n\r\n\0\r\nQUIT\n", 0x21)
 # {family and protocol: bytes of an address}
 ADDRESS_BYTES = {0x11: 4, 0x21: 16}
 CONNECTION_SECONDS, MOST_CONNECTIONS, LARGEST_FORM_BYTES = 30, 100, 10_000
+CLOSING_SECONDS = 12
 
 
 @dataclasses.dataclass(frozen=True)
@@ -86,10 +88,34 @@ class Handler(http_server.Handler):
 
     def do_GET(self) -> None:
         """Browsers and password managers ask for the well-known path."""
-        self._send_form(200 if self.path.partition("?")[0] in ("/", "/.well-known/change-password") else 404)
+        path = self.path.partition("?")[0]
+        if path == page.APP_PATH:
+            self._send(200, page.app_page(self.server.settings.service_name))
+        else:
+            self._send_form(200 if path in ("/", "/.well-known/change-password") else 404)
+
+    def _manage_app_passwords(self, address: str, form: dict[str, str]) -> None:
+        settings, action = self.server.settings, form.get("action", "")
+        try:
+            if not page.has_login(form):
+                raise change.Refusal(400, page.NO_LOGIN)
+            account = change.authenticate(spelling.address(address), form["old"], self.client_address[0])
+            password, listed = change.manage_app_passwords(settings.database, account, action, form.get("name", ""))
+        except change.Refusal as refusal:
+            self._send(refusal.status, page.app_page(settings.service_name, address, str(refusal)))
+            return
+        status = "Enter this password in the device. It is shown only now:" if password else ""
+        if action == "revoke":
+            status = "The app password is revoked. " + (
+                "The device is logged out."
+                if local_socket.close_revoked_sessions(CLOSING_SECONDS)
+                else "The device may still be logged in; tell your administrator."
+            )
+        result = page.app_result(listed, status or f"App passwords of {account}: {len(listed)}", password)
+        self._send(200, page.app_page(settings.service_name, address, result=result))
 
     def do_POST(self) -> None:
-        """Change a password."""
+        """Change a password, or the app passwords."""
         settings, length = self.server.settings, self.headers.get("Content-Length", "")
         try:
             if not 0 <= int(length) <= LARGEST_FORM_BYTES:
@@ -99,6 +125,9 @@ class Handler(http_server.Handler):
             self._send_form(400, alert="The form is too long, or not in UTF-8.")
             return
         address = form.get("address", "").strip()
+        if self.path == page.APP_PATH:
+            self._manage_app_passwords(address, form)
+            return
         try:
             if objection := page.objection(form, settings.minimum_length):
                 raise change.Refusal(400, objection)

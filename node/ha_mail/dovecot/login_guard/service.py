@@ -92,6 +92,17 @@ class Guard:
             return True
         return not familiar and sum(map(len, accounts.values())) >= PER_ADDRESS
 
+    def blocked(self, account: str, now: float) -> list[str]:
+        """The networks that have tried an account and are refused for it."""
+        sources = [source for source, accounts in self.tried.items() if account in accounts]
+        return [source for source in sources if self.guesses(source, account, now)]
+
+    def unblock(self, source: str, account: str, now: float) -> None:
+        """Admit one network to one account again. It stays refused for other accounts."""
+        self.tried.get(source, {}).pop(account, None)
+        if self.guesses(source, account, now):
+            self.succeeded(source, account, now)
+
 
 class Peers(asyncio.DatagramProtocol):
     """The other mailservers."""
@@ -124,11 +135,17 @@ class Peers(asyncio.DatagramProtocol):
 def answer(guard: Guard, peers: Peers, command: str, body: bytes) -> dict[str, object]:
     """What Dovecot hears (https://doc.dovecot.org/2.4.1/core/config/auth/policy.html): a status below 0 refuses the login.
 
-    :param command: ``allow`` before and after a password is looked at, ``report`` when all is over
+    :param command: ``allow`` before and after a password is looked at, ``report`` when all is over; ``blocked`` and
+        ``unblock`` come from the help desk
     """
     asked = json.loads(body)
     source, now = network(asked.get("remote", "")), time.monotonic()
     account = hashlib.sha256(peers.key + asked.get("login", "").strip().lower().encode()).hexdigest()[:20]
+    if command in ("blocked", "unblock"):
+        refused = guard.blocked(account, now) if not source else [source] * guard.guesses(source, account, now)
+        for one in refused if command == "unblock" else ():
+            guard.unblock(one, account, now)
+        return {"blocked": refused}
     if not source:
         return {"status": 0}
     session = asked.get("session", "")

@@ -20,7 +20,7 @@ DSN = (
 PREPARE = """
 SET plan_cache_mode = force_generic_plan;
 PREPARE own_domain (text[]) AS SELECT name FROM mail.active_domains WHERE name = ANY($1);
-PREPARE logins (text) AS SELECT login FROM mail.sender_logins WHERE sender = $1
+PREPARE logins (text) AS SELECT mail.logins_for($1)
 """
 
 

@@ -3,6 +3,7 @@ directory_port: "{{ mail_ports.postgresql }}"
 directory_seats: "{{ mail_seats | mail.ha.members_of_seats(mail_internal_domain) }}"
 directory_reader_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_reader') }}"
 directory_writer_password: "{{ lookup('mail.ha.secret', mail_secrets_dir ~ '/directory_writer') }}"
+directory_webmail_password: "{{ webmail_directory_password }}"
 # PostgreSQL has one password for a login. During a rotation, lookups use a spare login while mail_reader's is changed.
 directory_reader_previous_password: >-
   {{ query('mail.ha.secret', mail_secrets_dir ~ '/directory_reader.previous', optional=true) | join }}
@@ -26,6 +27,10 @@ __directory_holders: "{{ __seats | items2dict(key_name='name', value_name='holde
 # other databases over TLS. Every replica can answer reads.
 __directory_socket: "{{ ['/run/postgresql'] if __is_database else [] }}"
 __directory_remote: "{{ __databases | rejectattr('name', 'equalto', inventory_hostname) | map(attribute='fqdn') | list }}"
+# For programs that write, at whichever site has the leader.
+__directory_nearest_first: >-
+  {{ (__databases | selectattr('name', 'equalto', inventory_hostname) | list + __databases + __far_databases)
+     | map(attribute='fqdn') | unique | list }}
 
 # What this role adds to health, gate and drift (roles/cluster_gate/README.md).
 __directory_registers:

@@ -17,6 +17,7 @@ haproxy_agent_interval: "{{ __objectives.timers.haproxy_agent_interval }}"
 # For the proxies of Valkey and LDAP.
 haproxy_keep_package: "{{ (__internet or __ldap) and __is_mailserver }}"
 haproxy_password_page_port: "{{ __password_page_port if __password_page else 0 }}"
+haproxy_webmail_port: "{{ __webmail_port if __webmail else 0 }}"
 haproxy_check_milters: "{{ __internet }}"
 haproxy_web: "{{ __internet }}"
 haproxy_acme_thumbprint: "{{ __acme_thumbprint }}"

@@ -41,6 +41,7 @@ postfix_source_address6: >-
      else __postfix_own_addresses | select('search', ':') | first | default('') }}
 postfix_internet: "{{ __internet }}"
 postfix_seats: "{{ mail_seats | mail.ha.only_keys('name', 'address') }}"
+postfix_webmail: "{{ __webmail }}"
 postfix_ports: "{{ mail_ports }}"
 postfix_services: "{{ __services | selectattr('daemon', 'equalto', 'postfix') | mail.ha.only_keys('name', 'protocol', 'tls') }}"
 # Who answers for a domain whose postmaster has no name.

@@ -14,7 +14,9 @@ ARGUMENTS = {'socket': {'type': 'path', 'default': haproxy.SOCKET}}
 def examine(ask):
     """The answer. ``ask(command)`` is haproxy.ask over the socket, or a stand-in. Raises HaproxyError."""
     stat = ask('show stat')
-    found = haproxy.servers(stat, ask('show servers state'))
+    # Webmail has a check of its own. Its failure is no outage of mail, and must not keep a node from being drained.
+    found = [server for server in haproxy.servers(stat, ask('show servers state'))
+             if server['backend'] not in ('webmail', 'health_webmail')]
     return dict(haproxy.info(ask('show info')), services=haproxy.service_backends(found), servers=found,
                 problems=haproxy.problems(found) + haproxy.crowded(stat))
 

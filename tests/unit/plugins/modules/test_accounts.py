@@ -34,6 +34,9 @@ class Cursor:
             return
         answers = {
             'to_jsonb(a)': [],
+            'alias_of': [],
+            'SELECT address, writers': [],
+            'FROM mail.account_members': [],
             'FROM mail.seats': [('seat01',), ('seat02',)],
             'FROM mail.domains': [('a.test', None, True)],
             'FROM mail.accounts': [('anna@a.test', STORED, 5, 'seat01', True, True, 'a.test/anna')],

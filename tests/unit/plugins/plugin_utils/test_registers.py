@@ -17,12 +17,12 @@ REGISTERS = {
         },
         {'groups': ['loadbalancers', 'databases'], 'checks': {'certificates': {'endpoints': ['a'], 'timeout': 3}}},
     ],
-    '__webmail_registers': [
+    '__calendar_registers': [
         {
             'groups': ['monitors'],
-            'commands': [{'name': 'webmail', 'argv': ['ask']}],
+            'commands': [{'name': 'calendar', 'argv': ['ask']}],
             'checks': {'certificates': {'endpoints': ['b']}, 'vrrp': {}},
-            'drift': {'packages': ['webmail'], 'map_keys': []},
+            'drift': {'packages': ['calendar'], 'map_keys': []},
         },
     ],
 }
@@ -51,7 +51,7 @@ def test_what_several_roles_register_for_a_node_is_put_together():
     assert checks == {'certificates': {'endpoints': ['a', 'b'], 'timeout': 3}, 'vrrp': {}}
     assert [command['name'] for command in registers.registered(REGISTERS, 'commands', ['nodes', 'monitors'])] == [
         'certificates',
-        'webmail',
+        'calendar',
     ]
 
 
@@ -63,7 +63,7 @@ def test_drift_compares_those_for_whom_something_is_registered():
     }
     assert registers.registered(REGISTERS, 'drift', ['monitors']) == {
         'subjects': ['packages', 'maps'],
-        'packages': ['webmail'],
+        'packages': ['calendar'],
         'map_keys': [],
     }
 

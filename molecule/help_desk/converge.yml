@@ -1,0 +1,4 @@
+- name: Converge
+  hosts: mailservers
+  roles:
+    - role: help_desk

@@ -1,0 +1,1 @@
+"""What each subcommand of ha-mail does, on the node where it was typed."""
