@@ -11,7 +11,7 @@ from .scale import filling
 from .scale.site import MAX_ACCOUNTS, Site
 from .settling import wait_until_settled
 
-ROUNDS = 7
+ROUNDS = 5
 # Longer than the second sweep of a lock.
 PAUSE_SECONDS = 6
 
@@ -36,9 +36,8 @@ def main():
                 seconds.append(time.monotonic() - began)
                 if words[0] == "lock":
                     node.run("/usr/local/bin/ha-mail", "account", "unlock", address)
-            print(
-                f"{' '.join(words)}: median {statistics.median(seconds):.2f} s, at most {max(seconds):.2f} s, {lines} lines"
-            )
+            median = statistics.median(seconds)
+            print(f"{' '.join(words)}: median {median:.2f} s, at most {max(seconds):.2f} s, {lines} lines", flush=True)
     finally:
         for one in site.lab.mailservers:
             one.run("find", "/var/lib/dovecot/last-login", "-name", f"{site.domain}:*", "-delete")

@@ -320,8 +320,14 @@ def test_staff_work_only_in_their_domains(desk, slow, tmp_path):
         theirs = wait_for(lambda: queued("--recipient", slow), 30)[0]
         assert theirs["id"] not in ssh("queue list", 0) and "found no message" in ssh(f"queue delete {theirs['id']}")
         assert "No message" in ssh("message purge --message-id theirs@foreign.test", 0)
-        for command in ("account lock anna@alpha.test", "account show nobody@alpha.test", "audit anna@alpha.test",
-                        "account list --domain alpha.test", "message trace --recipient anna@alpha.test", "audit"):  # fmt: skip
+        for command in (
+            "account lock anna@alpha.test",
+            "account show nobody@alpha.test",
+            "audit anna@alpha.test",
+            "account list --domain alpha.test",
+            "message trace --recipient anna@alpha.test",
+            "audit",
+        ):
             assert "your domains" in ssh(command)
         assert "needs root" in ssh("replicator status") and "--person" in ssh(f"account lock {desk['ben']} --person x")
         assert "invalid choice" in ssh("id; cat /etc/ha-mail/help-desk.json", 2)

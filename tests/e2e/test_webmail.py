@@ -177,7 +177,7 @@ def test_filters_and_the_out_of_office_reply_are_the_same_as_for_the_help_desk(d
     assert tab.evaluate("document.getElementsByName('vacation_reason')[0].value") == "Back in May"
     tab.screenshot(SCREENSHOTS / "out-of-office.png")
     tab.evaluate(
-        "document.getElementsByName('vacation_status')[0].value = 'off'; document.querySelector('button.submit').click()"
+        "document.getElementsByName('vacation_status')[0].value = 'off';document.querySelector('button.submit').click()"
     )
     wait_for(lambda: not ha_mail("account", "show", desk["anna"])["account"]["filters"]["out_of_office"], 30)
 
@@ -200,9 +200,11 @@ def test_the_session_survives_a_power_cut(desk, tab, victim):
     # A user who clicks every second, with the token of the page that is already open.
     tab.evaluate(
         """window.answers = []; window.clicks = setInterval(() => { let sent = Date.now();
-        fetch('?_task=mail&_action=list&_mbox=INBOX&_remote=1&_=' + sent, {method: 'POST', body: new URLSearchParams({_x: 1}),
-              headers: {'X-Roundcube-Request': rcmail.env.request_token}}).then(answer => answer.text())
-        .then(text => answers.push([sent, Date.now(), text.includes('Welcome'), text.includes('session_error')])) }, 1000)"""
+        fetch('?_task=mail&_action=list&_mbox=INBOX&_remote=1&_=' + sent, {method: 'POST',
+              body: new URLSearchParams({_x: 1}), headers: {'X-Roundcube-Request': rcmail.env.request_token}})
+        .then(answer => answer.text())
+        .then(text => answers.push([sent, Date.now(), text.includes('Welcome'), text.includes('session_error')]))
+        }, 1000)"""
     )
     tab.wait_until("answers.some(answer => answer[2])")
     try:

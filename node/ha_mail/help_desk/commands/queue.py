@@ -73,8 +73,8 @@ def _owners_of_redirects(desk: Desk, answers: cluster.Answers) -> dict[str, str]
                 users[address] = desk.account(cursor, (cursor.fetchone() or [address])[0]).user_by_id
     if orphans := sorted(name for name, address in redirects.items() if address not in users):
         raise Problem(
-            f"found redirects that cannot be returned to an account of yours: {', '.join(orphans[:SHOWN])}. They may be "
-            "the only copy; root can read them with postcat, and delete them with postsuper. Nothing was changed."
+            f"found redirects that cannot be returned to an account of yours: {', '.join(orphans[:SHOWN])}. They may "
+            "be the only copy; root can read them with postcat, and delete them with postsuper. Nothing was changed."
         )
     return {name: users[address] for name, address in redirects.items()}
 
@@ -92,7 +92,7 @@ def change(desk: Desk, given: argparse.Namespace) -> Outcome:
     chosen = {node: found["ids"] for node, found in answers.found.items() if found["ids"]}
     lines, data = _lines(messages, total), {"selected": chosen}
     if unknown := set(selection["ids"]).difference(*(found["known"] for found in answers.found.values())):
-        problem = f'found no message {", ".join(sorted(unknown))} in your queues. See "ha-mail queue list". Nothing was changed.'
+        problem = f'found no message {", ".join(sorted(unknown))} in "ha-mail queue list". Nothing was changed.'
         return Outcome([], data, missing=answers.missing, problems=[problem])
     if other := sum(len(found["known"]) for found in answers.found.values()) - total:
         lines.append(f"Left alone, because they are not in the queue {' or '.join(queues)}: {other}.")
